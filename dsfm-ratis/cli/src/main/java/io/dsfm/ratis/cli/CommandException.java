@@ -23,23 +23,23 @@ public final class CommandException extends Exception {
         this.exitCode = exitCode;
     }
 
-    static CommandException failed(String message) {
+    public static CommandException failed(String message) {
         return new CommandException(ExitCode.FAILED, message);
     }
 
-    static CommandException failed(String message, Throwable cause) {
+    public static CommandException failed(String message, Throwable cause) {
         return new CommandException(ExitCode.FAILED, message, cause);
     }
 
-    static CommandException usage(String message) {
+    public static CommandException usage(String message) {
         return new CommandException(ExitCode.USAGE, message);
     }
 
-    static CommandException usage(String message, Throwable cause) {
+    public static CommandException usage(String message, Throwable cause) {
         return new CommandException(ExitCode.USAGE, message, cause);
     }
 
-    static CommandException unreachable(String message) {
+    public static CommandException unreachable(String message) {
         return new CommandException(ExitCode.UNREACHABLE, message);
     }
 

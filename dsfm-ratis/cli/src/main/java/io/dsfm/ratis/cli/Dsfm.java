@@ -2,6 +2,15 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.application.host.JvmFlags;
 import io.dsfm.ratis.application.jar.ApplicationClassPath;
+import io.dsfm.ratis.cli.common.FailureReport;
+import io.dsfm.ratis.cli.common.JarVersion;
+import io.dsfm.ratis.cli.common.MomentConverter;
+import io.dsfm.ratis.cli.common.NewerClass;
+import io.dsfm.ratis.cli.common.OutputException;
+import io.dsfm.ratis.cli.common.StandardOutput;
+import io.dsfm.ratis.cli.connect.GroupOptions;
+import io.dsfm.ratis.cli.connect.SubscriberCommand;
+import io.dsfm.ratis.cli.node.NodeCommand;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.stored.backup.RestorePoint;
@@ -85,7 +94,7 @@ public final class Dsfm implements Runnable {
      * @param arguments the arguments that will be run; if they start with a built-in command, only that command is
      *     added
      */
-    static CommandLine commandLine(Map<String, String> environment, InputStream input, String... arguments) {
+    public static CommandLine commandLine(Map<String, String> environment, InputStream input, String... arguments) {
         Dsfm dsfm = new Dsfm(environment, input);
         CommandLine commandLine = new CommandLine(dsfm);
         if (!BuiltInCommands.tryAddTo(commandLine, arguments)) {
@@ -122,15 +131,15 @@ public final class Dsfm implements Runnable {
         throw new ParameterException(spec.commandLine(), "a command is missing");
     }
 
-    boolean verbose() {
+    public boolean verbose() {
         return verbose;
     }
 
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         return environment;
     }
 
-    InputStream input() {
+    public InputStream input() {
         return input;
     }
 

@@ -88,7 +88,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     }
 
     /** Shows the application's INFO lines, but not those of DSFM and its libraries. */
-    static void showApplication() {
+    public static void showApplication() {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context
                 && LogLevel.current().equals("WARN")) {
             context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.INFO);

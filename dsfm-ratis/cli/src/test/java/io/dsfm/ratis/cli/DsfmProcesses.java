@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Runs of the program in processes of their own, with the application {@code echo} on their class path. */
-final class DsfmProcesses implements AutoCloseable {
+public final class DsfmProcesses implements AutoCloseable {
 
     private static final long PATIENCE_SECONDS = 60;
 
@@ -28,7 +28,7 @@ final class DsfmProcesses implements AutoCloseable {
      * @param folder for what they need, and what they write to standard error
      * @param flags for their JVMs
      */
-    DsfmProcesses(Path folder, String... flags) throws IOException {
+    public DsfmProcesses(Path folder, String... flags) throws IOException {
         this.folder = folder;
         this.flags = List.of(flags);
         Path service = folder.resolve("services/META-INF/services/io.dsfm.statemachine.StateMachineProvider");
@@ -37,7 +37,7 @@ final class DsfmProcesses implements AutoCloseable {
     }
 
     /** Starts one whose standard output is read by the test. */
-    Process start(String... arguments) throws IOException {
+    public Process start(String... arguments) throws IOException {
         return start(Redirect.PIPE, arguments);
     }
 
@@ -79,7 +79,7 @@ final class DsfmProcesses implements AutoCloseable {
     }
 
     /** What it has written to standard error so far. */
-    String errors(Process process) throws IOException {
+    public String errors(Process process) throws IOException {
         return Files.readString(folder.resolve("errors-" + processes.indexOf(process)));
     }
 

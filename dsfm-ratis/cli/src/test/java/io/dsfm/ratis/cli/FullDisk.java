@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /** Takes nothing, and says why. */
-final class FullDisk extends OutputStream {
+public final class FullDisk extends OutputStream {
 
     @Override
     public void write(int b) throws IOException {

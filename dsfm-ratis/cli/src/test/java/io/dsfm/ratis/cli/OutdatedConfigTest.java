@@ -2,6 +2,7 @@ package io.dsfm.ratis.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.cli.connect.GroupCommand;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;

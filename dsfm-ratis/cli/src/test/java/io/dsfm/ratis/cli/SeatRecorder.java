@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** An application with a service's schema. It reports each request as JSON, and rejects those that contain "taken". */
-record SeatRecorder(Consumer<String> onRequest) implements StateMachineProvider {
-    static final Schema SCHEMA = parse("""
+public record SeatRecorder(Consumer<String> onRequest) implements StateMachineProvider {
+    public static final Schema SCHEMA = parse("""
             name: 'seats.proto' syntax: 'proto3'
             enum_type { name: 'Kind' value { name: 'PLAIN' number: 0 } value { name: 'FRONT_ROW' number: 1 } }
             message_type {
@@ -45,10 +45,10 @@ record SeatRecorder(Consumer<String> onRequest) implements StateMachineProvider 
             }
             service { name: 'Seats' method { name: 'AddSeat' input_type: 'Seat' output_type: 'Seat' } }
             """);
-    static final JsonText TEXT = new JsonText(SCHEMA);
+    public static final JsonText TEXT = new JsonText(SCHEMA);
 
     /** Builds the schema of a file in Protobuf's text format, which imports the well-known types. */
-    static Schema parse(String text) {
+    public static Schema parse(String text) {
         try {
             var proto = com.google.protobuf.TextFormat.parse(text, FileDescriptorProto.class).toBuilder();
             WellKnown.FILES.forEach(known -> proto.addDependency(known.getName()));
@@ -60,7 +60,7 @@ record SeatRecorder(Consumer<String> onRequest) implements StateMachineProvider 
     }
 
     /** Returns a request as it is reported. */
-    static String request(String json) {
+    public static String request(String json) {
         return TEXT.formatInput(ByteBuffer.wrap(TEXT.parseInput("AddSeat " + json)));
     }
 

@@ -50,7 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes clients' requests from the {@linkplain io.dsfm.ratis.gateway gateway} to the components that serve them.
+ * Routes clients' requests from the {@linkplain io.dsfm.ratis.network.gateway gateway} to the components that serve them.
  *
  * <p>Threading: any thread; nothing blocks.
  */

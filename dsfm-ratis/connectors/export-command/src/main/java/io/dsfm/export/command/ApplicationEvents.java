@@ -8,7 +8,7 @@ import io.dsfm.export.JsonEvent;
 import io.dsfm.export.SinkException;
 import io.dsfm.export.VersionCheck;
 import io.dsfm.ratis.cli.CommandException;
-import io.dsfm.ratis.cli.GroupFormats;
+import io.dsfm.ratis.cli.connect.GroupFormats;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.statemachine.StateMachineProvider;

@@ -2,7 +2,7 @@ package io.dsfm.export.command;
 
 import io.dsfm.export.ExportStatus;
 import io.dsfm.export.ExportStatus.Role;
-import io.dsfm.ratis.cli.MetricsPage;
+import io.dsfm.ratis.cli.common.MetricsPage;
 import io.dsfm.ratis.network.http.HttpReply;
 import java.math.BigDecimal;
 import java.util.Locale;

@@ -14,7 +14,7 @@ import io.dsfm.ratis.bench.Schedule;
 import io.dsfm.ratis.bench.Subject;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
-import io.dsfm.ratis.cli.OutputFile;
+import io.dsfm.ratis.cli.common.OutputFile;
 import io.dsfm.ratis.cluster.ClusterException;
 import io.dsfm.ratis.config.SizeText;
 import io.dsfm.ratis.support.disk.FileTree;

@@ -1,0 +1,60 @@
+package io.dsfm.ratis.cli.connect;
+
+import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.client.GroupClientException;
+import io.dsfm.ratis.client.RefusedException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Waits for a group's response, and distinguishes an unreachable group from a refusal. */
+public final class GroupAnswers {
+
+    /** How long after its deadline a request may take to fail. */
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final String LEADERLESS =
+            "; electing a leader needs a majority of the nodes, and a new node warms up for a few seconds first;"
+                    + " 'dsfm status' shows which nodes are running";
+
+    /** Part of the message from a node whose state machine has stopped. */
+    private static final String STOPPED = "the state machine of ";
+
+    private GroupAnswers() {}
+
+    /** {@code unanswered} is the message on timeout. */
+    public static <T> T await(CompletableFuture<T> answer, GroupOptions group, String unanswered) throws Exception {
+        long startNanos = System.nanoTime();
+        long deadlineNanos = group.left().toNanos();
+        try {
+            return answer.get(deadlineNanos + GRACE_NANOS, TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            throw unreachable(group, unanswered, e);
+        } catch (ExecutionException e) {
+            // A node that rejects a request does so immediately, so a refusal at the deadline means that no leader was
+            // reachable. The threshold is half the deadline, because the client's timer started slightly before this
+            // method's.
+            boolean late = System.nanoTime() - startNanos >= deadlineNanos / 2;
+            if (e.getCause() instanceof RefusedException refused
+                    && refused.reason() != RefusedException.Reason.NOT_PERMITTED
+                    && (late || refused.reason() == RefusedException.Reason.DEADLINE)) {
+                throw unreachable(group, unanswered + ": " + refused.getMessage(), refused);
+            }
+            if (e.getCause() instanceof GroupClientException failed) {
+                throw failed;
+            }
+            throw e;
+        }
+    }
+
+    private static CommandException unreachable(GroupOptions group, String message, Throwable cause) throws Exception {
+        boolean hasLeader = message.contains("leader=") && !message.contains("leader=none");
+        return new CommandException(
+                ExitCode.UNREACHABLE,
+                message + ": waited=" + group.deadline().toMillis() + "ms, nodes=" + group.addresses()
+                        + (hasLeader || message.contains(STOPPED) ? "" : LEADERLESS),
+                cause);
+    }
+}

@@ -1,0 +1,43 @@
+package io.dsfm.ratis.cli.connect;
+
+import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.cli.common.DsfmCommand;
+import io.dsfm.statemachine.TextFormat;
+import java.util.List;
+import java.util.function.BiFunction;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.ParameterException;
+
+/** The base of the commands that connect to a running group. */
+public abstract class GroupCommand extends DsfmCommand {
+
+    @Mixin
+    public GroupOptions group;
+
+    /**
+     * Parses a request with the active version's format. A restarting node first runs the version of its snapshot, so a
+     * request is invalid only if the version of a ready leader says so too.
+     */
+    public final byte[] parseRequest(List<String> words, Formats formats, BiFunction<TextFormat, String, byte[]> parser)
+            throws Exception {
+        TextFormat first = formats.active();
+        try {
+            return parseWords(words, first, line -> parser.apply(first, line));
+        } catch (ParameterException invalid) {
+            if (!formats.isVersioned() || !becomesReady() || !formats.refresh()) {
+                throw invalid;
+            }
+            TextFormat current = formats.active();
+            return parseWords(words, current, line -> parser.apply(current, line));
+        }
+    }
+
+    private boolean becomesReady() throws Exception {
+        try {
+            GroupLeader.awaitReady(group);
+            return true;
+        } catch (CommandException unreachable) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,354 @@
+package io.dsfm.ratis.cli.connect;
+
+import io.dsfm.ratis.cli.Dsfm;
+import io.dsfm.ratis.cli.common.ConfigOverrides;
+import io.dsfm.ratis.cli.common.DurationConverter;
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.ClientToken;
+import io.dsfm.ratis.client.NodeConnector;
+import io.dsfm.ratis.client.StreamOptions;
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.tls.ClientTls;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * The options that select the group to connect to, its TLS files, the token and the timeout.
+ *
+ * <p>Threading: the main thread.
+ */
+public final class GroupOptions {
+
+    static final String NODES_VARIABLE = "DSFM_NODES";
+
+    private static final String TOKEN_VARIABLE = "DSFM_TOKEN";
+    private static final Duration LEAST = Duration.ofMillis(1);
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "FILE",
+            description = "Connect to the group in this node configuration.")
+    private @Nullable Path configFile;
+
+    @Mixin
+    private ConfigOverrides overrides;
+
+    @Option(
+            names = {"-n", "--nodes"},
+            paramLabel = "HOST:PORT",
+            split = ",",
+            description = "Connect to these client addresses, separated by commas (default: the " + NODES_VARIABLE
+                    + " environment variable).")
+    private @Nullable List<HostPort> nodes;
+
+    @Option(
+            names = "--group-id",
+            paramLabel = "ID",
+            converter = GroupIds.Converter.class,
+            description = "Refuse nodes with another group id than this one, which 'dsfm status' shows.")
+    private @Nullable String groupId;
+
+    @Option(
+            names = "--tls-trust",
+            paramLabel = "FILE",
+            description = "A PEM file with the CAs that sign the nodes' certificates (default: from --config).")
+    private @Nullable Path tlsTrust;
+
+    @Option(
+            names = "--tls-certificate",
+            paramLabel = "FILE",
+            description =
+                    "A PEM file with the client certificate, if the nodes require one (default: the node's certificate from --config).")
+    private @Nullable Path tlsCertificate;
+
+    @Option(
+            names = "--tls-key",
+            paramLabel = "FILE",
+            description = "A PEM file with the client's unencrypted private key.")
+    private @Nullable Path tlsKey;
+
+    @Option(
+            names = "--tls-server-name",
+            paramLabel = "HOST",
+            split = ",",
+            description = "Also accept a node certificate for this host, when connecting through a forwarded port.")
+    private List<String> serverNames = new ArrayList<>();
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description =
+                    "A file with a bearer token, which may be replaced while the command runs (default: the token in the "
+                            + TOKEN_VARIABLE + " environment variable).")
+    private @Nullable Path tokenFile;
+
+    @Option(
+            names = "--deadline",
+            paramLabel = "DURATION",
+            defaultValue = "10s",
+            converter = DurationConverter.class,
+            description = "The timeout, such as 500ms or 1m (default: ${DEFAULT-VALUE}).")
+    private Duration deadline;
+
+    private @Nullable NodeConfig config;
+    private @Nullable ClientTls tls;
+    private @Nullable ClientToken token;
+    private @Nullable NodeConnector connector;
+    private @Nullable ProgressWatch progress;
+    private List<NodeAddress> knownMembers = List.of();
+    /** When the deadline started: at the first call of {@link #left}, or at the latest progress. */
+    private long startNanos;
+
+    private boolean isStarted;
+
+    /** Returns the configuration given with --config, or null. */
+    public @Nullable NodeConfig config() throws ConfigException {
+        if (configFile == null) {
+            overrides.requireNone();
+        } else if (config == null) {
+            if (nodes != null) {
+                throw new ParameterException(spec.commandLine(), "--config and --nodes are mutually exclusive");
+            }
+            config = overrides.read(configFile, false);
+        }
+        return config;
+    }
+
+    /** Returns the node that --config describes, which is dialed at its listen address from now on; null without --config. */
+    public @Nullable NodeAddress self() throws ConfigException {
+        NodeConfig own = overrides.readIfGiven(configFile);
+        if (own == null) {
+            return null;
+        }
+        connector().pin(own.self().clientAddress(), localAddress(own));
+        return new NodeAddress(own.node(), own.self().clientAddress());
+    }
+
+    /** Like {@link #self}, but keeps the node's other routes, because the command may run on another machine. */
+    public @Nullable String nodeName() throws ConfigException {
+        NodeConfig own = overrides.readIfGiven(configFile);
+        if (own == null) {
+            return null;
+        }
+        connector().prefer(own.self().clientAddress(), localAddress(own));
+        return own.node();
+    }
+
+    /** The listen address does not depend on DNS or on a port mapping. */
+    private static HostPort localAddress(NodeConfig own) {
+        HostPort listening = own.listening().clientAddress();
+        return listening.isWildcard() ? new HostPort("127.0.0.1", listening.port()) : listening;
+    }
+
+    /** Returns the expected group id, or an empty string for any. */
+    public String groupId() {
+        return groupId == null ? "" : groupId;
+    }
+
+    /** Returns the group name, or an empty string if it is unknown. */
+    public String group() throws ConfigException {
+        NodeConfig known = config();
+        return known == null ? "" : known.group();
+    }
+
+    /** Returns the nodes given by the options or the environment; never empty. */
+    public List<NodeAddress> nodes() throws ConfigException {
+        NodeConfig known = config();
+        if (known != null) {
+            return known.members().stream()
+                    .map(member -> new NodeAddress(member.node(), member.clientAddress()))
+                    .toList();
+        }
+        List<HostPort> addresses = nodes == null ? ofEnvironment() : nodes;
+        return addresses.stream().distinct().map(NodeAddress::unnamed).toList();
+    }
+
+    /** Lets a command with several steps continue after it has removed the only node that it was given. */
+    void rememberMembers(List<NodeAddress> members) {
+        knownMembers = members;
+    }
+
+    /** Returns the members when this command last found a leader; empty before that. */
+    List<NodeAddress> knownMembers() {
+        return knownMembers;
+    }
+
+    /** For a health check, which an edit of the file must not fail while the node still runs on the old one. */
+    public void tolerateUnrelatedErrors() {
+        overrides.tolerateUnrelatedErrors();
+    }
+
+    /** Returns the addresses that a client starts with, including a configuration's external addresses. */
+    public List<HostPort> addresses() throws ConfigException {
+        NodeConfig known = config();
+        Stream<HostPort> external = known == null
+                ? Stream.empty()
+                : known.members().stream()
+                        .map(member -> known.network().external().get(member.node()))
+                        .filter(Objects::nonNull);
+        return Stream.concat(nodes().stream().map(NodeAddress::address), external)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the connector for all connections of this command, which remembers how to reach each node. */
+    public NodeConnector connector() throws ConfigException {
+        if (connector == null) {
+            connector =
+                    new NodeConnector(nodes().stream().map(NodeAddress::address).toList(), group(), tls(), token());
+            NodeConfig known = config();
+            for (NodeConfig.Member member : known == null ? List.<NodeConfig.Member>of() : known.members()) {
+                connector.addMember(
+                        member.node(),
+                        member.clientAddress(),
+                        known.network().external().get(member.node()));
+            }
+        }
+        return connector;
+    }
+
+    /** The TLS settings for connections to the nodes; null without TLS. */
+    public @Nullable ClientTls tls() throws ConfigException {
+        if (tls == null) {
+            NodeConfig known = config();
+            NodeConfig.Tls own = known == null ? null : known.tls();
+            boolean isCertificateGiven = tlsCertificate != null || tlsKey != null;
+            if (tlsTrust == null && !isCertificateGiven && serverNames.isEmpty()) {
+                tls = known == null ? null : ClientTls.of(known, String.valueOf(configFile));
+            } else if (tlsTrust == null && own == null) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        (isCertificateGiven ? "--tls-certificate and --tls-key require" : "--tls-server-name requires")
+                                + " --tls-trust FILE");
+            } else {
+                Path trust = tlsTrust == null ? own.trust() : tlsTrust;
+                boolean isOwn = !isCertificateGiven
+                        && own != null
+                        && own.clientCertificates() == NodeConfig.ClientCertificates.REQUIRED;
+                ClientTls.Builder builder = ClientTls.builder(trust);
+                serverNames.forEach(builder::serverName);
+                tls = builder.certificate(isOwn ? own.certificate() : tlsCertificate)
+                        .key(isOwn ? own.key() : tlsKey)
+                        .origin("command line", "--tls-")
+                        .build();
+            }
+        }
+        return tls;
+    }
+
+    /** The bearer token for connections to the nodes; null for none. */
+    public @Nullable ClientToken token() {
+        if (token == null) {
+            token = tokenFile == null ? tokenOfEnvironment() : tokenOf(tokenFile);
+        }
+        return token;
+    }
+
+    private ClientToken tokenOf(Path file) {
+        try {
+            return ClientToken.fromFile(file);
+        } catch (IOException e) {
+            // Every JWT starts like this, and the message must not repeat one.
+            String problem = file.toString().startsWith("eyJ")
+                    ? "found a token; accepted: the path of a file, or the token in " + TOKEN_VARIABLE
+                    : e.getCause() == null ? "cannot read the file: " + e : e.getMessage();
+            throw new ParameterException(spec.commandLine(), "--token-file: " + problem, e);
+        }
+    }
+
+    private @Nullable ClientToken tokenOfEnvironment() {
+        String variable = environment(TOKEN_VARIABLE);
+        try {
+            return variable.isBlank() ? null : ClientToken.of(variable);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(
+                    spec.commandLine(), "environment: " + TOKEN_VARIABLE + ": " + e.getMessage(), e);
+        }
+    }
+
+    private String environment(String variable) {
+        return spec.root().userObject() instanceof Dsfm program
+                ? program.environment().getOrDefault(variable, "")
+                : "";
+    }
+
+    public ClientOptions clientOptions(long clientId, int window, Duration timeout) throws ConfigException {
+        return new ClientOptions(addresses(), group(), clientId, window, timeout, tls(), groupId(), token());
+    }
+
+    public StreamOptions.Builder streamOptions() throws ConfigException {
+        return StreamOptions.builder(addresses())
+                .group(group())
+                .groupId(groupId())
+                .tls(tls())
+                .token(token());
+    }
+
+    public Duration deadline() {
+        return deadline;
+    }
+
+    /** Returns the watch for this command's long requests. Unlike the other methods, any thread may call this one. */
+    public synchronized ProgressWatch progress() {
+        if (progress == null) {
+            progress = new ProgressWatch(spec.commandLine().getErr(), this::restartDeadline, System::nanoTime);
+        }
+        return progress;
+    }
+
+    public synchronized void restartDeadline() {
+        isStarted = true;
+        startNanos = System.nanoTime();
+    }
+
+    /** Returns the time left until the deadline; always positive. */
+    public synchronized Duration left() {
+        if (!isStarted) {
+            restartDeadline();
+        }
+        Duration left = deadline.minusNanos(System.nanoTime() - startNanos);
+        return left.compareTo(LEAST) < 0 ? LEAST : left;
+    }
+
+    private List<HostPort> ofEnvironment() {
+        String variable = environment(NODES_VARIABLE);
+        if (variable.isBlank()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "no group specified: use --nodes HOST:PORT,... or --config FILE, or set " + NODES_VARIABLE);
+        }
+        try {
+            return Stream.of(variable.split(",", -1))
+                    .map(GroupOptions::parseAddress)
+                    .toList();
+        } catch (TypeConversionException e) {
+            throw new ParameterException(
+                    spec.commandLine(), "environment: " + NODES_VARIABLE + ": " + e.getMessage(), e);
+        }
+    }
+
+    public static HostPort parseAddress(String value) {
+        try {
+            return HostPort.parse(value.strip());
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.dsfm.ratis.cli.data;
+
+import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.cli.common.DsfmCommand;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.node.StateMachineCatalog;
+import io.dsfm.ratis.stored.backup.LimitFailures;
+import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
+import io.dsfm.ratis.stored.directory.DataIdentity;
+import io.dsfm.ratis.stored.replay.HistoryReplay;
+import io.dsfm.ratis.stored.replay.StoredHistory;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.nio.file.FileSystemException;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that select stored data and the builds that execute it. */
+final class SourceOptions {
+    @Option(
+            names = "--in",
+            paramLabel = "SOURCE",
+            description =
+                    "Read this archive, backup or data directory, and run the jars in it (default: DSFM_ARCHIVE, or the data directory of --config).")
+    @Nullable
+    String name;
+
+    @Option(names = "--variant", paramLabel = "NAME", description = "The variant to run, such as disk.")
+    String variant = "";
+
+    @Option(
+            names = "--uncommitted",
+            description = "With a data directory, include the inputs that its node did not know to be committed.")
+    private boolean includesUncommitted;
+
+    private @Nullable NodeConfig config;
+
+    void applyDefaults(DsfmCommand command, @Nullable NodeConfig node) {
+        config = node;
+        name = name == null ? command.program().environment().getOrDefault("DSFM_ARCHIVE", "") : name;
+        if (node != null) {
+            name = name.isEmpty() ? node.dataDirectory().toString() : name;
+            variant = variant.isEmpty() ? node.fullInstances().get(0).variant() : variant;
+        } else if (name.isEmpty()) {
+            throw command.usageError(
+                    "no source specified: use --in with an archive, a backup or a data directory, or --config FILE, or set DSFM_ARCHIVE");
+        }
+    }
+
+    List<StateMachineProvider> builds(StoredHistory history) throws Exception {
+        var id = history.identity();
+        var data = new DataIdentity(
+                DataIdentity.CURRENT_FORMAT, id.group(), "", id.application(), id.specificationVersion(), "");
+        var onClassPath = StateMachineCatalog.load().providers();
+        var builds = new ReplayVariants(data, history.directory(), config, name, onClassPath).all(variant);
+        boolean isLarge = history.snapshotBytes() > Runtime.getRuntime().maxMemory() / 8;
+        builds.sort(Comparator.comparing(build -> variant.isEmpty()
+                ? build.variant().endsWith("disk") != isLarge
+                : !build.variant().equals(variant)));
+        return builds;
+    }
+
+    HistoryReplay replay(StoredHistory history) throws Exception {
+        return new HistoryReplay(history, builds(history), includesUncommitted);
+    }
+
+    static String missing(VersionException e) {
+        return "executing the log needs version " + e.version()
+                + " of the application; name its jar in DSFM_CLASSPATH or --config";
+    }
+
+    CommandException failure(String what, Exception e) {
+        String why = e instanceof VersionException version ? missing(version) : e.getMessage();
+        return new CommandException(
+                e instanceof DamagedBackupException ? ExitCode.DAMAGED_DATA : ExitCode.FAILED,
+                "cannot read the " + what + (name == null ? "" : " in " + name) + ": "
+                        + (e instanceof FileSystemException ? e : why) + LimitFailures.advice(e),
+                e);
+    }
+}

@@ -1,0 +1,72 @@
+package io.dsfm.ratis.cli.group;
+
+import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.cli.connect.GroupCommand;
+import io.dsfm.ratis.cli.connect.GroupLeader;
+import io.dsfm.ratis.cli.connect.NodeAddress;
+import io.dsfm.ratis.cli.connect.NodeAnswer;
+import io.dsfm.ratis.cli.connect.NodeRequests;
+import io.dsfm.ratis.proto.Status;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "transfer", description = "Transfers leadership to a node, and waits until that node leads.")
+public final class TransferCommand extends GroupCommand {
+
+    @Parameters(paramLabel = "NODE", description = "The id of the new leader.")
+    private String node;
+
+    @Override
+    public Integer call() throws Exception {
+        List<NodeAnswer<Status>> states = NodeRequests.glanceAtAll(group);
+        NodeAddress target = NodeRequests.member(NodeRequests.currentMembers(states), node);
+        NodeAddress leader = awaitLeader(states);
+        if (leader.node().equals(target.node())) {
+            print(node + " is already the leader");
+            return ExitCode.OK.code();
+        }
+        while (true) {
+            NodeAnswer<Void> answer = NodeRequests.ask(leader, group, client -> client.transfer(node));
+            if (!answer.isOk()) {
+                states = NodeRequests.glanceAtAll(group);
+            }
+            if (answer.isOk() || isLeading(target, states)) {
+                print(node + " is now the leader, replacing " + leader.node());
+                return ExitCode.OK.code();
+            }
+            if (GroupLeader.isOver(group) || isLeading(leader, states)) {
+                throw new CommandException(
+                        answer.exitCode(),
+                        "leadership transfer failed: from=" + leader + ", to=" + target + ", reason=" + answer.reason()
+                                + unreachableHint(target, states));
+            }
+            // Another election intervened.
+            leader = awaitLeader(states);
+            if (leader.node().equals(target.node())) {
+                print(node + " is now the leader");
+                return ExitCode.OK.code();
+            }
+        }
+    }
+
+    private static boolean isLeading(NodeAddress leader, List<NodeAnswer<Status>> states) {
+        return GroupLeader.find(states)
+                .map(found -> found.address().node().equals(leader.node()))
+                .orElse(false);
+    }
+
+    private NodeAddress awaitLeader(List<NodeAnswer<Status>> first) throws Exception {
+        return GroupLeader.find(GroupLeader.await(group, first)).orElseThrow().address();
+    }
+
+    /** Returns a hint if the target is also unreachable for this command, which is the likely cause. */
+    private static String unreachableHint(NodeAddress target, List<NodeAnswer<Status>> states) {
+        return states.stream()
+                .filter(state -> state.value() == null && state.address().equals(target))
+                .map(state -> "; " + target.node() + " does not answer: " + state.reason())
+                .findFirst()
+                .orElse("");
+    }
+}

@@ -1,0 +1,89 @@
+package io.dsfm.ratis.cli.load;
+
+import java.io.BufferedReader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and numbers the lines of a file that has one row per line, without those that PostgreSQL puts around the rows.
+ *
+ * <p>Failure: {@link IllegalArgumentException} if {@code psql} has spread a row over several lines.
+ */
+final class Lines implements Closeable {
+    static final Pattern RULE = Pattern.compile("---++(?:\\+-++)*+");
+    static final Pattern FOOTER = Pattern.compile("\\((\\d{1,18}) rows?\\)");
+    static final String END_OF_COPY = "\\.";
+
+    private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\([0-7]{1,3}|x\\p{XDigit}{1,2}|.)");
+
+    private final BufferedReader in;
+    private final Dialect dialect;
+    private long number;
+    private int ruleLength;
+
+    Lines(BufferedReader in, Dialect dialect) {
+        this.in = in;
+        this.dialect = dialect;
+    }
+
+    /** Returns the next line that is not empty, or null at the end. */
+    @Nullable
+    String next() throws IOException {
+        for (String line = in.readLine(); line != null; line = in.readLine()) {
+            number++;
+            boolean isFrame =
+                    dialect == Dialect.PSQL ? isPsqlFrame(line) : dialect == Dialect.COPY && line.equals(END_OF_COPY);
+            if (!isFrame && !line.isEmpty()) {
+                return line;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the number of the line that was read last, from 1. */
+    long number() {
+        return number;
+    }
+
+    private boolean isPsqlFrame(String line) {
+        if (number == 2 && RULE.matcher(line).matches()) {
+            ruleLength = line.length();
+            return true;
+        }
+        Matcher footer = FOOTER.matcher(line);
+        long rowLines = number - (ruleLength > 0 ? 3 : 2);
+        boolean isMiscounted = footer.matches() && Long.parseLong(footer.group(1)) != rowLines;
+        boolean isContinued =
+                ruleLength > 0 && (line.contains("+| ") || (line.endsWith("+") && line.length() == ruleLength));
+        if (isMiscounted || isContinued) {
+            throw new Cell(number, "", line).refusal("a value spans several lines; export with psql --csv");
+        }
+        return footer.matches();
+    }
+
+    /** Replaces the escapes of PostgreSQL's text format. It reads those of bytes beyond ASCII, but never writes them. */
+    static String unescapeCopy(String text) {
+        if (text.indexOf('\\') < 0) {
+            return text;
+        }
+        return ESCAPE.matcher(text).replaceAll(found -> {
+            String code = found.group(1);
+            boolean isHex = code.length() > 1 && code.startsWith("x");
+            if (isHex || (code.charAt(0) >= '0' && code.charAt(0) <= '7')) {
+                int value = isHex ? Integer.parseInt(code.substring(1), 16) : Integer.parseInt(code, 8);
+                RowFile.require(value < 0x80, "the escape '" + found.group() + "' is not ASCII; write the character");
+                return Matcher.quoteReplacement(Character.toString(value));
+            }
+            int control = "bfnrtv".indexOf(code);
+            return Matcher.quoteReplacement(control < 0 ? code : "\b\f\n\r\t\013".substring(control, control + 1));
+        });
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+}

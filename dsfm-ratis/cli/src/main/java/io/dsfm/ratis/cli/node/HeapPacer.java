@@ -1,0 +1,63 @@
+package io.dsfm.ratis.cli.node;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import io.dsfm.ratis.support.thread.Daemons;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node's resident heap in proportion to its live data.
+ *
+ * <p>Ratis caches log entries for long enough that they reach the old generation. G1 lets that garbage fill most of the
+ * heap before it starts a concurrent cycle, and its only alternative, a fixed threshold, would make it collect
+ * continuously if the state is larger. So this class starts a cycle at the {@link OldGenerationLimit}.
+ *
+ * <p>It does nothing unless the JVM uses G1 with {@code -XX:+ExplicitGCInvokesConcurrent}, so it never causes a full
+ * collection.
+ *
+ * <p>Threading: runs on its own daemon thread until the process exits.
+ */
+final class HeapPacer {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HeapPacer.class);
+    private static final long POLL_MILLIS = 250;
+
+    private HeapPacer() {}
+
+    static void start() {
+        Daemons.start("heap-pacer", () -> {
+            for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+                if (pool.getName().equals("G1 Old Gen") && isExplicitGcConcurrent()) {
+                    pace(pool);
+                }
+            }
+        });
+    }
+
+    private static boolean isExplicitGcConcurrent() {
+        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        return jvm != null
+                && Boolean.parseBoolean(
+                        jvm.getVMOption("ExplicitGCInvokesConcurrent").getValue());
+    }
+
+    private static void pace(MemoryPoolMXBean oldGeneration) {
+        OldGenerationLimit limit = new OldGenerationLimit();
+        try {
+            while (true) {
+                if (limit.isExceededBy(oldGeneration.getUsage().getUsed())) {
+                    System.gc(); // blocks only this thread, until marking has finished
+                    limit.onCollected();
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) { // an uncaught exception would stop the node
+            LOG.warn("cannot read the heap's usage, so the node may use more memory: {}", e.toString());
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.dsfm.ratis.cli.node;
+
+import io.dsfm.ratis.application.host.JvmFlags;
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.node.DsfmNode;
+import io.dsfm.ratis.node.warmup.ClassArchive;
+import io.dsfm.ratis.node.warmup.Headroom;
+import io.dsfm.ratis.node.warmup.RestartTraining;
+import io.dsfm.ratis.node.warmup.Training;
+import io.dsfm.ratis.node.warmup.WarmUp;
+import io.dsfm.ratis.tls.NodeTls;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The steps that make a node fast: warming up its JVM, and creating the CDS archive for its next start.
+ *
+ * <p>Threading: any thread; the methods block.
+ */
+final class NodePreparation {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodePreparation.class);
+    private static final Duration WARM_UP = Duration.ofSeconds(1);
+    /** Shorter than the training of {@code dsfm prepare}, because it competes with the running node. */
+    private static final Duration TRAINING_LOAD = Duration.ofSeconds(10);
+
+    /** The shortest period of load in a warm-up before the node starts, when it competes with nothing. */
+    private static final Duration FIRST_LOAD = Duration.ofSeconds(1);
+
+    /** Bounds the delay of a node's start on an overloaded machine. */
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(30);
+
+    private NodePreparation() {}
+
+    static void warmUpFirst(NodeConfig config) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        BackgroundPreparation.warmUp(
+                () -> warmUp(config, FIRST_LOAD),
+                () -> System.nanoTime() - startNanos > FIRST_TIMEOUT.toNanos(),
+                "it is delaying the node's start");
+    }
+
+    /**
+     * Runs both steps beside a node that has started.
+     *
+     * @param arguments the options with which a training run finds the node's configuration
+     * @param isWarm whether {@link #warmUpFirst} has run
+     */
+    static void start(BackgroundPreparation background, DsfmNode node, List<String> arguments, boolean isWarm) {
+        NodeConfig config = node.config();
+        background.start(
+                new BackgroundPreparation.Node(node::isLeaderReady, node::isReady, node::isWaitingForLeader),
+                isWarm ? null : () -> warmUp(config, Duration.ZERO),
+                () -> createArchive(arguments, config.tls() != null));
+    }
+
+    /** Creates the CDS archive if one is enabled and is missing or outdated. */
+    private static void createArchive(List<String> config, boolean hasTls) throws InterruptedException {
+        Optional<ClassArchive> archive = ClassArchive.ofThisProgram();
+        if (archive.isEmpty()) {
+            return;
+        }
+        long startNanos = System.nanoTime();
+        try {
+            if (archive.get().makeIfMissing(training(config, hasTls, TRAINING_LOAD))) {
+                LOG.info(
+                        "created a CDS archive, so later starts with these jars are faster: tookMillis={}",
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+            }
+        } catch (IOException e) {
+            LOG.info(
+                    "could not create a CDS archive, so starts take longer: archive={}, {}",
+                    archive.get().file(),
+                    e.toString());
+        }
+    }
+
+    /** Whether this JDK's AOT cache stores method profiles, which makes training under load worthwhile. */
+    static boolean isProfiled() {
+        return Runtime.version().feature() >= JvmFlags.PROFILED_SINCE;
+    }
+
+    /** Describes the training run that fills the archive. {@code config} holds the arguments that select the configuration. */
+    static Training training(List<String> config, boolean hasTls, Duration load) {
+        Duration useful = isProfiled() ? load : Duration.ZERO;
+        List<String> command = new ArrayList<>(List.of(WarmUpCommand.NAME, "--load-millis=" + useful.toMillis()));
+        command.addAll(config);
+        return new Training(command, useful, hasTls);
+    }
+
+    /** Warms up this process, including TLS if it is configured. */
+    private static void warmUp(NodeConfig config, Duration load) throws ConfigException, InterruptedException {
+        if (!Headroom.ofThisProcess().fitsWarmUp()) {
+            LOG.info("skipping the warm-up because memory is short, so this node's first failover will be slower");
+            return;
+        }
+        NodeTls tls = NodeTls.load(config, "configuration");
+        try (QuietLogs quiet = QuietLogs.except(WarmUp.class.getPackageName())) {
+            WarmUp.run(scratch(), WARM_UP, load, tls == null ? null : tls.amongItself(config));
+        }
+    }
+
+    /** Runs the warm-up as an archive training, under load for the given time. Returns whether it succeeded. */
+    static boolean train(@Nullable NodeTls tls, Duration load) throws IOException, InterruptedException {
+        try (QuietLogs quiet = QuietLogs.except(WarmUp.class.getPackageName())) {
+            RestartTraining.run(scratch());
+            return WarmUp.train(scratch(), WARM_UP, load, tls) > 0;
+        }
+    }
+
+    private static Path scratch() {
+        return WarmUp.scratchOf(ProcessHandle.current());
+    }
+}

@@ -1,0 +1,91 @@
+package io.dsfm.ratis.cli.recovery;
+
+import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.cli.common.DurationConverter;
+import io.dsfm.ratis.cli.common.ShutdownHook;
+import io.dsfm.ratis.cli.connect.SubscriberCommand;
+import io.dsfm.ratis.network.http.HttpPort;
+import io.dsfm.ratis.stored.archive.Archive;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "archive",
+        description = {
+            "Streams the group's log, snapshots and jars to a directory or to S3.",
+            "Runs until it is stopped, and resumes after outages of the store or the group. Start a second archiver for availability: the one that starts last is active, and the other stands by.",
+            "Exits with 8 if the archive has another history, as after a restore or a reverted disk. With --deadline, exits with 4 if it cannot start in that time."
+        })
+public final class ArchiveCommand extends SubscriberCommand {
+
+    private static final Duration INTERVAL = Duration.ofHours(6);
+
+    @Parameters(paramLabel = "ARCHIVE", description = "A directory, or s3://BUCKET/PREFIX.")
+    private String location;
+
+    @Option(
+            names = "--retain",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Delete history that no restore within this time needs, such as 30d (default: keep all).")
+    private @Nullable Duration retain;
+
+    @Option(
+            names = "--snapshot-every",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Add a snapshot at least this often (default: 6h, or a quarter of --retain if that is less).")
+    private @Nullable Duration interval;
+
+    @Option(names = "--snapshot", description = "Add a new snapshot at the start.")
+    private boolean isSnapshotForced;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "SIZE",
+            defaultValue = "25MiB",
+            converter = ByteRate.Converter.class,
+            description = "The maximum bytes per second for snapshots; 0 for no limit (default: ${DEFAULT-VALUE}).")
+    private ByteRate rate;
+
+    @Option(
+            names = "--test-every",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description =
+                    "Test a restore to the end this often, such as 1d. It runs the archive's jars in another process (default: never).")
+    private @Nullable Duration testInterval;
+
+    @Option(names = "--once", description = "Exit when the archive has caught up.")
+    private boolean isOnce;
+
+    @Override
+    public Integer call() throws Exception {
+        Duration usual = retain == null ? INTERVAL : Collections.min(List.of(INTERVAL, retain.dividedBy(4)));
+        var policy = new SnapshotArchiver.Policy(interval == null ? usual : interval, retain, rate);
+        Archive archive = Archive.open(location);
+        RestoreTester tester = testInterval == null
+                ? null
+                : new RestoreTester(archive, testInterval, environment().getOrDefault("DSFM_JAVA_OPTS", ""));
+        Archiver archiver = new Archiver(archive, group, policy, isSnapshotForced, tester);
+        HttpPort port = listen(archiver::metrics, archiver::readiness);
+        ShutdownHook shutdown = isOnce ? null : stopOnSignal(archiver::stop, archiver::progress);
+        try (port;
+                shutdown) {
+            archiver.run(isOnce, isOnce ? group.deadline() : givenDeadline());
+        }
+        if (isOnce) {
+            if (tester != null && !tester.step(true)) {
+                printError("no restore was tested, because the last test passed " + Math.round(tester.ageSeconds())
+                        + " s ago");
+            }
+            print(location + " has caught up: " + archiver.progress());
+        }
+        return ExitCode.OK.code();
+    }
+}

@@ -1,0 +1,266 @@
+package io.dsfm.ratis.cli.recovery;
+
+import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.cli.recovery.ArchiveFeed.Source;
+import io.dsfm.ratis.core.EntryMark;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.proto.ArchivePosition;
+import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.archive.ArchiveHead;
+import io.dsfm.ratis.stored.archive.ChunkContent;
+import io.dsfm.ratis.stored.archive.LogChunk;
+import io.dsfm.ratis.stored.archive.NeededBuild;
+import io.dsfm.ratis.stored.backup.ArchiveSource;
+import io.dsfm.ratis.stored.backup.format.BackupEntry;
+import io.dsfm.ratis.stored.backup.format.BackupReader;
+import io.dsfm.ratis.stream.Lease;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends the group's committed log and its jars to an archive. A new archiver takes the lease, and the others stand by.
+ * The lease only avoids duplicate work: two active archivers write chunks that overlap and agree.
+ *
+ * <p>Threading: one thread; any thread may read the volatile fields.
+ */
+final class LogArchiver {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogArchiver.class);
+    private static final long LEASE_MILLIS = 2_500;
+    /** How long a gap must persist, since a node that is restarting may still have the entries. */
+    private static final long GAP_MILLIS = 10_000;
+
+    /** Empty until the archive is bound to a group. */
+    volatile String groupId = "";
+
+    volatile ArchiveHead head = ArchiveHead.NONE;
+    volatile boolean isActive;
+    final AtomicLong gaps = new AtomicLong();
+    final AtomicLong bytes = new AtomicLong();
+
+    private final Archive archive;
+    private final JarArchiver jars;
+    private final String expectedId;
+    private final String id = UUID.randomUUID() + ":";
+    private final Lease lease = new Lease(LEASE_MILLIS);
+    private String seenLease = "";
+    private long revision;
+    private long servedMillis;
+    private boolean hasWarnedOfOlderNode;
+
+    LogArchiver(Archive archive, String expectedId) {
+        this.archive = archive;
+        this.expectedId = expectedId;
+        jars = new JarArchiver(archive.jars());
+    }
+
+    /** Describes the end of the archive for the nodes. Any thread may call it. */
+    ArchivePosition.Builder position() {
+        EntryMark last = head.last();
+        return ArchivePosition.newBuilder()
+                .setLocation(archive.toString())
+                .setGroupIdentity(groupId)
+                .setIndex(last.index())
+                .setTerm(last.term())
+                .setTimestampNanos(last.timestampNanos())
+                .setEntryDigest(last.digest());
+    }
+
+    /** Archives up to one chunk. Returns whether more is waiting. */
+    boolean step(ArchiveFeed feed, long nowMillis) throws IOException, CommandException {
+        if (groupId.isEmpty()) {
+            bind(feed);
+        }
+        ArchiveHead stored = archive.head();
+        if (revision == 0 || !stored.lease().equals(seenLease)) {
+            seenLease = stored.lease();
+            lease.onRenewed(nowMillis);
+        }
+        if (!stored.lease().startsWith(id)) {
+            head = stored.index() >= head.index() ? stored : head;
+            jars.onStandby();
+            servedMillis = nowMillis;
+            if (revision > 0 && !lease.isFree(stored.lease(), nowMillis)) {
+                become(false);
+                return false;
+            }
+            head = archive.resumed(head);
+        }
+        Optional<Source> leader = feed.leader();
+        if (leader.isPresent() && feed.isForeign(leader.get())) {
+            throw otherHistory(groupId, leader.get());
+        }
+        // Nothing is written before the leader has compared its log with the archive.
+        if (revision == 0) {
+            if (head.index() > 0
+                    && leader.orElseThrow(feed::unavailable).asked().getIndex() == 0) {
+                return true;
+            }
+            archive.upgrade(groupId);
+        }
+        boolean isBehind = append(feed, nowMillis); // even without a leader, as a lone survivor may have more
+        Source leading = leader.orElseThrow(feed::unavailable);
+        Status status = leading.status();
+        if (head.index() >= Math.max(status.getAppliedIndex(), status.getReleasedIndex())
+                && status.getTerm() >= head.term()) {
+            head = head.through(leading.offer().getTimeMillis());
+        }
+        archive.write(head.leasedTo(id + ++revision));
+        become(true);
+        return isBehind;
+    }
+
+    private void bind(ArchiveFeed feed) throws IOException, CommandException {
+        String stored = archive.groupId();
+        Source leader = feed.leader().orElseThrow(feed::unavailable);
+        String running = leader.status().getGroupIdentity();
+        for (String wanted : List.of(stored, expectedId)) {
+            if (!wanted.isEmpty() && !wanted.equals(running)) {
+                throw otherHistory(wanted, leader);
+            }
+        }
+        if (stored.isEmpty()) {
+            archive.claim(running);
+        }
+        groupId = running;
+    }
+
+    private boolean append(ArchiveFeed feed, long nowMillis) throws IOException {
+        List<Source> sources = feed.sources();
+        Source nearest = sources.stream()
+                .min(Comparator.comparingLong(node -> node.offer().getPurgedIndex()))
+                .orElseThrow(feed::unavailable);
+        // A node that has the old entries but has stopped advancing must not hide a gap.
+        Source source = sources.stream()
+                .filter(node -> node.offer().getPurgedIndex() <= head.index()
+                        && (node.readyIndex() > head.index() || node.equals(sources.get(0))))
+                .findFirst()
+                .orElse(null);
+        if (source == null) {
+            source = nearest.offer().getPurgedIndex() > head.index() ? nearest : sources.get(0);
+            if (!trySkipTo(source.offer().getPurgedIndex(), nowMillis)) {
+                return false;
+            }
+        }
+        servedMillis = nowMillis;
+        byte[] content = feed.download(source, feed.request().setLog(true)).readAllBytes();
+        BackupReader reader = new BackupReader(new ByteArrayInputStream(content));
+        List<BackupEntry> entries = reader.entries();
+        if (!entries.isEmpty() && reader.header().id() == EntryMark.UNKNOWN) {
+            onUnlinked(source);
+        }
+        // Asked after the entries, so that it includes any jar that those entries activate.
+        List<String> present = feed.jarsOf(source);
+        jars.add(feed, present, head.index(), nowMillis);
+        for (BackupEntry entry : entries) {
+            Input.Activate activate = NeededBuild.activation(entry);
+            if (activate != null && !jars.hasJarOf(activate, feed, head.index())) {
+                onJarMissing(activate.to(), entry.index());
+            }
+        }
+        boolean isBehind = content.length >= ArchiveSource.CHUNK_BYTES;
+        if (!entries.isEmpty()) {
+            EntryMark last = ChunkContent.mark(entries.get(entries.size() - 1));
+            LogChunk chunk = new LogChunk(last.index(), head.index(), last.term(), last.timestampNanos());
+            archive.put(chunk.key(), compress(content));
+            head = head.after(chunk, last.digest());
+            bytes.addAndGet(content.length);
+            // Until the archive has caught up, its log may need a jar that every node has deleted.
+            if (!isBehind) {
+                jars.trim(feed, present, head.index());
+            }
+        }
+        return isBehind;
+    }
+
+    private void onUnlinked(Source source) {
+        if (head.last().digest() != EntryMark.UNKNOWN && !hasWarnedOfOlderNode) {
+            hasWarnedOfOlderNode = true;
+            LOG.warn(
+                    "a node runs an older DSFM version, which cannot prove that its log continues the archive; upgrade it, and run 'dsfm verify --replay': node={}",
+                    source.status().getNode());
+        }
+    }
+
+    /** The log is still archived, since the operator may have the jar. A new snapshot makes the end restorable without it. */
+    private void onJarMissing(int version, long index) throws IOException {
+        if (index > head.startIndex()) {
+            ArchiveHead marked = head.startingAt(index);
+            archive.write(marked.leasedTo(id + ++revision)); // before the chunk, so that a crash cannot hide it
+            head = marked;
+            gaps.incrementAndGet();
+            LOG.warn(
+                    "the archive has a gap, because no node has the jar of a version any more; starting again from a snapshot: version={}, index={}",
+                    version,
+                    index);
+        }
+    }
+
+    private boolean trySkipTo(long index, long nowMillis) {
+        if (head.throughMillis() > 0) {
+            if (nowMillis - servedMillis < GAP_MILLIS) {
+                return false;
+            }
+            gaps.incrementAndGet();
+            LOG.warn(
+                    "the archive has a gap, because the nodes compacted their logs; starting again from a snapshot: after={}, missingEntries={}",
+                    Instant.ofEpochMilli(head.throughMillis()),
+                    index - head.index());
+        }
+        head = new ArchiveHead(Math.max(index, head.startIndex()), EntryMark.at(index), head.throughMillis(), "");
+        return true;
+    }
+
+    private static byte[] compress(byte[] content) throws IOException {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(compressed, 1 << 16) {
+            {
+                def.setLevel(Deflater.BEST_SPEED);
+            }
+        }) {
+            out.write(content);
+        }
+        return compressed.toByteArray();
+    }
+
+    private void become(boolean active) {
+        if (isActive != active) {
+            LOG.info(
+                    "this archiver is {}: archive={}, index={}",
+                    active ? "active" : "the standby",
+                    archive,
+                    head.index());
+        }
+        isActive = active;
+    }
+
+    /** Gives up the lease, so that a standby takes over immediately. */
+    void stop() throws IOException {
+        if (isActive && archive.head().lease().startsWith(id)) {
+            archive.write(head.leasedTo(""));
+        }
+    }
+
+    private CommandException otherHistory(String wantedId, Source leader) {
+        return new CommandException(
+                ExitCode.OTHER_HISTORY,
+                "the group's history differs from the archived one, as after a restore or a reverted disk; archive it to a new location: archive="
+                        + archive + ", expected groupId=" + wantedId + ", found groupId="
+                        + leader.status().getGroupIdentity() + ", archivedIndex="
+                        + leader.asked().getIndex());
+    }
+}

@@ -1,0 +1,106 @@
+package io.dsfm.ratis.cli.recovery;
+
+import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.cli.common.ByteProgress;
+import io.dsfm.ratis.cli.common.ConfigOverrides;
+import io.dsfm.ratis.cli.common.DsfmCommand;
+import io.dsfm.ratis.cli.common.FailureReport;
+import io.dsfm.ratis.cli.common.MomentConverter;
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.PathText;
+import io.dsfm.ratis.node.StateMachineCatalog;
+import io.dsfm.ratis.node.preflight.VariantCheck;
+import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.backup.Restore;
+import io.dsfm.ratis.stored.backup.Restore.Restored;
+import io.dsfm.ratis.stored.backup.RestorePoint;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HexFormat;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "restore",
+        description = {
+            "Creates a node's data directory from a backup or an archive, for a new group.",
+            "The new group must have a different name. Restore the same backup, with the same --until, on at least a majority of its nodes before starting any of them.",
+            "The backup's log is executed on the first configured variant and checked against the released results."
+        })
+public final class RestoreCommand extends DsfmCommand {
+
+    private static final String STANDARD_INPUT = "-";
+    private static final int BUFFER_BYTES = 1 << 16;
+
+    @Parameters(paramLabel = "SOURCE", description = "A backup, '-' for standard input, or an archive.")
+    private String file;
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "FILE",
+            required = true,
+            description = "The configuration of the node in the new group.")
+    private Path configFile;
+
+    @Mixin
+    private ConfigOverrides overrides;
+
+    @Option(
+            names = "--until",
+            paramLabel = "SEQUENCE|TIME",
+            converter = MomentConverter.class,
+            description =
+                    "Restore the state after this input, or at a time such as 2026-12-24T18:00:00Z (default: the end of the backup).")
+    private RestorePoint until = RestorePoint.END;
+
+    @Override
+    public Integer call() throws Exception {
+        NodeConfig config = overrides.read(configFile);
+        VariantCheck.Chosen chosen = VariantCheck.choose(
+                config, configFile.toString(), StateMachineCatalog.load().providers());
+        Restore restore =
+                new Restore(config, configFile.toString(), chosen.full().get(0), chosen.shadows(), until);
+        try (InputStream backup = open()) {
+            report(config, restore.run(backup, Path.of(file)));
+            return ExitCode.OK.code();
+        } catch (NoSuchFileException e) {
+            throw new CommandException(ExitCode.USAGE, "no such file: " + e.getFile(), e);
+        } catch (IOException | InvalidPathException e) {
+            throw CommandException.failed(
+                    "the restore failed and was rolled back: file=" + file + ", " + FailureReport.describe(e), e);
+        }
+    }
+
+    private InputStream open() throws IOException, ConfigException {
+        InputStream stream = file.equals(STANDARD_INPUT)
+                ? program().input()
+                : Archive.isArchive(file)
+                        ? Archive.openWithRetries(file).backup(until, until)
+                        : Files.newInputStream(PathText.onCommandLine(file));
+        ByteProgress progress = new ByteProgress(err(), "read", System::nanoTime);
+        return new BufferedInputStream(progress.of(stream), BUFFER_BYTES);
+    }
+
+    private void report(NodeConfig config, Restored restored) {
+        HexFormat hex = HexFormat.of();
+        print(config.node() + " of group " + config.group() + " has the state of group "
+                + restored.origin().group() + ": sequence=" + restored.sequence() + ", time="
+                + Instant.ofEpochSecond(0, restored.timestampNanos()) + ", digest="
+                + hex.toHexDigits(restored.digest()));
+        if (config.members().size() > 1) {
+            print(
+                    "Before starting it, repeat this restore on at least a majority of the nodes. All must report the same digest, and the group id "
+                            + hex.toHexDigits(restored.identity()) + ".");
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.dsfm.ratis.cli.recovery;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dsfm.ratis.application.host.JvmFlags;
+import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.cli.Dsfm;
+import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
+import io.dsfm.ratis.support.disk.FileTree;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tests periodically that an archive restores to its end, by running {@code dsfm verify --replay --latest}. That is a
+ * process of its own, because the application and its state must not be able to stop the archiver. The time of the last
+ * good test is stored in the archive, so it outlives this process, and a standby knows it too.
+ *
+ * <p>Threading: one thread calls {@link #step}. Any thread may call the other methods.
+ */
+final class RestoreTester {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreTester.class);
+    private static final Duration RETRY = Duration.ofMinutes(10);
+    private static final Duration READ_INTERVAL = Duration.ofMinutes(1);
+    /** A test may take this long, or as long as the interval if that is more. */
+    private static final Duration TIMEOUT = Duration.ofHours(6);
+
+    private static final int REPORT_BYTES_MAX = 2_000;
+    /** The user's JVM options that the test needs too. Others, such as a debugger's port, would clash. */
+    private static final Pattern INHERITED =
+            Pattern.compile("-Xm[sx].*|-Xss.*|-XX:\\w*RAM.*|-D(?!com\\.sun\\.management).*");
+
+    private final Archive archive;
+    private final Duration interval;
+    private final List<String> userOptions;
+    private final long startedMillis = System.currentTimeMillis();
+    private volatile long testedMillis;
+    private volatile @Nullable Process running;
+    private long readMillis;
+    private long failedMillis;
+
+    /** {@code javaOptions} is the value of {@code DSFM_JAVA_OPTS}. */
+    RestoreTester(Archive archive, Duration interval, String javaOptions) {
+        this.archive = archive;
+        this.interval = interval;
+        userOptions = Pattern.compile("\\s+")
+                .splitAsStream(javaOptions)
+                .filter(INHERITED.asMatchPredicate())
+                .toList();
+    }
+
+    /** Runs a test if one is due, and returns whether it did. Throws with the exit code of {@code dsfm verify} if it fails. */
+    boolean step(boolean mayTest) throws IOException, CommandException, InterruptedException {
+        long nowMillis = System.currentTimeMillis();
+        if (nowMillis - readMillis >= shorter(READ_INTERVAL)) {
+            testedMillis = Math.max(testedMillis, stored(nowMillis));
+            readMillis = nowMillis;
+        }
+        if (!mayTest || nowMillis - testedMillis < interval.toMillis() || nowMillis - failedMillis < shorter(RETRY)) {
+            return false;
+        }
+        try {
+            test();
+        } catch (IOException | CommandException e) {
+            failedMillis = System.currentTimeMillis();
+            throw e;
+        }
+        testedMillis = System.currentTimeMillis();
+        archive.writeTested(testedMillis);
+        return true;
+    }
+
+    private long shorter(Duration other) {
+        return Math.min(interval.toMillis(), other.toMillis());
+    }
+
+    /** A time in the future comes from a wrong clock, and would put off all tests. */
+    private long stored(long nowMillis) throws IOException {
+        try {
+            long millis = archive.testedMillis();
+            return millis > nowMillis + READ_INTERVAL.toMillis() ? 0 : millis;
+        } catch (DamagedBackupException e) {
+            archive.writeTested(0);
+            return 0;
+        }
+    }
+
+    private void test() throws IOException, CommandException, InterruptedException {
+        Path scratch = Files.createTempDirectory("dsfm-restore-test");
+        Path output = scratch.resolve("output");
+        try {
+            Process process = new ProcessBuilder(command(scratch))
+                    .redirectErrorStream(true)
+                    .redirectOutput(output.toFile())
+                    .start();
+            running = process;
+            LOG.info("testing a restore: archive={}", archive);
+            Duration timeout = Collections.max(List.of(interval, TIMEOUT));
+            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new IOException("the test of a restore did not end within " + timeout.toHours() + " hours");
+            } else if (process.exitValue() != 0) {
+                throw new CommandException(
+                        exitCode(process.exitValue()),
+                        "the test of a restore failed: archive=" + archive + ", exitCode=" + process.exitValue() + ", "
+                                + report(output));
+            }
+            LOG.info("the test of a restore passed: archive={}", archive);
+        } finally {
+            stop();
+            FileTree.delete(scratch);
+        }
+    }
+
+    private List<String> command(Path scratch) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(JvmFlags.required(Runtime.version().feature()));
+        command.addAll(JvmFlags.ofApplication());
+        command.addAll(userOptions);
+        command.addAll(List.of("-XX:+UseSerialGC", "-Djava.io.tmpdir=" + scratch, "-cp", JvmFlags.classPath()));
+        command.addAll(List.of(Dsfm.class.getName(), "verify", "--replay", "--latest", archive.toString()));
+        return command;
+    }
+
+    private static ExitCode exitCode(int code) {
+        return Stream.of(ExitCode.DAMAGED_DATA, ExitCode.DIVERGENCE)
+                .filter(known -> known.code() == code)
+                .findFirst()
+                .orElse(ExitCode.FAILED);
+    }
+
+    /** Returns the end of the test's output, as one line. */
+    private static String report(Path output) throws IOException {
+        try (InputStream in = Files.newInputStream(output)) {
+            in.skipNBytes(Math.max(0, Files.size(output) - REPORT_BYTES_MAX));
+            return new String(in.readAllBytes(), UTF_8).strip().replaceAll("\\s*\\R\\s*", " | ");
+        }
+    }
+
+    /** Ends a test that is running. */
+    void stop() {
+        Process process = running;
+        if (process != null) {
+            process.destroyForcibly();
+        }
+    }
+
+    /** Returns the age of the last good test, or else of this archiver. */
+    double ageSeconds() {
+        return Math.max(0, System.currentTimeMillis() - (testedMillis == 0 ? startedMillis : testedMillis)) / 1e3;
+    }
+
+    Duration interval() {
+        return interval;
+    }
+}

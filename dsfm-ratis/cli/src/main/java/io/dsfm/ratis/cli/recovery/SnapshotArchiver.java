@@ -1,0 +1,226 @@
+package io.dsfm.ratis.cli.recovery;
+
+import io.dsfm.ratis.cli.recovery.ArchiveFeed.Source;
+import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.proto.BackupRequest;
+import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.archive.ArchiveHead;
+import io.dsfm.ratis.stored.archive.ArchivedSnapshot;
+import io.dsfm.ratis.stored.archive.SnapshotStart;
+import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds snapshots to an archive, and deletes the history that has expired.
+ *
+ * <p>Threading: its own thread, so that a large snapshot does not hold up the log. Any thread may call the getters.
+ */
+final class SnapshotArchiver {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotArchiver.class);
+    private static final long LOG_BYTES_MIN = 256 << 20;
+    /** A snapshot is due once the log after the last one is this many times as large. */
+    private static final int LOG_PER_SNAPSHOT = 4;
+
+    private static final long LIST_MILLIS = 60_000;
+
+    private final Archive archive;
+    private final LogArchiver log;
+    private final LogWait logWait;
+    private final Policy policy;
+    private volatile List<ArchivedSnapshot> snapshots = List.of();
+    private volatile long oldestMillis;
+    /** The end of the last part of the log that was written, but is gone. */
+    private volatile long holeIndex;
+
+    private long listedMillis;
+    private long dueBytes = LOG_BYTES_MIN;
+    private long deletedIndex;
+    private boolean isForced;
+
+    /** {@code retain} is null to keep everything. */
+    record Policy(Duration interval, @Nullable Duration retain, ByteRate rate) {}
+
+    /**
+     * Waits until the archived log reaches an entry. A snapshot ahead of the log could stay so for ever if the site is
+     * lost, and nothing would tie it to the archive's history.
+     */
+    interface LogWait {
+        void await(long index) throws IOException;
+    }
+
+    private enum Choice {
+        OLDEST,
+        NEWEST,
+        NEW
+    }
+
+    SnapshotArchiver(Archive archive, LogArchiver log, LogWait logWait, Policy policy, boolean isForced) {
+        this.logWait = logWait;
+        this.archive = archive;
+        this.log = log;
+        this.policy = policy;
+        this.isForced = isForced;
+    }
+
+    /** Whether the log continues from a snapshot to its end. */
+    boolean isRestorable() {
+        return snapshots.stream().anyMatch(snapshot -> snapshot.index() >= startIndex());
+    }
+
+    private long startIndex() {
+        return Math.max(log.head.startIndex(), holeIndex);
+    }
+
+    /** The log time of the oldest data in the archive; 0 if it is unknown. */
+    long oldestMillis() {
+        return oldestMillis;
+    }
+
+    /** Ages are measured from the archive's end, so nothing expires while the group is down. */
+    void step(ArchiveFeed feed, boolean mayWrite) throws IOException {
+        ArchiveHead head = log.head;
+        long nowMillis = Math.min(head.throughMillis(), System.currentTimeMillis());
+        if (nowMillis - listedMillis > (isRestorable() && oldestMillis > 0 ? LIST_MILLIS : 0)) {
+            list();
+        }
+        if (!mayWrite || feed.leader().isEmpty()) {
+            return;
+        }
+        Source source = source(feed);
+        if (!isRestorable() && !copy(feed, source, Choice.OLDEST) && !copy(feed, source, Choice.NEWEST)) {
+            copy(feed, source, Choice.NEW);
+            return;
+        }
+        ArchivedSnapshot newest = snapshots.get(snapshots.size() - 1);
+        boolean isOld = nowMillis - Math.max(oldestMillis, millis(newest)) >= policy.interval.toMillis();
+        if (isForced || (isOld && head.index() > newest.index() && oldestMillis > 0)) {
+            isForced &= !copy(feed, source, Choice.NEW);
+        } else if (log.bytes.get() >= dueBytes && source.status().getSnapshotIndex() > newest.index()) {
+            if (!copy(feed, source, Choice.NEWEST)) {
+                copy(feed, source, Choice.NEW);
+            }
+        }
+        Duration retain = policy.retain;
+        ArchivedSnapshot oldestNeeded = snapshots.stream()
+                .filter(snapshot -> retain != null
+                        && millis(snapshot) <= nowMillis - retain.toMillis()
+                        && snapshot.index() <= head.index())
+                .reduce((older, newer) -> newer)
+                .orElse(null);
+        if (oldestNeeded != null && oldestNeeded.index() > deletedIndex) {
+            archive.deleteBefore(oldestNeeded);
+            deletedIndex = oldestNeeded.index();
+            LOG.info("deleted the history before {}", oldestNeeded);
+            list();
+        }
+    }
+
+    /** Prefers a follower that has caught up. */
+    private Source source(ArchiveFeed feed) throws IOException {
+        Source leader = feed.leader().orElseThrow(feed::unavailable);
+        long neededIndex = Math.max(startIndex(), leader.readyIndex() - BackupSource.BEHIND_MAX);
+        return feed.sources().stream()
+                .filter(node -> !node.status().getLeaderReady()
+                        && node.status().getReady()
+                        && node.status().getSnapshotTrouble().isEmpty()
+                        && node.readyIndex() >= neededIndex)
+                .findFirst()
+                .orElse(leader);
+    }
+
+    /** Copies one of the node's snapshots. Returns false if a restore to the archive's end could not start from it. */
+    private boolean copy(ArchiveFeed feed, Source source, Choice choice) throws IOException {
+        try (NodeClient client = feed.connect(source)) {
+            // A download that waits for long times out, so wait before it starts if possible.
+            if (choice == Choice.NEW) {
+                logWait.await(
+                        client.onProgress(progress -> true).snapshot().join().getIndex());
+            } else if (choice == Choice.NEWEST) {
+                logWait.await(source.status().getSnapshotIndex());
+            }
+            BackupRequest.Builder request = feed.request().setSnapshot(true).setFromOldest(choice == Choice.OLDEST);
+            InputStream in = new BufferedInputStream(new BackupDownload(client, client.backup(request), policy.rate));
+            SnapshotStart start = SnapshotStart.peek(in);
+            ArchivedSnapshot snapshot = start.snapshot();
+            logWait.await(snapshot.index());
+            if (snapshot.index() < startIndex() || !isUsable(start, choice)) {
+                return false;
+            }
+            long sizeBytes = Math.max(0, start.header().snapshotBytes());
+            LOG.info(
+                    "archiving a snapshot of {}: from={}, sizeBytes={}",
+                    snapshot,
+                    source.status().getNode(),
+                    sizeBytes);
+            archive.store().put(snapshot.key(), in, sizeBytes);
+            dueBytes = log.bytes.get() + Math.max(LOG_BYTES_MIN, LOG_PER_SNAPSHOT * sizeBytes);
+        }
+        list();
+        return true;
+    }
+
+    /** Whether the archive has the snapshot's jar. Throws if no other snapshot would do either. */
+    private boolean isUsable(SnapshotStart start, Choice choice) throws IOException {
+        if (isContradicted(start)) {
+            throw new IOException("the node's snapshot is from another history than the archived log");
+        }
+        boolean hasJar = archive.jars().hasJarOf(start);
+        if (!hasJar && choice == Choice.NEW) {
+            throw new IOException("the jar of the running version is not archived: version="
+                    + start.needed().version());
+        }
+        return hasJar;
+    }
+
+    private boolean isContradicted(SnapshotStart start) throws IOException {
+        try {
+            return archive.contradicts(start.last());
+        } catch (DamagedBackupException e) {
+            return false; // a damaged log needs a new snapshot all the more
+        }
+    }
+
+    private void list() throws IOException {
+        ArchiveHead head = log.head; // first, so that the listings include all that it promises
+        List<ArchivedSnapshot> listed = archive.snapshots();
+        if (!listed.isEmpty()) {
+            findHole(Math.max(listed.get(listed.size() - 1).index(), startIndex()), head);
+        }
+        snapshots = listed;
+        listedMillis = log.head.throughMillis();
+        oldestMillis = LongStream.concat(
+                        snapshots.stream()
+                                .filter(snapshot -> snapshot.index() > 0)
+                                .mapToLong(SnapshotArchiver::millis),
+                        archive.chunks(0, first -> true).stream()
+                                .mapToLong(chunk -> TimeUnit.NANOSECONDS.toMillis(chunk.timestampNanos())))
+                .min()
+                .orElse(0);
+    }
+
+    /** Notices objects that something else has deleted, such as a bucket's lifecycle rule. */
+    private void findHole(long afterIndex, ArchiveHead head) throws IOException {
+        long index = afterIndex < head.index() ? archive.completeAfter(afterIndex, head.index()) : afterIndex;
+        if (index > afterIndex) {
+            holeIndex = index;
+            log.gaps.incrementAndGet();
+            LOG.warn(
+                    "the archive has a gap, because objects of its log are missing; starting again from a snapshot: index={}",
+                    index);
+        }
+    }
+
+    private static long millis(ArchivedSnapshot snapshot) {
+        return TimeUnit.NANOSECONDS.toMillis(snapshot.timestampNanos());
+    }
+}
