@@ -106,12 +106,11 @@ final class SideEffectsPageIT {
         assertThat(callsBeforeRestore).isGreaterThanOrEqualTo(2);
 
         try (EmbeddedNode node = WorkerIT.startRestored(node("restored", directory), PAYOUTS, backup.toByteArray());
-                GroupClient client = connect(node)) {
-            pay(client, "after the restore"); // first, so that the node knows where its results start
+                GroupClient client = connect(node);
+                ResultStream stream = follow(node)) {
+            pay(client, "after the restore");
 
-            try (ResultStream stream = follow(node)) {
-                settleTwo(node.streamOptions().from(StreamOptions.OLDEST).build(), directory.resolve("new"), stream);
-            }
+            settleTwo(node.streamOptions().from(StreamOptions.OLDEST).build(), directory.resolve("new"), stream);
             byte[] contradiction = CODEC.encode(
                     "Settle", Settlement.newBuilder().setId(1).setPaid(false).build());
             assertThat(client.submit(contradiction).join().reply()).asString().contains("contradicts");

@@ -322,6 +322,14 @@ public final class StreamAgent implements Runnable {
         return true;
     }
 
+    /** Takes all that was queued before now, since a restore among it decides where the stream starts and ends. */
+    private void takeWaitingResults() {
+        boolean isMore = true;
+        for (int taken = 0; isMore && taken <= StreamQueue.RESULTS_MAX; taken += RESULTS_PER_TURN) {
+            isMore = takeResults();
+        }
+    }
+
     private void take(Outcome outcome) {
         Response response = outcome.response();
         if (response == null) {
@@ -414,6 +422,7 @@ public final class StreamAgent implements Runnable {
             reject(request, sink, reason, problem);
             return;
         }
+        takeWaitingResults();
         oldest = store.oldest();
         long from = request.getFromOldest()
                 ? store.oldest()

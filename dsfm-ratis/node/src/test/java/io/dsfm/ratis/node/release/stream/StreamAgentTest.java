@@ -1,5 +1,8 @@
 package io.dsfm.ratis.node.release.stream;
 
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -21,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node's stream under subscribers that take its thread's time. */
+/** The order in which a node's stream takes results and serves subscribers. */
 @Timeout(60)
 final class StreamAgentTest {
 
@@ -78,6 +81,36 @@ final class StreamAgentTest {
         assertThat(ended).isEmpty();
         assertThat(stream.oldest()).isEqualTo(1);
         assertThat(stream.newest()).isGreaterThan((long) SUBSCRIBERS * RESULTS_EACH);
+    }
+
+    /** The thread finds both the restore and the subscription waiting, as it does when a restored node has just started. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSubscriptionThatFollowsARestoreStartsAfterTheRestoredState(boolean isFromOldest) throws Exception {
+        StreamAgent stream = new StreamAgent(CONFIG, directory, () -> 0L);
+        CompletableFuture<Subscribed> confirmed = new CompletableFuture<>();
+        stream.onRestored(4, Digest64.EMPTY);
+        stream.subscribe(Subscribe.newBuilder().setFromOldest(isFromOldest).build(), new StreamSink() {
+            @Override
+            public void onSubscribed(Subscribed subscribed) {
+                confirmed.complete(subscribed);
+            }
+
+            @Override
+            public void onResults(long id, ByteString records, long throughSequence, long chainDigest) {}
+
+            @Override
+            public void onEnded(StreamEnded end) {
+                confirmed.completeExceptionally(new AssertionError(end));
+            }
+        });
+
+        stream.start();
+        try {
+            assertThat(confirmed.get().getFirstSequence()).isEqualTo(5);
+        } finally {
+            stream.stop();
+        }
     }
 
     private void commit(StreamAgent stream, int results) {
