@@ -12,8 +12,8 @@ import io.dsfm.ratis.node.NodeFailedException;
 import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.stored.backup.RestoreException;
 import io.dsfm.ratis.stored.replay.ReplayException;
+import io.dsfm.ratis.support.disk.DiskFault;
 import java.io.PrintWriter;
-import java.nio.file.FileSystemException;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -129,9 +129,6 @@ public final class FailureReport {
 
     /** Returns the message, with the exception's name if the message is only a path. */
     public static String describe(Exception failure) {
-        boolean isPath = failure instanceof FileSystemException file
-                && file.getClass() != FileSystemException.class
-                && file.getReason() == null;
-        return isPath || failure.getMessage() == null ? failure.toString() : failure.getMessage();
+        return DiskFault.describe(failure);
     }
 }

@@ -36,6 +36,14 @@ public final class DiskFault {
         return what + (isFull(failure) ? ": the disk is full" : "") + (what.contains(reason) ? "" : ": " + reason);
     }
 
+    /** Returns the message, with the exception's name if the message is only a path. */
+    public static String describe(Exception failure) {
+        boolean isPath = failure instanceof FileSystemException file
+                && file.getClass() != FileSystemException.class
+                && file.getReason() == null;
+        return isPath || failure.getMessage() == null ? failure.toString() : failure.getMessage();
+    }
+
     public static Throwable rootCause(Throwable failure) {
         return causes(failure).reduce((outer, inner) -> inner).orElseThrow();
     }
