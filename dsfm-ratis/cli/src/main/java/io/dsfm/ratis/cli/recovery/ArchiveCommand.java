@@ -1,14 +1,20 @@
 package io.dsfm.ratis.cli.recovery;
 
+import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.cli.Dsfm;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.DurationConverter;
 import io.dsfm.ratis.cli.common.ShutdownHook;
+import io.dsfm.ratis.cli.connect.NodeAddress;
 import io.dsfm.ratis.cli.connect.SubscriberCommand;
+import io.dsfm.ratis.cli.recovery.ArchiverException.Kind;
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.network.http.HttpPort;
 import io.dsfm.ratis.stored.archive.Archive;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,6 +30,8 @@ import picocli.CommandLine.Parameters;
 public final class ArchiveCommand extends SubscriberCommand {
 
     private static final Duration INTERVAL = Duration.ofHours(6);
+    /** History is deleted up to a snapshot, so it outlives {@code --retain} by up to one interval. */
+    private static final int SNAPSHOTS_PER_RETENTION = 4;
 
     @Parameters(paramLabel = "ARCHIVE", description = "A directory, or s3://BUCKET/PREFIX.")
     private String location;
@@ -49,7 +57,7 @@ public final class ArchiveCommand extends SubscriberCommand {
             names = "--rate",
             paramLabel = "SIZE",
             defaultValue = "25MiB",
-            converter = ByteRate.Converter.class,
+            converter = ByteRateConverter.class,
             description = "The maximum bytes per second for snapshots; 0 for no limit (default: ${DEFAULT-VALUE}).")
     private ByteRate rate;
 
@@ -66,26 +74,70 @@ public final class ArchiveCommand extends SubscriberCommand {
 
     @Override
     public Integer call() throws Exception {
-        Duration usual = retain == null ? INTERVAL : Collections.min(List.of(INTERVAL, retain.dividedBy(4)));
-        var policy = new SnapshotArchiver.Policy(interval == null ? usual : interval, retain, rate);
-        Archive archive = Archive.open(location);
-        RestoreTester tester = testInterval == null
-                ? null
-                : new RestoreTester(archive, testInterval, environment().getOrDefault("DSFM_JAVA_OPTS", ""));
-        Archiver archiver = new Archiver(archive, group, policy, isSnapshotForced, tester);
-        HttpPort port = listen(archiver::metrics, archiver::readiness);
+        try {
+            archive(Archive.open(location));
+            return ExitCode.OK.code();
+        } catch (ArchiverException e) {
+            throw new CommandException(exitCode(e.kind()), String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void archive(Archive archive) throws Exception {
+        RestoreTester tester = tester(archive);
+        List<HostPort> nodes = group.nodes().stream().map(NodeAddress::address).toList();
+        SnapshotPolicy policy = new SnapshotPolicy(snapshotInterval(), retain, rate, isSnapshotForced);
+        Archiver archiver = new Archiver(archive, group.connector(), nodes, group.groupId(), policy, tester);
+        ArchivePages pages = new ArchivePages(archive, archiver, tester);
+        HttpPort port = listen(pages::metrics, pages::readiness);
         ShutdownHook shutdown = isOnce ? null : stopOnSignal(archiver::stop, archiver::progress);
         try (port;
                 shutdown) {
             archiver.run(isOnce, isOnce ? group.deadline() : givenDeadline());
         }
         if (isOnce) {
-            if (tester != null && !tester.step(true)) {
-                printError("no restore was tested, because the last test passed " + Math.round(tester.ageSeconds())
-                        + " s ago");
+            if (tester != null) {
+                testOnce(tester);
             }
             print(location + " has caught up: " + archiver.progress());
         }
-        return ExitCode.OK.code();
+    }
+
+    private Duration snapshotInterval() {
+        if (interval != null) {
+            return interval;
+        }
+        if (retain == null) {
+            return INTERVAL;
+        }
+        return Collections.min(List.of(INTERVAL, retain.dividedBy(SNAPSHOTS_PER_RETENTION)));
+    }
+
+    private @Nullable RestoreTester tester(Archive archive) {
+        if (testInterval == null) {
+            return null;
+        }
+        RestoreTester.Program verify = new RestoreTester.Program(
+                List.of(Dsfm.class.getName(), "verify", "--replay", "--latest", archive.toString()),
+                Map.of(ExitCode.DAMAGED_DATA.code(), Kind.DAMAGED, ExitCode.DIVERGENCE.code(), Kind.DIVERGENCE));
+        return new RestoreTester(archive, testInterval, verify, environment().getOrDefault("DSFM_JAVA_OPTS", ""));
+    }
+
+    private void testOnce(RestoreTester tester) throws Exception {
+        boolean hasTested = tester.step(true);
+        if (!hasTested) {
+            printError(
+                    "no restore was tested, because the last test passed " + Math.round(tester.ageSeconds()) + " s ago");
+        }
+    }
+
+    private static ExitCode exitCode(Kind kind) {
+        return switch (kind) {
+            case OTHER_HISTORY -> ExitCode.OTHER_HISTORY;
+            case DAMAGED -> ExitCode.DAMAGED_DATA;
+            case DIVERGENCE -> ExitCode.DIVERGENCE;
+            case NOT_PERMITTED -> ExitCode.NOT_PERMITTED;
+            case UNREACHABLE -> ExitCode.UNREACHABLE;
+            case FAILED -> ExitCode.FAILED;
+        };
     }
 }

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.cli.recovery;
 
-import io.dsfm.ratis.cli.connect.NodeAddress;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.NodeConnector;
 import io.dsfm.ratis.config.HostPort;
@@ -86,7 +85,7 @@ final class ArchiveFeed implements AutoCloseable {
                 sources.put(address, new Source(address, client, request.getArchive(), offer));
                 offer.getStatus()
                         .getMembersList()
-                        .forEach(member -> watch(NodeAddress.of(member).address()));
+                        .forEach(member -> watch(HostPort.parse(member.getClientAddress())));
                 Thread.sleep(POLL_MILLIS);
             }
         } catch (IOException | ExecutionException | RuntimeException e) {
@@ -145,7 +144,7 @@ final class ArchiveFeed implements AutoCloseable {
     }
 
     InputStream download(Source source, BackupRequest.Builder request) throws IOException {
-        return new BackupDownload(source.client, source.client.backup(request), new ByteRate(0));
+        return new BackupDownload(source.client, source.client.backup(request), ByteRate.UNLIMITED);
     }
 
     /** Opens another connection, for a long transfer. */

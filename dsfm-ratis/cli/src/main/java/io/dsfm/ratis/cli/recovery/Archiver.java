@@ -1,23 +1,21 @@
 package io.dsfm.ratis.cli.recovery;
 
-import io.dsfm.ratis.cli.CommandException;
-import io.dsfm.ratis.cli.ExitCode;
-import io.dsfm.ratis.cli.common.FailureReport;
-import io.dsfm.ratis.cli.common.MetricsPage;
-import io.dsfm.ratis.cli.connect.GroupOptions;
+import io.dsfm.ratis.cli.recovery.ArchiverException.Kind;
 import io.dsfm.ratis.client.GroupClientException;
+import io.dsfm.ratis.client.NodeConnector;
 import io.dsfm.ratis.client.RefusedException;
-import io.dsfm.ratis.config.ConfigException;
-import io.dsfm.ratis.network.http.HttpReply;
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.ArchivePosition;
 import io.dsfm.ratis.stored.archive.Archive;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
+import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -31,13 +29,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: one thread calls {@link #run}. Any thread may call the other methods.
  */
-final class Archiver {
+public final class Archiver {
 
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final long STEP_MILLIS = 1_000;
     private static final long RETRY_MILLIS = 250;
     private static final long SNAPSHOT_RETRY_MILLIS_MAX = 300_000;
     private static final long WARN_MILLIS = 30_000;
+    /** An archive that lags this much is reported as not current. */
+    private static final long LAG_MILLIS_MAX = 30_000;
     /** Failures that last less than this, such as an election, are not logged. */
     private static final long QUIET_MILLIS = 3_000;
 
@@ -54,19 +54,26 @@ final class Archiver {
     /** Whether one thread does all the work, because the archiver ends when it has caught up. */
     private volatile boolean isSingleThreaded;
 
-    Archiver(
+    /**
+     * Creates an archiver, which starts to poll the nodes at once.
+     *
+     * @param nodes the addresses to start with; the other members are learned from these nodes
+     * @param expectedId the id that the group must have; empty for any
+     * @param tester null to test no restores
+     */
+    public Archiver(
             Archive archive,
-            GroupOptions group,
-            SnapshotArchiver.Policy policy,
-            boolean isSnapshotForced,
-            @Nullable RestoreTester tester)
-            throws ConfigException {
+            NodeConnector connector,
+            List<HostPort> nodes,
+            String expectedId,
+            SnapshotPolicy policy,
+            @Nullable RestoreTester tester) {
         this.archive = archive;
-        log = new LogArchiver(archive, group.groupId());
-        snapshots = new SnapshotArchiver(archive, log, this::awaitLog, policy, isSnapshotForced);
+        log = new LogArchiver(archive, expectedId);
+        snapshots = new SnapshotArchiver(archive, log, this::awaitLog, policy);
         this.tester = tester;
-        feed = new ArchiveFeed(group.connector(), this::position);
-        group.nodes().forEach(node -> feed.watch(node.address()));
+        feed = new ArchiveFeed(connector, this::position);
+        nodes.forEach(feed::watch);
     }
 
     private ArchivePosition position() {
@@ -84,7 +91,7 @@ final class Archiver {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();
-        } catch (CommandException e) {
+        } catch (ArchiverException e) {
             throw new IOException(e.getMessage(), e); // the next step of the log ends the archiver
         }
     }
@@ -95,7 +102,7 @@ final class Archiver {
      * @param isOnce whether to return once the archive has all that was acknowledged before this call
      * @param deadline how long failures may last at the start, or at any time with {@code isOnce}; null for no limit
      */
-    void run(boolean isOnce, @Nullable Duration deadline) throws CommandException, InterruptedException {
+    public void run(boolean isOnce, @Nullable Duration deadline) throws ArchiverException, InterruptedException {
         isSingleThreaded = isOnce;
         if (!isOnce) {
             Daemons.start("dsfm-archive-snapshots", this::archiveSnapshots);
@@ -140,7 +147,7 @@ final class Archiver {
                     dueMillis = millis() + RETRY_MILLIS;
                     if (millis() - warnMillis >= 0) {
                         warnMillis = millis() + WARN_MILLIS;
-                        LOG.warn("archiving failed, retrying: archive={}, {}", archive, FailureReport.describe(e));
+                        LOG.warn("archiving failed, retrying: archive={}, {}", archive, DiskFault.describe(e));
                     }
                 }
             }
@@ -152,23 +159,25 @@ final class Archiver {
         }
     }
 
-    private void requireRetriable(Exception failure, boolean isOverdue) throws CommandException {
+    private void requireRetriable(Exception failure, boolean isOverdue) throws ArchiverException {
         if (failure instanceof DamagedBackupException) {
-            throw new CommandException(
-                    ExitCode.DAMAGED_DATA,
-                    "cannot archive to " + archive + ": " + failure.getMessage()
-                            + "; run it with --snapshot to start a new restorable range",
-                    failure);
+            String remedy = "; run it with --snapshot to start a new restorable range";
+            throw cannotArchive(Kind.DAMAGED, failure.getMessage() + remedy, failure);
         }
-        boolean isDenied = failure.getCause() instanceof RefusedException refused
-                && refused.reason() == RefusedException.Reason.NOT_PERMITTED;
-        if (isDenied || isOverdue || failure instanceof FileSystemException) {
-            throw new CommandException(
-                    isDenied ? ExitCode.NOT_PERMITTED : isOverdue ? ExitCode.UNREACHABLE : ExitCode.FAILED,
-                    "cannot archive to " + archive + ": "
-                            + (isDenied ? failure.getCause().getMessage() : FailureReport.describe(failure)),
-                    failure);
+        if (failure.getCause() instanceof RefusedException refused
+                && refused.reason() == RefusedException.Reason.NOT_PERMITTED) {
+            throw cannotArchive(Kind.NOT_PERMITTED, String.valueOf(refused.getMessage()), failure);
         }
+        if (isOverdue) {
+            throw cannotArchive(Kind.UNREACHABLE, DiskFault.describe(failure), failure);
+        }
+        if (failure instanceof FileSystemException) { // how a store says that a retry is unlikely to help
+            throw cannotArchive(Kind.FAILED, DiskFault.describe(failure), failure);
+        }
+    }
+
+    private ArchiverException cannotArchive(Kind kind, String reason, Exception cause) {
+        return new ArchiverException(kind, "cannot archive to " + archive + ": " + reason, cause);
     }
 
     private void archiveSnapshots() {
@@ -181,7 +190,7 @@ final class Archiver {
                     errors.incrementAndGet();
                     pauseMillis = Math.min(SNAPSHOT_RETRY_MILLIS_MAX, 2 * pauseMillis + STEP_MILLIS);
                     LOG.warn(
-                            "cannot add a snapshot or delete expired history, retrying: {}", FailureReport.describe(e));
+                            "cannot add a snapshot or delete expired history, retrying: {}", DiskFault.describe(e));
                 }
             }
         } catch (InterruptedException e) {
@@ -197,11 +206,11 @@ final class Archiver {
                         periodic.step(log.isActive && snapshots.isRestorable());
                     }
                     pauseMillis = RETRY_MILLIS;
-                } catch (IOException | CommandException | RuntimeException e) {
+                } catch (IOException | ArchiverException | RuntimeException e) {
                     pauseMillis = WARN_MILLIS;
                     if (stopped.getCount() > 0) {
                         errors.incrementAndGet();
-                        LOG.warn("the archive is not known to be restorable: {}", FailureReport.describe(e));
+                        LOG.warn("the archive is not known to be restorable: {}", DiskFault.describe(e));
                     }
                 }
             }
@@ -210,41 +219,23 @@ final class Archiver {
         }
     }
 
-    void stop() {
+    /** Makes {@link #run} return, and ends any test of a restore. */
+    public void stop() {
         stopped.countDown();
         if (tester != null) {
             tester.stop();
         }
     }
 
-    String progress() {
+    /** Describes the end of the archived log. */
+    public String progress() {
         return "index=" + log.head.index() + ", through=" + Instant.ofEpochMilli(log.head.throughMillis());
     }
 
-    HttpReply readiness() {
-        boolean isReady = snapshots.isRestorable() && System.currentTimeMillis() - restorableMillis < WARN_MILLIS;
-        return HttpReply.text(
-                isReady ? 200 : 503, !isReady ? "the archive lags; see the log" : log.isActive ? "active" : "standby");
-    }
-
-    String metrics() {
-        long nowMillis = System.currentTimeMillis();
-        MetricsPage page = new MetricsPage("dsfm_archive_", "archive", archive.toString())
-                .add("active", "1 if this archiver holds the lease.", log.isActive ? 1 : 0)
-                .add(
-                        "lag_seconds",
-                        "Age of the last moment that can be restored.",
-                        Math.max(0, nowMillis - restorableMillis) / 1e3)
-                .add("gaps_total", "Times that this archiver started again from a snapshot.", log.gaps.get())
-                .add("errors_total", "Failed attempts to archive.", errors.get());
-        if (tester != null) {
-            page.add("restore_test_age_seconds", "Age of the last successful test of a restore.", tester.ageSeconds());
-            page.add(
-                    "restore_test_interval_seconds",
-                    "The interval between tests of a restore.",
-                    tester.interval().toMillis() / 1e3);
-        }
-        return page.toString();
+    public ArchiverStatus status() {
+        long lagMillis = Math.max(0, System.currentTimeMillis() - restorableMillis);
+        boolean isCurrent = snapshots.isRestorable() && lagMillis < LAG_MILLIS_MAX;
+        return new ArchiverStatus(log.isActive, isCurrent, lagMillis, log.gaps.get(), errors.get());
     }
 
     private static long millis() {

@@ -61,7 +61,7 @@ public final class BackupCommand extends GroupCommand {
             names = "--rate",
             paramLabel = "SIZE",
             defaultValue = "25MiB",
-            converter = ByteRate.Converter.class,
+            converter = ByteRateConverter.class,
             description =
                     "The maximum bytes per second, to leave disk and CPU for clients; 0 for no limit (default: ${DEFAULT-VALUE}).")
     private ByteRate rate;

@@ -11,17 +11,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /** Reads a backup, or a part for an archive, from a node. A failure's cause is the client's exception. */
-final class BackupDownload extends InputStream {
+public final class BackupDownload extends InputStream {
 
     /** The timeout for each piece. It is long because the source node may have to catch up first. */
-    static final Duration PIECE_TIMEOUT = Duration.ofSeconds(30);
+    public static final Duration PIECE_TIMEOUT = Duration.ofSeconds(30);
+
+    /** A follower that lags by more entries than this might not catch up before the request times out. */
+    public static final long BEHIND_MAX = 10_000;
 
     private final NodeClient client;
     private final ByteRate.Pace pace;
     private BackupPiece piece;
     private InputStream data;
 
-    BackupDownload(NodeClient client, CompletableFuture<BackupPiece> first, ByteRate rate) throws IOException {
+    public BackupDownload(NodeClient client, CompletableFuture<BackupPiece> first, ByteRate rate) throws IOException {
         this.client = client;
         pace = rate.new Pace(System::nanoTime);
         piece = await(first);

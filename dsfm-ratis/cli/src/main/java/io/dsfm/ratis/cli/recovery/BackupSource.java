@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 record BackupSource(NodeAddress node, long throughIndex, String notice) {
 
-    /** A follower that lags by more entries than this might not catch up before the request times out. */
-    static final long BEHIND_MAX = 10_000;
-
     /**
      * Chooses the most up-to-date follower, or the leader if no follower is nearly caught up.
      *
@@ -34,7 +31,7 @@ record BackupSource(NodeAddress node, long throughIndex, String notice) {
             return new BackupSource(named, throughIndex, "");
         }
         NodeAddress chosen = null;
-        long newestIndex = leading.getCommitIndex() - BEHIND_MAX - 1;
+        long newestIndex = leading.getCommitIndex() - BackupDownload.BEHIND_MAX - 1;
         for (NodeAnswer<Status> state : states) {
             Status status = state.value();
             if (status != null

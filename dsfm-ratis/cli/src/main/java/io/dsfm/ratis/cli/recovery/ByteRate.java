@@ -1,20 +1,16 @@
 package io.dsfm.ratis.cli.recovery;
 
-import io.dsfm.ratis.config.SizeText;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * A bandwidth limit. Idle time earns no credit, because that would allow the bursts that the limit is meant to prevent.
  *
  * @param bytesPerSecond 0 for no limit
  */
-record ByteRate(long bytesPerSecond) {
+public record ByteRate(long bytesPerSecond) {
 
-    /** At a lower rate, the node would time out the transfer. */
-    private static final long LEAST = 64 << 10;
+    public static final ByteRate UNLIMITED = new ByteRate(0);
 
     private static final long SECOND_NANOS = 1_000_000_000L;
 
@@ -47,19 +43,6 @@ record ByteRate(long bytesPerSecond) {
                     throw new InterruptedException();
                 }
             }
-        }
-    }
-
-    /** Parses a rate, using the size syntax of the configuration. */
-    static final class Converter implements ITypeConverter<ByteRate> {
-        @Override
-        public ByteRate convert(String value) {
-            long bytes = SizeText.parse(value);
-            if (bytes != 0 && bytes < LEAST) {
-                throw new TypeConversionException("found '" + value + "'; accepted: a size per second of at least "
-                        + SizeText.format(LEAST) + ", such as 100MiB, or 0 for no limit");
-            }
-            return new ByteRate(bytes);
         }
     }
 }

@@ -1,7 +1,5 @@
 package io.dsfm.ratis.cli.recovery;
 
-import io.dsfm.ratis.cli.CommandException;
-import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.recovery.ArchiveFeed.Source;
 import io.dsfm.ratis.core.EntryMark;
 import io.dsfm.ratis.core.Input;
@@ -81,7 +79,7 @@ final class LogArchiver {
     }
 
     /** Archives up to one chunk. Returns whether more is waiting. */
-    boolean step(ArchiveFeed feed, long nowMillis) throws IOException, CommandException {
+    boolean step(ArchiveFeed feed, long nowMillis) throws IOException, ArchiverException {
         if (groupId.isEmpty()) {
             bind(feed);
         }
@@ -124,7 +122,7 @@ final class LogArchiver {
         return isBehind;
     }
 
-    private void bind(ArchiveFeed feed) throws IOException, CommandException {
+    private void bind(ArchiveFeed feed) throws IOException, ArchiverException {
         String stored = archive.groupId();
         Source leader = feed.leader().orElseThrow(feed::unavailable);
         String running = leader.status().getGroupIdentity();
@@ -255,9 +253,9 @@ final class LogArchiver {
         }
     }
 
-    private CommandException otherHistory(String wantedId, Source leader) {
-        return new CommandException(
-                ExitCode.OTHER_HISTORY,
+    private ArchiverException otherHistory(String wantedId, Source leader) {
+        return new ArchiverException(
+                ArchiverException.Kind.OTHER_HISTORY,
                 "the group's history differs from the archived one, as after a restore or a reverted disk; archive it to a new location: archive="
                         + archive + ", expected groupId=" + wantedId + ", found groupId="
                         + leader.status().getGroupIdentity() + ", archivedIndex="

@@ -3,9 +3,6 @@ package io.dsfm.ratis.cli.recovery;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.application.host.JvmFlags;
-import io.dsfm.ratis.cli.CommandException;
-import io.dsfm.ratis.cli.Dsfm;
-import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.stored.archive.Archive;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import io.dsfm.ratis.support.disk.FileTree;
@@ -17,9 +14,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: one thread calls {@link #step}. Any thread may call the other methods.
  */
-final class RestoreTester {
+public final class RestoreTester {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestoreTester.class);
     private static final Duration RETRY = Duration.ofMinutes(10);
@@ -46,6 +43,7 @@ final class RestoreTester {
 
     private final Archive archive;
     private final Duration interval;
+    private final Program program;
     private final List<String> userOptions;
     private final long startedMillis = System.currentTimeMillis();
     private volatile long testedMillis;
@@ -53,8 +51,17 @@ final class RestoreTester {
     private long readMillis;
     private long failedMillis;
 
+    /**
+     * The program that tests the archive. It runs on this JVM's class path, and exits with 0 if the test passes.
+     *
+     * @param arguments the main class and its arguments
+     * @param failures what its exit codes mean; any other is {@link ArchiverException.Kind#FAILED}
+     */
+    public record Program(List<String> arguments, Map<Integer, ArchiverException.Kind> failures) {}
+
     /** {@code javaOptions} is the value of {@code DSFM_JAVA_OPTS}. */
-    RestoreTester(Archive archive, Duration interval, String javaOptions) {
+    public RestoreTester(Archive archive, Duration interval, Program program, String javaOptions) {
+        this.program = program;
         this.archive = archive;
         this.interval = interval;
         userOptions = Pattern.compile("\\s+")
@@ -63,8 +70,8 @@ final class RestoreTester {
                 .toList();
     }
 
-    /** Runs a test if one is due, and returns whether it did. Throws with the exit code of {@code dsfm verify} if it fails. */
-    boolean step(boolean mayTest) throws IOException, CommandException, InterruptedException {
+    /** Runs a test if one is due, and returns whether it did. Throws if the test fails. */
+    public boolean step(boolean mayTest) throws IOException, ArchiverException, InterruptedException {
         long nowMillis = System.currentTimeMillis();
         if (nowMillis - readMillis >= shorter(READ_INTERVAL)) {
             testedMillis = Math.max(testedMillis, stored(nowMillis));
@@ -75,7 +82,7 @@ final class RestoreTester {
         }
         try {
             test();
-        } catch (IOException | CommandException e) {
+        } catch (IOException | ArchiverException e) {
             failedMillis = System.currentTimeMillis();
             throw e;
         }
@@ -99,7 +106,7 @@ final class RestoreTester {
         }
     }
 
-    private void test() throws IOException, CommandException, InterruptedException {
+    private void test() throws IOException, ArchiverException, InterruptedException {
         Path scratch = Files.createTempDirectory("dsfm-restore-test");
         Path output = scratch.resolve("output");
         try {
@@ -113,8 +120,8 @@ final class RestoreTester {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new IOException("the test of a restore did not end within " + timeout.toHours() + " hours");
             } else if (process.exitValue() != 0) {
-                throw new CommandException(
-                        exitCode(process.exitValue()),
+                throw new ArchiverException(
+                        program.failures().getOrDefault(process.exitValue(), ArchiverException.Kind.FAILED),
                         "the test of a restore failed: archive=" + archive + ", exitCode=" + process.exitValue() + ", "
                                 + report(output));
             }
@@ -132,15 +139,8 @@ final class RestoreTester {
         command.addAll(JvmFlags.ofApplication());
         command.addAll(userOptions);
         command.addAll(List.of("-XX:+UseSerialGC", "-Djava.io.tmpdir=" + scratch, "-cp", JvmFlags.classPath()));
-        command.addAll(List.of(Dsfm.class.getName(), "verify", "--replay", "--latest", archive.toString()));
+        command.addAll(program.arguments());
         return command;
-    }
-
-    private static ExitCode exitCode(int code) {
-        return Stream.of(ExitCode.DAMAGED_DATA, ExitCode.DIVERGENCE)
-                .filter(known -> known.code() == code)
-                .findFirst()
-                .orElse(ExitCode.FAILED);
     }
 
     /** Returns the end of the test's output, as one line. */
@@ -160,11 +160,11 @@ final class RestoreTester {
     }
 
     /** Returns the age of the last good test, or else of this archiver. */
-    double ageSeconds() {
+    public double ageSeconds() {
         return Math.max(0, System.currentTimeMillis() - (testedMillis == 0 ? startedMillis : testedMillis)) / 1e3;
     }
 
-    Duration interval() {
+    public Duration interval() {
         return interval;
     }
 }

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +35,7 @@ final class SnapshotArchiver {
     private final Archive archive;
     private final LogArchiver log;
     private final LogWait logWait;
-    private final Policy policy;
+    private final SnapshotPolicy policy;
     private volatile List<ArchivedSnapshot> snapshots = List.of();
     private volatile long oldestMillis;
     /** The end of the last part of the log that was written, but is gone. */
@@ -46,9 +45,6 @@ final class SnapshotArchiver {
     private long dueBytes = LOG_BYTES_MIN;
     private long deletedIndex;
     private boolean isForced;
-
-    /** {@code retain} is null to keep everything. */
-    record Policy(Duration interval, @Nullable Duration retain, ByteRate rate) {}
 
     /**
      * Waits until the archived log reaches an entry. A snapshot ahead of the log could stay so for ever if the site is
@@ -64,12 +60,12 @@ final class SnapshotArchiver {
         NEW
     }
 
-    SnapshotArchiver(Archive archive, LogArchiver log, LogWait logWait, Policy policy, boolean isForced) {
+    SnapshotArchiver(Archive archive, LogArchiver log, LogWait logWait, SnapshotPolicy policy) {
         this.logWait = logWait;
         this.archive = archive;
         this.log = log;
         this.policy = policy;
-        this.isForced = isForced;
+        this.isForced = policy.isForcedAtStart();
     }
 
     /** Whether the log continues from a snapshot to its end. */
@@ -102,7 +98,7 @@ final class SnapshotArchiver {
             return;
         }
         ArchivedSnapshot newest = snapshots.get(snapshots.size() - 1);
-        boolean isOld = nowMillis - Math.max(oldestMillis, millis(newest)) >= policy.interval.toMillis();
+        boolean isOld = nowMillis - Math.max(oldestMillis, millis(newest)) >= policy.interval().toMillis();
         if (isForced || (isOld && head.index() > newest.index() && oldestMillis > 0)) {
             isForced &= !copy(feed, source, Choice.NEW);
         } else if (log.bytes.get() >= dueBytes && source.status().getSnapshotIndex() > newest.index()) {
@@ -110,7 +106,7 @@ final class SnapshotArchiver {
                 copy(feed, source, Choice.NEW);
             }
         }
-        Duration retain = policy.retain;
+        Duration retain = policy.retain();
         ArchivedSnapshot oldestNeeded = snapshots.stream()
                 .filter(snapshot -> retain != null
                         && millis(snapshot) <= nowMillis - retain.toMillis()
@@ -128,7 +124,7 @@ final class SnapshotArchiver {
     /** Prefers a follower that has caught up. */
     private Source source(ArchiveFeed feed) throws IOException {
         Source leader = feed.leader().orElseThrow(feed::unavailable);
-        long neededIndex = Math.max(startIndex(), leader.readyIndex() - BackupSource.BEHIND_MAX);
+        long neededIndex = Math.max(startIndex(), leader.readyIndex() - BackupDownload.BEHIND_MAX);
         return feed.sources().stream()
                 .filter(node -> !node.status().getLeaderReady()
                         && node.status().getReady()
@@ -149,7 +145,7 @@ final class SnapshotArchiver {
                 logWait.await(source.status().getSnapshotIndex());
             }
             BackupRequest.Builder request = feed.request().setSnapshot(true).setFromOldest(choice == Choice.OLDEST);
-            InputStream in = new BufferedInputStream(new BackupDownload(client, client.backup(request), policy.rate));
+            InputStream in = new BufferedInputStream(new BackupDownload(client, client.backup(request), policy.rate()));
             SnapshotStart start = SnapshotStart.peek(in);
             ArchivedSnapshot snapshot = start.snapshot();
             logWait.await(snapshot.index());

@@ -56,9 +56,8 @@ final class ArchiveTest extends ArchivedNodeFixture {
         log.head = archive.head();
         try (ArchiveFeed feed = feed()) {
             await(() -> !feed.sources().isEmpty());
-            var source = feed.sources().get(0).client();
             InputStream chunk =
-                    new BackupDownload(source, source.backup(feed.request().setLog(true)), new ByteRate(0));
+                    feed.download(feed.sources().get(0), feed.request().setLog(true));
             assertThat(new String(chunk.readAllBytes(), UTF_8))
                     .as("an input that may yet be skipped")
                     .doesNotContain("throw");

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.application.jar.StoredJar;
-import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.CommandRun;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
@@ -156,12 +155,12 @@ abstract class ArchivedNodeFixture {
                 while (log.head.index() < index) {
                     log.step(feed, 0);
                 }
-            } catch (CommandException e) {
+            } catch (ArchiverException e) {
                 throw new AssertionError(e);
             }
         };
-        var policy = new SnapshotArchiver.Policy(Duration.ofDays(1), retain, new ByteRate(0));
-        return new SnapshotArchiver(target, log, catchUp, policy, true);
+        var policy = new SnapshotPolicy(Duration.ofDays(1), retain, ByteRate.UNLIMITED, true);
+        return new SnapshotArchiver(target, log, catchUp, policy);
     }
 
     static void build(String name, int version, int factor) throws Exception {

@@ -28,7 +28,7 @@ final class BackupSourceTest {
         NodeAnswer<Status> silent = new NodeAnswer<>(address("n3"), null, "refused", ExitCode.UNREACHABLE);
         NodeAnswer<Status> foreign =
                 answer("n3", follower("n3", ALL).value().toBuilder().setGroupIdentity("b"));
-        NodeAnswer<Status> behind = follower("n2", ALL - BackupSource.BEHIND_MAX - 1);
+        NodeAnswer<Status> behind = follower("n2", ALL - BackupDownload.BEHIND_MAX - 1);
 
         for (NodeAnswer<Status> other : List.of(silent, foreign, node("n3", "STARTING", 5, ALL))) {
             BackupSource source = BackupSource.of(List.of(leader, behind, other), null);

@@ -1,14 +1,10 @@
 package io.dsfm.ratis.cli.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine.TypeConversionException;
 
 class ByteRateTest {
 
@@ -33,21 +29,6 @@ class ByteRateTest {
     void waitsForNothingWithoutABound() {
         assertThat(new ByteRate(0).new Pace(clock::get).nanosAfter(Long.MAX_VALUE))
                 .isZero();
-    }
-
-    @Test
-    void isWrittenAsASize() {
-        assertThat(new ByteRate.Converter().convert("25MiB")).isEqualTo(new ByteRate(25 << 20));
-        assertThat(new ByteRate.Converter().convert("0")).isEqualTo(new ByteRate(0));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "fast", "-1", "1KiB", "25MB", "9999999TiB"})
-    void refusesWhatIsNoRate(String text) {
-        assertThatThrownBy(() -> new ByteRate.Converter().convert(text))
-                .isInstanceOf(TypeConversionException.class)
-                .hasMessageContaining("'" + text + "'")
-                .hasMessageContaining("64KiB");
     }
 
     private static long millis(long millis) {

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A store behind a bad network: requests fail, replies are lost, and downloads break or change on their way. */
-final class FaultyStore implements ObjectStore {
+public final class FaultyStore implements ObjectStore {
 
     private final ObjectStore store;
     private final Random random;
@@ -20,7 +20,7 @@ final class FaultyStore implements ObjectStore {
     /** A reader tries only twice before it calls an object damaged. */
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
 
-    FaultyStore(ObjectStore store, long seed, int oneIn, boolean changesBytes) {
+    public FaultyStore(ObjectStore store, long seed, int oneIn, boolean changesBytes) {
         this.store = store;
         this.random = new Random(seed);
         this.oneIn = oneIn;
