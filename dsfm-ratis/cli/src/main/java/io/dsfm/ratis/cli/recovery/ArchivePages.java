@@ -3,6 +3,9 @@ package io.dsfm.ratis.cli.recovery;
 import io.dsfm.ratis.cli.common.MetricsPage;
 import io.dsfm.ratis.network.http.HttpReply;
 import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.archiver.Archiver;
+import io.dsfm.ratis.stored.archiver.ArchiverStatus;
+import io.dsfm.ratis.stored.archiver.RestoreTester;
 import org.jspecify.annotations.Nullable;
 
 /** The pages that {@code dsfm archive --http} serves. */

@@ -17,6 +17,8 @@ import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.stored.backup.BackupDownload;
+import io.dsfm.ratis.stored.backup.ByteRate;
 import io.dsfm.ratis.stored.verify.BackupCheck;
 import io.dsfm.ratis.stored.verify.Findings;
 import java.io.BufferedInputStream;

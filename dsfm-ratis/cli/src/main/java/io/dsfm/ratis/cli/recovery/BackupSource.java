@@ -4,6 +4,7 @@ import io.dsfm.ratis.cli.connect.GroupLeader;
 import io.dsfm.ratis.cli.connect.NodeAddress;
 import io.dsfm.ratis.cli.connect.NodeAnswer;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.stored.backup.BackupDownload;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

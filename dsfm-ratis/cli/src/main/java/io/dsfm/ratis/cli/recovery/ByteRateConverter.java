@@ -1,6 +1,7 @@
 package io.dsfm.ratis.cli.recovery;
 
 import io.dsfm.ratis.config.SizeText;
+import io.dsfm.ratis.stored.backup.ByteRate;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -7,6 +7,7 @@ import io.dsfm.ratis.cli.connect.NodeAddress;
 import io.dsfm.ratis.cli.connect.NodeAnswer;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.stored.backup.BackupDownload;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

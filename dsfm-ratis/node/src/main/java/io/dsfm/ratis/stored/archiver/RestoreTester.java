@@ -1,4 +1,4 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.archiver;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.backup;
 
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.proto.BackupPiece;

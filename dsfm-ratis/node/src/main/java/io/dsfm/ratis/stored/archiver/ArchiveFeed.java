@@ -1,4 +1,4 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.archiver;
 
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.NodeConnector;
@@ -8,6 +8,8 @@ import io.dsfm.ratis.proto.ArchivePosition;
 import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.stored.backup.BackupDownload;
+import io.dsfm.ratis.stored.backup.ByteRate;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,12 +1,12 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.archiver;
 
-import io.dsfm.ratis.cli.recovery.ArchiverException.Kind;
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.NodeConnector;
 import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.ArchivePosition;
 import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.archiver.ArchiverException.Kind;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.thread.Daemons;

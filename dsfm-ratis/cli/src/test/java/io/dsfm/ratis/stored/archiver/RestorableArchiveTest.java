@@ -1,4 +1,4 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.archiver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.archive.FaultyStore;
 import io.dsfm.ratis.stored.archive.RetryingStore;
 import io.dsfm.ratis.stored.backup.Restore;
 import io.dsfm.ratis.stored.backup.RestorePoint;

@@ -1,6 +1,5 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.archiver;
 
-import io.dsfm.ratis.cli.recovery.ArchiveFeed.Source;
 import io.dsfm.ratis.core.EntryMark;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.proto.ArchivePosition;
@@ -10,6 +9,7 @@ import io.dsfm.ratis.stored.archive.ArchiveHead;
 import io.dsfm.ratis.stored.archive.ChunkContent;
 import io.dsfm.ratis.stored.archive.LogChunk;
 import io.dsfm.ratis.stored.archive.NeededBuild;
+import io.dsfm.ratis.stored.archiver.ArchiveFeed.Source;
 import io.dsfm.ratis.stored.backup.ArchiveSource;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.BackupReader;

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.archiver;
 
 import org.jspecify.annotations.Nullable;
 

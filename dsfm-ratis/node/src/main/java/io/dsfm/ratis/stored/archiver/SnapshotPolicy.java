@@ -1,5 +1,6 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.archiver;
 
+import io.dsfm.ratis.stored.backup.ByteRate;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

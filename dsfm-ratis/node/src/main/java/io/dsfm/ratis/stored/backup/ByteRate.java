@@ -1,4 +1,4 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.backup;
 
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;

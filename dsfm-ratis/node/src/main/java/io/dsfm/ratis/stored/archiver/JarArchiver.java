@@ -1,9 +1,9 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.archiver;
 
-import io.dsfm.ratis.cli.recovery.ArchiveFeed.Source;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.stored.archive.ArchivedJars;
 import io.dsfm.ratis.stored.archive.NeededBuild;
+import io.dsfm.ratis.stored.archiver.ArchiveFeed.Source;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import java.io.IOException;
 import java.util.HashMap;

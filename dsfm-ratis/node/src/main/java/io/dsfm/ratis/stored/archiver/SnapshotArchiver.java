@@ -1,12 +1,13 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.archiver;
 
-import io.dsfm.ratis.cli.recovery.ArchiveFeed.Source;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.stored.archive.Archive;
 import io.dsfm.ratis.stored.archive.ArchiveHead;
 import io.dsfm.ratis.stored.archive.ArchivedSnapshot;
 import io.dsfm.ratis.stored.archive.SnapshotStart;
+import io.dsfm.ratis.stored.archiver.ArchiveFeed.Source;
+import io.dsfm.ratis.stored.backup.BackupDownload;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import java.io.BufferedInputStream;
 import java.io.IOException;

@@ -1,6 +1,5 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.archive;
 
-import io.dsfm.ratis.stored.archive.ObjectStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.archiver;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +17,7 @@ import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.proto.ArchivePosition;
 import io.dsfm.ratis.stored.archive.Archive;
 import io.dsfm.ratis.stored.archive.ObjectStore;
+import io.dsfm.ratis.stored.backup.ByteRate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,11 +1,8 @@
-package io.dsfm.ratis.cli.recovery;
+package io.dsfm.ratis.stored.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.stored.archive.Archive;
-import io.dsfm.ratis.stored.archive.ObjectStore;
-import io.dsfm.ratis.stored.archive.RetryingStore;
 import io.dsfm.ratis.stored.archive.RetryingStore.Timeouts;
 import java.io.InputStream;
 import java.nio.file.Files;
