@@ -50,11 +50,17 @@ final class ArchiveFeed implements AutoCloseable {
             return offer.getStatus();
         }
 
+        /** Whether the reply is to a position in the log, and not to that of an archiver that had not read the head. */
+        boolean hasCompared() {
+            return asked.getIndex() > 0;
+        }
+
         /** Whether the node has yet to reach the term of the archive's last entry. */
         boolean isInEarlierTerm() {
             return status().getTerm() > 0 && status().getTerm() < asked.getTerm();
         }
 
+        /** Returns the last entry that is both committed and executed, and so can be archived. */
         long readyIndex() {
             return Math.min(status().getCommitIndex(), status().getAppliedIndex());
         }
@@ -115,8 +121,8 @@ final class ArchiveFeed implements AutoCloseable {
 
     /** Whether a leader's group has another history than the archive. */
     boolean isForeign(Source leader) {
-        // A deposed leader also lacks archived entries. But once an entry is committed, a majority has reached its
-        // term.
+        // A deposed leader also lacks archived entries.
+        // But once an entry is committed, a majority has reached its term.
         List<String> voters = leader.status().getMembersList().stream()
                 .filter(MemberStatus::getVotes)
                 .map(MemberStatus::getNode)
@@ -127,7 +133,8 @@ final class ArchiveFeed implements AutoCloseable {
                 .filter(voters::contains)
                 .distinct()
                 .count();
-        return leader.offer.getForeign() || leader.isInEarlierTerm() && 2 * earlier > voters.size();
+        boolean isGroupInEarlierTerm = leader.isInEarlierTerm() && 2 * earlier > voters.size();
+        return leader.offer.getForeign() || isGroupInEarlierTerm;
     }
 
     /** Explains why there is no leader. */

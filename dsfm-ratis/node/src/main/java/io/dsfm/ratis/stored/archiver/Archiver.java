@@ -35,11 +35,9 @@ public final class Archiver {
     private static final long STEP_MILLIS = 1_000;
     private static final long RETRY_MILLIS = 250;
     private static final long SNAPSHOT_RETRY_MILLIS_MAX = 300_000;
-    private static final long WARN_MILLIS = 30_000;
+    private static final long TEST_RETRY_MILLIS = 30_000;
     /** An archive that lags this much is reported as not current. */
     private static final long LAG_MILLIS_MAX = 30_000;
-    /** Failures that last less than this, such as an election, are not logged. */
-    private static final long QUIET_MILLIS = 3_000;
 
     private final Archive archive;
     private final LogArchiver log;
@@ -51,8 +49,12 @@ public final class Archiver {
     /** The last time to which the archive was known to restore. */
     private volatile long restorableMillis = System.currentTimeMillis();
 
-    /** Whether one thread does all the work, because the archiver ends when it has caught up. */
-    private volatile boolean isSingleThreaded;
+    /** Whether the archiver ends when it has caught up. One thread does all the work then. */
+    private volatile boolean isOnce;
+    /** The leader's time at its first offer. An archive that is complete through this time has caught up. */
+    private long goalMillis = Long.MAX_VALUE;
+    /** Whether it was ever active. Until then, a failure may be a wrong setting, and can end the archiver. */
+    private boolean hasStarted;
 
     /**
      * Creates an archiver, which starts to poll the nodes at once.
@@ -83,8 +85,15 @@ public final class Archiver {
     private void awaitLog(long index) throws IOException {
         try {
             while (log.head.index() < index) {
-                boolean isBehind = isSingleThreaded && log.step(feed, millis());
-                if (log.head.index() < index && stopped.await(isBehind ? 0 : RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
+                long pauseMillis = RETRY_MILLIS;
+                if (isOnce) { // no other thread advances the log
+                    boolean isBehind = log.step(feed, millis());
+                    pauseMillis = isBehind ? 0 : RETRY_MILLIS;
+                }
+                if (log.head.index() >= index) {
+                    return;
+                }
+                if (awaitStop(pauseMillis)) {
                     throw new InterruptedIOException("the archiver is stopping");
                 }
             }
@@ -103,59 +112,78 @@ public final class Archiver {
      * @param deadline how long failures may last at the start, or at any time with {@code isOnce}; null for no limit
      */
     public void run(boolean isOnce, @Nullable Duration deadline) throws ArchiverException, InterruptedException {
-        isSingleThreaded = isOnce;
+        this.isOnce = isOnce;
         if (!isOnce) {
             Daemons.start("dsfm-archive-snapshots", this::archiveSnapshots);
             if (tester != null) {
                 Daemons.start("dsfm-archive-tests", () -> testRestores(tester));
             }
         }
-        long goalMillis = Long.MAX_VALUE;
-        long workedMillis = millis();
-        long warnMillis = workedMillis + QUIET_MILLIS;
-        boolean hasStarted = false;
         try (feed) {
-            for (long dueMillis = millis() + RETRY_MILLIS;
-                    !stopped.await(dueMillis - millis(), TimeUnit.MILLISECONDS); ) {
-                try {
-                    long startMillis = millis();
-                    goalMillis = Math.min(
-                            goalMillis,
-                            feed.leader()
-                                    .map(node -> node.offer().getTimeMillis())
-                                    .orElse(goalMillis));
-                    boolean isBehind = log.step(feed, startMillis);
-                    dueMillis = startMillis + (!log.isActive ? RETRY_MILLIS : isBehind ? 0 : STEP_MILLIS);
-                    hasStarted |= log.isActive;
-                    if (isOnce && hasStarted && log.head.throughMillis() >= goalMillis) {
-                        snapshots.step(feed, true);
-                        if (snapshots.isRestorable()) {
-                            break;
-                        }
-                    }
-                    restorableMillis = snapshots.isRestorable() ? log.head.throughMillis() : restorableMillis;
-                    if (warnMillis - workedMillis > QUIET_MILLIS) {
-                        LOG.info("archiving works again: archive={}", archive);
-                    }
-                    workedMillis = millis();
-                    warnMillis = workedMillis + QUIET_MILLIS;
-                } catch (IOException | GroupClientException | CompletionException e) {
-                    if (isOnce || !hasStarted) {
-                        requireRetriable(e, deadline != null && millis() - workedMillis > deadline.toMillis());
-                    }
-                    errors.addAndGet(hasStarted ? 1 : 0);
-                    dueMillis = millis() + RETRY_MILLIS;
-                    if (millis() - warnMillis >= 0) {
-                        warnMillis = millis() + WARN_MILLIS;
-                        LOG.warn("archiving failed, retrying: archive={}, {}", archive, DiskFault.describe(e));
-                    }
-                }
-            }
+            archiveLog(deadline);
             log.stop();
         } catch (IOException e) {
             LOG.warn("cannot give up the lease, so it will expire: {}", e.getMessage());
         } finally {
             stop();
+        }
+    }
+
+    private void archiveLog(@Nullable Duration deadline) throws ArchiverException, InterruptedException {
+        Outage outage = new Outage(millis());
+        long dueMillis = millis() + RETRY_MILLIS;
+        while (!awaitStop(dueMillis - millis())) {
+            try {
+                dueMillis = stepLog();
+                if (isOnce && hasStarted && log.head.throughMillis() >= goalMillis) {
+                    snapshots.step(feed, true);
+                    if (snapshots.isRestorable()) {
+                        return;
+                    }
+                }
+                onSuccess(outage);
+            } catch (IOException | GroupClientException | CompletionException e) {
+                onFailure(e, outage, deadline);
+                dueMillis = millis() + RETRY_MILLIS;
+            }
+        }
+    }
+
+    /** Returns when the next step is due. */
+    private long stepLog() throws IOException, ArchiverException {
+        long startMillis = millis();
+        feed.leader().ifPresent(leader -> goalMillis = Math.min(goalMillis, leader.offer().getTimeMillis()));
+        boolean isBehind = log.step(feed, startMillis);
+        if (!log.isActive()) {
+            return startMillis + RETRY_MILLIS; // a standby looks often, to take over quickly
+        }
+        hasStarted = true;
+        return isBehind ? startMillis : startMillis + STEP_MILLIS;
+    }
+
+    private void onSuccess(Outage outage) {
+        if (snapshots.isRestorable()) {
+            restorableMillis = log.head.throughMillis();
+        }
+        if (outage.hasWarned()) {
+            LOG.info("archiving works again: archive={}", archive);
+        }
+        outage.onSuccess(millis());
+    }
+
+    private void onFailure(Exception failure, Outage outage, @Nullable Duration deadline) throws ArchiverException {
+        long nowMillis = millis();
+        boolean mayGiveUp = isOnce || !hasStarted;
+        if (mayGiveUp) {
+            boolean isOverdue = deadline != null && outage.lengthMillis(nowMillis) > deadline.toMillis();
+            requireRetriable(failure, isOverdue);
+        }
+        if (hasStarted) {
+            errors.incrementAndGet();
+        }
+        if (outage.isWarningDue(nowMillis)) {
+            outage.onWarned(nowMillis);
+            LOG.warn("archiving failed, retrying: archive={}, {}", archive, DiskFault.describe(failure));
         }
     }
 
@@ -182,9 +210,9 @@ public final class Archiver {
 
     private void archiveSnapshots() {
         try {
-            for (long pauseMillis = RETRY_MILLIS; !stopped.await(pauseMillis, TimeUnit.MILLISECONDS); ) {
+            for (long pauseMillis = RETRY_MILLIS; !awaitStop(pauseMillis); ) {
                 try {
-                    snapshots.step(feed, log.isActive);
+                    snapshots.step(feed, log.isActive());
                     pauseMillis = RETRY_MILLIS;
                 } catch (IOException | RuntimeException e) {
                     errors.incrementAndGet();
@@ -200,14 +228,14 @@ public final class Archiver {
 
     private void testRestores(RestoreTester periodic) {
         try {
-            for (long pauseMillis = RETRY_MILLIS; !stopped.await(pauseMillis, TimeUnit.MILLISECONDS); ) {
+            for (long pauseMillis = RETRY_MILLIS; !awaitStop(pauseMillis); ) {
                 try {
-                    if (!log.groupId.isEmpty()) {
-                        periodic.step(log.isActive && snapshots.isRestorable());
+                    if (log.isBound()) {
+                        periodic.step(log.isActive() && snapshots.isRestorable());
                     }
                     pauseMillis = RETRY_MILLIS;
                 } catch (IOException | ArchiverException | RuntimeException e) {
-                    pauseMillis = WARN_MILLIS;
+                    pauseMillis = TEST_RETRY_MILLIS;
                     if (stopped.getCount() > 0) {
                         errors.incrementAndGet();
                         LOG.warn("the archive is not known to be restorable: {}", DiskFault.describe(e));
@@ -235,7 +263,12 @@ public final class Archiver {
     public ArchiverStatus status() {
         long lagMillis = Math.max(0, System.currentTimeMillis() - restorableMillis);
         boolean isCurrent = snapshots.isRestorable() && lagMillis < LAG_MILLIS_MAX;
-        return new ArchiverStatus(log.isActive, isCurrent, lagMillis, log.gaps.get(), errors.get());
+        return new ArchiverStatus(log.isActive(), isCurrent, lagMillis, log.gaps.get(), errors.get());
+    }
+
+    /** Pauses, and returns whether the archiver was stopped. */
+    private boolean awaitStop(long pauseMillis) throws InterruptedException {
+        return stopped.await(pauseMillis, TimeUnit.MILLISECONDS);
     }
 
     private static long millis() {

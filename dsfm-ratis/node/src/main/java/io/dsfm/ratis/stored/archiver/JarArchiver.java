@@ -73,9 +73,11 @@ final class JarArchiver {
         Set<String> candidates = new TreeSet<>(recorded(index));
         candidates.addAll(offered(feed));
         for (String name : candidates) {
-            if (ArchivedJars.versionOf(name) == build.version()
-                    && tryArchive(feed, name)
-                    && intact.get(name).is(build)) {
+            if (ArchivedJars.versionOf(name) != build.version()) {
+                continue;
+            }
+            boolean isArchived = tryArchive(feed, name);
+            if (isArchived && intact.get(name).is(build)) {
                 Set<String> needed = new TreeSet<>(recorded(index));
                 needed.add(name);
                 record(index, needed);
@@ -102,7 +104,9 @@ final class JarArchiver {
     private boolean tryArchive(ArchiveFeed feed, String name) throws IOException {
         if (!intact.containsKey(name) && !unavailable.contains(name)) {
             ArchivedJars.Intact jar = archived.find(name).orElse(null);
-            jar = jar == null ? upload(feed, name) : jar;
+            if (jar == null) {
+                jar = upload(feed, name);
+            }
             if (jar == null) {
                 unavailable.add(name);
             } else {

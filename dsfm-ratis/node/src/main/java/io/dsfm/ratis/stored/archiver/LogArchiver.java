@@ -10,15 +10,16 @@ import io.dsfm.ratis.stored.archive.ChunkContent;
 import io.dsfm.ratis.stored.archive.LogChunk;
 import io.dsfm.ratis.stored.archive.NeededBuild;
 import io.dsfm.ratis.stored.archiver.ArchiveFeed.Source;
+import io.dsfm.ratis.stored.archiver.ArchiverLease.State;
 import io.dsfm.ratis.stored.backup.ArchiveSource;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.BackupReader;
-import io.dsfm.ratis.stream.Lease;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -30,34 +31,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends the group's committed log and its jars to an archive. A new archiver takes the lease, and the others stand by.
- * The lease only avoids duplicate work: two active archivers write chunks that overlap and agree.
+ * Appends the group's committed log and its jars to an archive. Its first step binds the archive to the group. After
+ * that, its {@link ArchiverLease} has the states, and decides at each step whether it writes.
  *
- * <p>Threading: one thread; any thread may read the volatile fields.
+ * <p>Threading: one thread; any thread may read the volatile fields, and ask for the state.
  */
 final class LogArchiver {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogArchiver.class);
-    private static final long LEASE_MILLIS = 2_500;
     /** How long a gap must persist, since a node that is restarting may still have the entries. */
     private static final long GAP_MILLIS = 10_000;
 
     /** Empty until the archive is bound to a group. */
-    volatile String groupId = "";
+    private volatile String groupId = "";
 
     volatile ArchiveHead head = ArchiveHead.NONE;
-    volatile boolean isActive;
     final AtomicLong gaps = new AtomicLong();
     final AtomicLong bytes = new AtomicLong();
 
     private final Archive archive;
     private final JarArchiver jars;
     private final String expectedId;
-    private final String id = UUID.randomUUID() + ":";
-    private final Lease lease = new Lease(LEASE_MILLIS);
-    private String seenLease = "";
-    private long revision;
+    private final ArchiverLease lease = new ArchiverLease(UUID.randomUUID().toString());
+    /** When a node last had the entries that follow the archive, or another archiver was responsible for them. */
     private long servedMillis;
+
     private boolean hasWarnedOfOlderNode;
 
     LogArchiver(Archive archive, String expectedId) {
@@ -78,48 +76,78 @@ final class LogArchiver {
                 .setEntryDigest(last.digest());
     }
 
+    /** Whether it knows the group, and the archive belongs to that group. */
+    boolean isBound() {
+        return !groupId.isEmpty();
+    }
+
+    boolean isActive() {
+        return lease.state() == State.ACTIVE;
+    }
+
     /** Archives up to one chunk. Returns whether more is waiting. */
     boolean step(ArchiveFeed feed, long nowMillis) throws IOException, ArchiverException {
-        if (groupId.isEmpty()) {
+        if (!isBound()) {
             bind(feed);
         }
+        boolean wasActive = isActive();
         ArchiveHead stored = archive.head();
-        if (revision == 0 || !stored.lease().equals(seenLease)) {
-            seenLease = stored.lease();
-            lease.onRenewed(nowMillis);
+        boolean isBehind =
+                switch (lease.onRead(stored.lease(), nowMillis)) {
+                    case RENEW -> advance(feed, nowMillis);
+                    case TAKE_OVER -> {
+                        follow(stored, nowMillis);
+                        head = archive.resumed(head);
+                        yield advance(feed, nowMillis);
+                    }
+                    case STAND_BY -> {
+                        follow(stored, nowMillis);
+                        yield false;
+                    }
+                };
+        if (isActive() != wasActive) {
+            String role = isActive() ? "active" : "the standby";
+            LOG.info("this archiver is {}: archive={}, index={}", role, archive, head.index());
         }
-        if (!stored.lease().startsWith(id)) {
-            head = stored.index() >= head.index() ? stored : head;
-            jars.onStandby();
-            servedMillis = nowMillis;
-            if (revision > 0 && !lease.isFree(stored.lease(), nowMillis)) {
-                become(false);
-                return false;
-            }
-            head = archive.resumed(head);
+        return isBehind;
+    }
+
+    /** Adopts the progress of another archiver. */
+    private void follow(ArchiveHead stored, long nowMillis) {
+        if (stored.index() >= head.index()) {
+            head = stored;
         }
+        jars.onStandby();
+        servedMillis = nowMillis;
+    }
+
+    /** Appends a chunk and writes the head, which renews the lease. Returns whether more is waiting. */
+    private boolean advance(ArchiveFeed feed, long nowMillis) throws IOException, ArchiverException {
         Optional<Source> leader = feed.leader();
         if (leader.isPresent() && feed.isForeign(leader.get())) {
             throw otherHistory(groupId, leader.get());
         }
-        // Nothing is written before the leader has compared its log with the archive.
-        if (revision == 0) {
-            if (head.index() > 0
-                    && leader.orElseThrow(feed::unavailable).asked().getIndex() == 0) {
+        if (lease.state() == State.STARTING) {
+            // Nothing is written before the leader has compared its log with the archive.
+            if (head.index() > 0 && !leader.orElseThrow(feed::unavailable).hasCompared()) {
                 return true;
             }
             archive.upgrade(groupId);
         }
         boolean isBehind = append(feed, nowMillis); // even without a leader, as a lone survivor may have more
         Source leading = leader.orElseThrow(feed::unavailable);
-        Status status = leading.status();
-        if (head.index() >= Math.max(status.getAppliedIndex(), status.getReleasedIndex())
-                && status.getTerm() >= head.term()) {
+        if (hasAllAcknowledgedBy(leading.status())) {
             head = head.through(leading.offer().getTimeMillis());
         }
-        archive.write(head.leasedTo(id + ++revision));
-        become(true);
+        archive.write(head.leasedTo(lease.nextValue()));
+        lease.onWritten();
         return isBehind;
+    }
+
+    /** A leader of an earlier term than the archive's was deposed, and does not know what the group has acknowledged. */
+    private boolean hasAllAcknowledgedBy(Status leader) {
+        long acknowledgedIndex = Math.max(leader.getAppliedIndex(), leader.getReleasedIndex());
+        return head.index() >= acknowledgedIndex && leader.getTerm() >= head.term();
     }
 
     private void bind(ArchiveFeed feed) throws IOException, ArchiverException {
@@ -139,18 +167,14 @@ final class LogArchiver {
 
     private boolean append(ArchiveFeed feed, long nowMillis) throws IOException {
         List<Source> sources = feed.sources();
-        Source nearest = sources.stream()
-                .min(Comparator.comparingLong(node -> node.offer().getPurgedIndex()))
-                .orElseThrow(feed::unavailable);
-        // A node that has the old entries but has stopped advancing must not hide a gap.
-        Source source = sources.stream()
-                .filter(node -> node.offer().getPurgedIndex() <= head.index()
-                        && (node.readyIndex() > head.index() || node.equals(sources.get(0))))
-                .findFirst()
-                .orElse(null);
+        if (sources.isEmpty()) {
+            throw feed.unavailable();
+        }
+        Source source = continuing(sources).orElse(null);
         if (source == null) {
-            source = nearest.offer().getPurgedIndex() > head.index() ? nearest : sources.get(0);
-            if (!trySkipTo(source.offer().getPurgedIndex(), nowMillis)) {
+            source = afterGap(sources);
+            boolean hasSkipped = trySkipTo(source.offer().getPurgedIndex(), nowMillis);
+            if (!hasSkipped) {
                 return false;
             }
         }
@@ -185,6 +209,25 @@ final class LogArchiver {
         return isBehind;
     }
 
+    /** Finds a node whose log continues the archive. The most advanced of the {@code sources} is first. */
+    private Optional<Source> continuing(List<Source> sources) {
+        for (Source node : sources) {
+            boolean hasOldEntries = node.offer().getPurgedIndex() <= head.index();
+            // A node that has the old entries but has stopped advancing must not hide a gap.
+            boolean isAdvancing = node.readyIndex() > head.index() || node.equals(sources.get(0));
+            if (hasOldEntries && isAdvancing) {
+                return Optional.of(node);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Chooses the node that leaves the smallest gap, or the most advanced one if a stalled node would leave none. */
+    private Source afterGap(List<Source> sources) {
+        Source nearest = Collections.min(sources, Comparator.comparingLong(node -> node.offer().getPurgedIndex()));
+        return nearest.offer().getPurgedIndex() > head.index() ? nearest : sources.get(0);
+    }
+
     private void onUnlinked(Source source) {
         if (head.last().digest() != EntryMark.UNKNOWN && !hasWarnedOfOlderNode) {
             hasWarnedOfOlderNode = true;
@@ -198,7 +241,7 @@ final class LogArchiver {
     private void onJarMissing(int version, long index) throws IOException {
         if (index > head.startIndex()) {
             ArchiveHead marked = head.startingAt(index);
-            archive.write(marked.leasedTo(id + ++revision)); // before the chunk, so that a crash cannot hide it
+            archive.write(marked.leasedTo(lease.nextValue())); // before the chunk, so that a crash cannot hide it
             head = marked;
             gaps.incrementAndGet();
             LOG.warn(
@@ -208,8 +251,10 @@ final class LogArchiver {
         }
     }
 
+    /** Moves the head past compacted entries, unless a node that has them may yet return. */
     private boolean trySkipTo(long index, long nowMillis) {
-        if (head.throughMillis() > 0) {
+        boolean isNewArchive = head.throughMillis() == 0; // which starts wherever the nodes' logs do
+        if (!isNewArchive) {
             if (nowMillis - servedMillis < GAP_MILLIS) {
                 return false;
             }
@@ -219,7 +264,7 @@ final class LogArchiver {
                     Instant.ofEpochMilli(head.throughMillis()),
                     index - head.index());
         }
-        head = new ArchiveHead(Math.max(index, head.startIndex()), EntryMark.at(index), head.throughMillis(), "");
+        head = new ArchiveHead(Math.max(index, head.startIndex()), EntryMark.at(index), head.throughMillis(), ArchiverLease.FREE);
         return true;
     }
 
@@ -235,21 +280,10 @@ final class LogArchiver {
         return compressed.toByteArray();
     }
 
-    private void become(boolean active) {
-        if (isActive != active) {
-            LOG.info(
-                    "this archiver is {}: archive={}, index={}",
-                    active ? "active" : "the standby",
-                    archive,
-                    head.index());
-        }
-        isActive = active;
-    }
-
     /** Gives up the lease, so that a standby takes over immediately. */
     void stop() throws IOException {
-        if (isActive && archive.head().lease().startsWith(id)) {
-            archive.write(head.leasedTo(""));
+        if (isActive() && lease.isOwn(archive.head().lease())) {
+            archive.write(head.leasedTo(ArchiverLease.FREE));
         }
     }
 

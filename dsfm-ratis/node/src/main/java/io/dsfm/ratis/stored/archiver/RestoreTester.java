@@ -77,7 +77,9 @@ public final class RestoreTester {
             testedMillis = Math.max(testedMillis, stored(nowMillis));
             readMillis = nowMillis;
         }
-        if (!mayTest || nowMillis - testedMillis < interval.toMillis() || nowMillis - failedMillis < shorter(RETRY)) {
+        boolean isDue = nowMillis - testedMillis >= interval.toMillis();
+        boolean hasJustFailed = nowMillis - failedMillis < shorter(RETRY);
+        if (!mayTest || !isDue || hasJustFailed) {
             return false;
         }
         try {

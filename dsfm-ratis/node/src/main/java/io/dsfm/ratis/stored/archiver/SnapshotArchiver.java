@@ -2,6 +2,7 @@ package io.dsfm.ratis.stored.archiver;
 
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.proto.BackupRequest;
+import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.stored.archive.Archive;
 import io.dsfm.ratis.stored.archive.ArchiveHead;
 import io.dsfm.ratis.stored.archive.ArchivedSnapshot;
@@ -56,8 +57,11 @@ final class SnapshotArchiver {
     }
 
     private enum Choice {
+        /** The node's oldest snapshot, or the initial state if its log is complete. */
         OLDEST,
+        /** The newest snapshot that the node already has. */
         NEWEST,
+        /** A snapshot that the node takes for the archive. */
         NEW
     }
 
@@ -87,31 +91,58 @@ final class SnapshotArchiver {
     void step(ArchiveFeed feed, boolean mayWrite) throws IOException {
         ArchiveHead head = log.head;
         long nowMillis = Math.min(head.throughMillis(), System.currentTimeMillis());
-        if (nowMillis - listedMillis > (isRestorable() && oldestMillis > 0 ? LIST_MILLIS : 0)) {
+        boolean isSettled = isRestorable() && oldestMillis > 0; // until then, any step may find what is missing
+        if (nowMillis - listedMillis > (isSettled ? LIST_MILLIS : 0)) {
             list();
         }
         if (!mayWrite || feed.leader().isEmpty()) {
             return;
         }
         Source source = source(feed);
-        if (!isRestorable() && !copy(feed, source, Choice.OLDEST) && !copy(feed, source, Choice.NEWEST)) {
-            copy(feed, source, Choice.NEW);
-            return;
+        if (!isRestorable()) {
+            boolean hasCopied = copyExisting(feed, source);
+            if (!hasCopied) {
+                copy(feed, source, Choice.NEW);
+                return;
+            }
         }
+        addIfDue(feed, source, head, nowMillis);
+        Duration retain = policy.retain();
+        if (retain != null) {
+            deleteBefore(nowMillis - retain.toMillis(), head);
+        }
+    }
+
+    /** Starts a restorable range as early as the node's snapshots allow. Returns false if none of them will do. */
+    private boolean copyExisting(ArchiveFeed feed, Source source) throws IOException {
+        boolean hasCopied = copy(feed, source, Choice.OLDEST);
+        return hasCopied || copy(feed, source, Choice.NEWEST);
+    }
+
+    private void addIfDue(ArchiveFeed feed, Source source, ArchiveHead head, long nowMillis) throws IOException {
         ArchivedSnapshot newest = snapshots.get(snapshots.size() - 1);
-        boolean isOld = nowMillis - Math.max(oldestMillis, millis(newest)) >= policy.interval().toMillis();
-        if (isForced || (isOld && head.index() > newest.index() && oldestMillis > 0)) {
-            isForced &= !copy(feed, source, Choice.NEW);
-        } else if (log.bytes.get() >= dueBytes && source.status().getSnapshotIndex() > newest.index()) {
-            if (!copy(feed, source, Choice.NEWEST)) {
+        // The initial state has no time, so it counts as old as the first chunk.
+        long ageMillis = nowMillis - Math.max(oldestMillis, millis(newest));
+        boolean isOld = oldestMillis > 0 && ageMillis >= policy.interval().toMillis();
+        boolean isDueByTime = isOld && head.index() > newest.index();
+        boolean isDueBySize = log.bytes.get() >= dueBytes && source.status().getSnapshotIndex() > newest.index();
+        if (isForced || isDueByTime) {
+            boolean hasCopied = copy(feed, source, Choice.NEW);
+            if (hasCopied) {
+                isForced = false;
+            }
+        } else if (isDueBySize) {
+            boolean hasCopied = copy(feed, source, Choice.NEWEST);
+            if (!hasCopied) {
                 copy(feed, source, Choice.NEW);
             }
         }
-        Duration retain = policy.retain();
+    }
+
+    /** Deletes the history that no restore to this time or a later one needs. */
+    private void deleteBefore(long timeMillis, ArchiveHead head) throws IOException {
         ArchivedSnapshot oldestNeeded = snapshots.stream()
-                .filter(snapshot -> retain != null
-                        && millis(snapshot) <= nowMillis - retain.toMillis()
-                        && snapshot.index() <= head.index())
+                .filter(snapshot -> millis(snapshot) <= timeMillis && snapshot.index() <= head.index())
                 .reduce((older, newer) -> newer)
                 .orElse(null);
         if (oldestNeeded != null && oldestNeeded.index() > deletedIndex) {
@@ -127,12 +158,13 @@ final class SnapshotArchiver {
         Source leader = feed.leader().orElseThrow(feed::unavailable);
         long neededIndex = Math.max(startIndex(), leader.readyIndex() - BackupDownload.BEHIND_MAX);
         return feed.sources().stream()
-                .filter(node -> !node.status().getLeaderReady()
-                        && node.status().getReady()
-                        && node.status().getSnapshotTrouble().isEmpty()
-                        && node.readyIndex() >= neededIndex)
+                .filter(node -> isHealthyFollower(node.status()) && node.readyIndex() >= neededIndex)
                 .findFirst()
                 .orElse(leader);
+    }
+
+    private static boolean isHealthyFollower(Status node) {
+        return !node.getLeaderReady() && node.getReady() && node.getSnapshotTrouble().isEmpty();
     }
 
     /** Copies one of the node's snapshots. Returns false if a restore to the archive's end could not start from it. */
