@@ -55,9 +55,12 @@ final class ArchiveTest extends ArchivedNodeFixture {
         log = new LogArchiver(archive, "");
         log.head = archive.head();
         try (ArchiveFeed feed = feed()) {
-            await(() -> !feed.sources().isEmpty());
+            await(feed, () -> feed.leader().isPresent());
+            ArchiveFeed.Source leader = feed.leader().orElseThrow();
+            assertThat(leader.asked().getIndex()).isEqualTo(log.head.index());
+            assertThat(feed.isForeign(leader)).as("with no trusted instance").isFalse();
             InputStream chunk =
-                    feed.download(feed.sources().get(0), feed.request().setLog(true));
+                    feed.download(leader, feed.request().setLog(true));
             assertThat(new String(chunk.readAllBytes(), UTF_8))
                     .as("an input that may yet be skipped")
                     .doesNotContain("throw");
@@ -92,7 +95,7 @@ final class ArchiveTest extends ArchivedNodeFixture {
         Path base = Files.move(folder, directory.resolve("base"));
         log = new LogArchiver(archive, "");
         try (ArchiveFeed feed = feed()) {
-            await(() -> feed.leader().isPresent());
+            await(feed, () -> feed.leader().isPresent());
             for (boolean isCrash : List.of(false, true)) {
                 int point = 0;
                 do {
@@ -123,7 +126,7 @@ final class ArchiveTest extends ArchivedNodeFixture {
                 log.step(feed, 0);
                 snapshots.step(feed, true);
             } catch (IOException | CompletionException e) { // a loaded machine adds timeouts
-                await(() -> feed.leader().isPresent());
+                await(feed, () -> feed.leader().isPresent());
                 assertThat(new ArchiveCheck(archive, null).run().damage())
                         .as(e.toString())
                         .isEmpty();
@@ -319,7 +322,7 @@ final class ArchiveTest extends ArchivedNodeFixture {
         long archivedIndex = log.head.index();
 
         try (ArchiveFeed feed = feed()) {
-            await(() -> feed.leader()
+            await(feed, () -> feed.leader()
                     .filter(node -> node.offer().getPurgedIndex() > 0)
                     .isPresent());
             assertThatThrownBy(() -> feed.download(

@@ -247,6 +247,19 @@ abstract class ArchivedNodeFixture {
         return Stream.concat(Stream.of(command), Stream.of(options)).toArray(String[]::new);
     }
 
+    /** Like {@link #await(Callable)}. A timeout says what the feed last asked and was told, and how it last failed. */
+    static void await(ArchiveFeed feed, Callable<Boolean> condition) throws Exception {
+        try {
+            await(condition);
+        } catch (AssertionError e) {
+            String offer = feed.leader()
+                    .map(leader -> "foreign=" + leader.offer().getForeign() + ", asked=" + leader.asked())
+                    .orElse("none");
+            Throwable failure = feed.unavailable().getCause();
+            throw new AssertionError("the wait timed out: lastFailure=" + failure + ", leader's offer: " + offer, e);
+        }
+    }
+
     static void await(Callable<Boolean> condition) throws Exception {
         for (long start = System.nanoTime(); !condition.call(); TimeUnit.MILLISECONDS.sleep(50)) {
             assertThat(Duration.ofNanos(System.nanoTime() - start))

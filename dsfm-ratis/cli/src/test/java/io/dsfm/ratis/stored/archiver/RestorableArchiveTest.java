@@ -175,7 +175,7 @@ final class RestorableArchiveTest extends ArchivedNodeFixture {
         boolean addsSnapshot = random.nextBoolean();
         steps.add("archive, retain " + retain + ", snapshot " + addsSnapshot);
         SnapshotArchiver snapshots = archiver(faulty, feed, retain);
-        await(() -> feed.leader().isPresent());
+        await(feed, () -> feed.leader().isPresent());
         for (int attempts = 0; ; attempts++) {
             assertThat(attempts).isLessThan(100_000);
             try {
