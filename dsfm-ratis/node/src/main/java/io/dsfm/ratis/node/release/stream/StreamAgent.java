@@ -202,12 +202,12 @@ public final class StreamAgent implements Runnable {
     /** Sets the age by which a result must be gone. Call it before {@link #start}. */
     public void limitAge(long nanos) {
         ageNanosMax = nanos;
-        command(() -> store.limitSpan(nanos / 8));
+        command(() -> store.limitSpan(ResultErasure.fileSpanNanos(nanos)));
     }
 
     /** Drops old results early enough for the oldest one in each file to meet the limit. */
     public void expire(long nowNanos) {
-        command(() -> store.dropBefore(nowNanos - ageNanosMax / 4 * 3, directory));
+        command(() -> store.dropBefore(nowNanos - ResultErasure.retentionNanos(ageNanosMax), directory));
     }
 
     public long oldestNanos() throws IOException {
