@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Keeps a node's files within the configured ages. A <em>step</em> is an eighth of the limit for the log.
+ * Keeps a node's files within the configured ages. {@link ErasureSchedule} defines the steps, and adds them up.
  *
  * <pre>
  * every step        close the open segment; the leader appends an entry, so that log time passes in an idle group
@@ -27,8 +27,6 @@ import org.slf4j.event.Level;
  * <p>Threading: a thread of its own.
  */
 public final class Eraser {
-
-    private static final long POLL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("erasure"));
@@ -49,18 +47,17 @@ public final class Eraser {
     }
 
     public void start(Erasure limits) {
-        long stepNanos = limits.log().toNanos() / 8;
-        long pollNanos = Math.min(
-                POLL_NANOS_MAX, Math.min(stepNanos / 4, limits.results().toNanos() / 32));
-        var unused = thread.scheduleWithFixedDelay(() -> poll(stepNanos), 0, pollNanos, TimeUnit.NANOSECONDS);
+        ErasureSchedule schedule = new ErasureSchedule(limits);
+        var unused = thread.scheduleWithFixedDelay(() -> poll(schedule), 0, schedule.pollNanos(), TimeUnit.NANOSECONDS);
     }
 
     public void stop() throws InterruptedException {
         thread.shutdown();
-        thread.awaitTermination(POLL_NANOS_MAX, TimeUnit.NANOSECONDS);
+        thread.awaitTermination(ErasureSchedule.POLL_NANOS_MAX, TimeUnit.NANOSECONDS);
     }
 
-    private void poll(long stepNanos) {
+    private void poll(ErasureSchedule schedule) {
+        long stepNanos = schedule.stepNanos();
         try {
             long nowNanos = data.logTime().getAsLong();
             data.execution().stream().expire(nowNanos);
@@ -74,7 +71,7 @@ public final class Eraser {
                 appendedNanos = nowNanos;
             }
             if (snapshots.isIdle() && !snapshots.isRestoring()) {
-                renewSnapshots(nowNanos, stepNanos);
+                renewSnapshots(nowNanos, schedule);
             }
         } catch (IOException | RuntimeException e) {
             warning.log(
@@ -82,15 +79,14 @@ public final class Eraser {
         }
     }
 
-    private void renewSnapshots(long nowNanos, long stepNanos) throws IOException {
+    private void renewSnapshots(long nowNanos, ErasureSchedule schedule) throws IOException {
         long keptIndex = 0;
         boolean hasRecent = false;
         for (SnapshotName each : data.store().list()) { // newest first
             long ageNanos = nowNanos
                     - SnapshotFile.timestampOf(each.file(), data.store().identity());
-            hasRecent |= ageNanos < 2 * stepNanos;
-            // Followers and archivers may still be reading the entries of a very new snapshot.
-            if (ageNanos < 4 * stepNanos && ageNanos >= Math.min(2 * stepNanos, 6 * POLL_NANOS_MAX)) {
+            hasRecent |= ageNanos < schedule.snapshotIntervalNanos();
+            if (schedule.mayBeOldest(ageNanos)) {
                 keptIndex = each.index();
             }
         }
@@ -98,15 +94,18 @@ public final class Eraser {
             snapshots.deleteBefore(keptIndex);
             compactedIndex = keptIndex;
             for (Path file : data.setAside()) {
-                if (OldestData.modifiedNanos(file) < nowNanos - 4 * stepNanos) {
+                if (OldestData.modifiedNanos(file) < nowNanos - schedule.retentionNanos()) {
                     Files.deleteIfExists(file);
                 }
             }
         }
-        if (!hasRecent
-                && data.execution().feed().committed().index()
-                        > Math.max(0, data.store().latestIndex())) {
+        if (!hasRecent && hasEntriesAfterSnapshot()) {
             var unused = snapshots.take(); // it reports its own failure
         }
+    }
+
+    private boolean hasEntriesAfterSnapshot() {
+        long committedIndex = data.execution().feed().committed().index();
+        return committedIndex > Math.max(0, data.store().latestIndex());
     }
 }
