@@ -66,7 +66,8 @@ public final class DeployCommand extends SwitchCommand {
     @Override
     public Integer call() throws Exception {
         int actions = Collections.frequency(List.of(file != null, isRollback, isAbandon), true);
-        if (actions != 1 || isAbandon && (isDryRun || activates)) {
+        boolean hasStrayOption = isAbandon && (isDryRun || activates);
+        if (actions != 1 || hasStrayOption) {
             throw usageError(
                     "accepted: exactly one of JAR, --rollback and --abandon; --abandon takes no --activate or --dry-run");
         }
@@ -139,7 +140,8 @@ public final class DeployCommand extends SwitchCommand {
                             + "Repeat the command, deploy a corrected jar, or cancel with 'dsfm deploy --abandon'.",
                     e);
         }
-        if (!isDryRun && !activates && isConfirmed(staged.getVersion())) {
+        boolean mayAsk = !isDryRun && !activates;
+        if (mayAsk && isConfirmed(staged.getVersion())) {
             switchTo(staged.getVersion(), staged.getJar(), false);
         } else if (isTrialOnly) {
             print((isWithoutShadow ? "" : "The shadow keeps running; 'dsfm differences' shows its findings. ") + next);
@@ -197,16 +199,20 @@ public final class DeployCommand extends SwitchCommand {
         }
     }
 
-    /** Java 22 to 24 also have a console without a terminal, and a method that says so. */
+    /** Asks the operator, if there is a terminal. */
     @SuppressWarnings("SystemConsoleNull")
     private static boolean isConfirmed(int version) throws ReflectiveOperationException {
         Console console = System.console();
-        return console != null
-                && (Runtime.version().feature() < 22
-                        || (boolean) Console.class.getMethod("isTerminal").invoke(console))
-                && String.valueOf(console.readLine("Activate version %d? [y/N] ", version))
-                        .strip()
-                        .matches("(?i)y|yes");
+        if (console == null || !isTerminal(console)) {
+            return false;
+        }
+        String answer = console.readLine("Activate version %d? [y/N] ", version);
+        return answer != null && answer.strip().matches("(?i)y|yes");
+    }
+
+    /** Java 22 to 24 also have a console without a terminal, and a method that says so. */
+    private static boolean isTerminal(Console console) throws ReflectiveOperationException {
+        return Runtime.version().feature() < 22 || (boolean) Console.class.getMethod("isTerminal").invoke(console);
     }
 
     private List<DeployReply> ask(DeployAction action) throws Exception {

@@ -145,8 +145,9 @@ abstract class SwitchCommand extends GroupCommand {
         for (NodeAddress member : order) {
             NodeAnswer<VersionTried> answer = tryOut(member, keepStandby);
             tried.add(answer);
-            if (answer.value() == null && reachable.contains(member.node())
-                    || group.progress().stalledActivity(member.node()) != null) {
+            boolean hasStoppedAnswering = answer.value() == null && reachable.contains(member.node());
+            boolean isStalled = group.progress().stalledActivity(member.node()) != null;
+            if (hasStoppedAnswering || isStalled) {
                 break;
             }
         }

@@ -67,13 +67,18 @@ public final class Deployment {
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, Daemons.named("deploy"));
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private volatile Shadows shadows = Shadows.NONE;
+    /** The snapshot that was last requested for a shadow to start from. */
     private CompletableFuture<?> snapshot = CompletableFuture.completedFuture(null);
     private volatile @Nullable Staged staged;
     /** The index of the last committed activation that a tick has seen. */
     private long settledIndex;
 
     /** A jar that was staged when the log ended at {@code index}. */
-    private record Staged(JarStore.Jar jar, long index, boolean hasShadow) {}
+    private record Staged(JarStore.Jar jar, long index, boolean hasShadow) {
+        boolean isBeforeActivationIn(DeployedJars jars) {
+            return jars.lastIndex() > index;
+        }
+    }
 
     public Deployment(NodeConfig config, JarKeeper keeper, Snapshots snapshots, BooleanSupplier isCaughtUp) {
         this.config = config;
@@ -220,13 +225,17 @@ public final class Deployment {
         boolean isKnown = hasRun(version) || builds.shadows().stream().anyMatch(shadow -> shadow.version() == version);
         boolean isSame = builds.providers(version).stream()
                 .anyMatch(build -> Fingerprint.ofContents(build).containsValue(jar.fingerprint()));
-        if (isKnown ? !isSame : version < version()) {
-            int highest = builds.jars().versions().keySet().stream().reduce(Math.max(version, version()), Math::max);
-            throw new IOException((isKnown
-                            ? "the group already knows version " + version + " with a different jar"
-                            : "version " + version + " is below the active version")
-                    + "; raise 'version' to " + (highest + 1) + " and build again");
+        if (isKnown && !isSame) {
+            throw needsHigherVersion("the group already knows version " + version + " with a different jar", version);
         }
+        if (!isKnown && version < version()) {
+            throw needsHigherVersion("version " + version + " is below the active version", version);
+        }
+    }
+
+    private IOException needsHigherVersion(String problem, int version) {
+        int highest = builds.jars().versions().keySet().stream().reduce(Math.max(version, version()), Math::max);
+        return new IOException(problem + "; raise 'version' to " + (highest + 1) + " and build again");
     }
 
     private void stage(@Nullable Staged next) throws IOException, InterruptedException {
@@ -237,15 +246,22 @@ public final class Deployment {
             String text = next.jar().file().sha256() + " " + next.index() + " " + next.hasShadow();
             DurableFile.write(config.dataDirectory(), FILE, text.getBytes(StandardCharsets.UTF_8));
         }
-        if (last == null
-                || next == null
-                || !next.hasShadow()
-                || !next.jar().equals(last.jar())
-                || builds.jars().lastIndex() > last.index()) {
+        if (!isShadowStillValid(last, next)) {
             shadows.deploy(null);
         }
         staged = next;
-        snapshot = snapshot.isDone() ? CompletableFuture.completedFuture(null) : snapshot; // allows one more attempt
+        if (snapshot.isDone()) {
+            snapshot = CompletableFuture.completedFuture(null); // forgets a failure, which allows one more attempt
+        }
+    }
+
+    /** A repeated deploy keeps the shadow and its findings, unless an activation has changed what it is compared with. */
+    private boolean isShadowStillValid(@Nullable Staged last, @Nullable Staged next) {
+        if (last == null || next == null) {
+            return false;
+        }
+        boolean isRepeated = next.hasShadow() && next.jar().equals(last.jar());
+        return isRepeated && !last.isBeforeActivationIn(builds.jars());
     }
 
     private void tick() throws IOException, InterruptedException {
@@ -253,20 +269,12 @@ public final class Deployment {
         store.removeStalePartials();
         DeployedJars jars = builds.jars();
         int version = version();
-        // A replay passes through old states, and an activation that is not committed may be undone.
-        if (!isCaughtUp.getAsBoolean()
-                || !execution.mostAdvanced().isTrusted()
-                || jars.lastIndex() > execution.feed().committed().index()
-                || jars.lastIndex() < settledIndex) {
+        if (!isSettled(jars)) {
             return;
         }
         settledIndex = jars.lastIndex();
         Staged now = staged;
-        if (now != null
-                && (jars.lastIndex() > now.index()
-                        || jars.versions().isEmpty()
-                                && now.jar().version() == version
-                                && builds.jars().equals(jars))) {
+        if (now != null && isOver(now, jars, version)) {
             stage(null);
         } else if (now != null && isShadowPending(now.jar().version()) && snapshot.isDone()) {
             startShadow(now.jar(), jars, version);
@@ -276,12 +284,39 @@ public final class Deployment {
         }
     }
 
+    /** Whether these jars are the group's present ones, so that it is safe to delete files by them. */
+    private boolean isSettled(DeployedJars jars) {
+        if (!isCaughtUp.getAsBoolean() || !execution.mostAdvanced().isTrusted()) {
+            return false;
+        }
+        boolean mayBeUndone = jars.lastIndex() > execution.feed().committed().index();
+        boolean isReplayingOldState = jars.lastIndex() < settledIndex;
+        return !mayBeUndone && !isReplayingOldState;
+    }
+
+    /** Whether an activation has ended the staging. {@code version} is the active one, read after {@code jars}. */
+    private boolean isOver(Staged now, DeployedJars jars, int version) {
+        if (now.isBeforeActivationIn(jars)) {
+            return true;
+        }
+        // Until the first deployed jar is activated, the jars record no activation, and only the version shows one.
+        boolean runsFromConfiguredJar = jars.versions().isEmpty() && now.jar().version() == version;
+        // If the jars have changed since they were read, the activation may be this jar's own, and not yet committed.
+        return runsFromConfiguredJar && builds.jars().equals(jars);
+    }
+
+    /** Whether the version has changed since the newest snapshot, or since the log's start if there is none. */
+    private boolean hasSwitchedSinceSnapshot(DeployedJars jars, int version) {
+        long snapshotIndex = Math.max(0, keeper.snapshots.latestIndex());
+        boolean hasLaterActivation = jars.lastIndex() > snapshotIndex;
+        boolean hasOtherVersion = !Set.of(version).containsAll(keeper.archive.spans().after(snapshotIndex));
+        boolean startsWithOtherVersion = snapshotIndex == 0 && builds.version() != version;
+        return hasLaterActivation || hasOtherVersion || startsWithOtherVersion;
+    }
+
     private void startShadow(JarStore.Jar jar, DeployedJars jars, int version)
             throws IOException, InterruptedException {
-        long snapshotIndex = Math.max(0, keeper.snapshots.latestIndex());
-        if (jars.lastIndex() > snapshotIndex
-                || !Set.of(version).containsAll(keeper.archive.spans().after(snapshotIndex))
-                || snapshotIndex == 0 && builds.version() != version) {
+        if (hasSwitchedSinceSnapshot(jars, version)) {
             // A shadow starts at the newest snapshot, and cannot pass a version change.
             if (!snapshot.isCompletedExceptionally()) {
                 snapshot = snapshots.take();

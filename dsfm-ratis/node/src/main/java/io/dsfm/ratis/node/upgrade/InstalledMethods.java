@@ -21,7 +21,11 @@ public final class InstalledMethods {
 
     private volatile @Nullable Cached cached;
 
-    private record Cached(int active, long activeJar, List<JarStore.Jar> jars, MethodSet methods) {}
+    private record Cached(int active, long activeJar, List<JarStore.Jar> jars, MethodSet methods) {
+        boolean isFor(int version, long jar, List<JarStore.Jar> stored) {
+            return active == version && activeJar == jar && jars.equals(stored);
+        }
+    }
 
     public InstalledMethods(InstalledBuilds builds, VersionArchive archive) {
         this.builds = builds;
@@ -32,10 +36,7 @@ public final class InstalledMethods {
     public MethodSet all(int active) {
         long activeJar = builds.jars().jarOf(active);
         Cached last = cached;
-        if (last == null
-                || last.active != active
-                || last.activeJar != activeJar
-                || !last.jars.equals(builds.stored().all())) {
+        if (last == null || !last.isFor(active, activeJar, builds.stored().all())) {
             List<JarStore.Jar> jars = List.copyOf(builds.stored().all());
             Stream<byte[]> others = Stream.concat(providers().map(StateMachineProvider::schema), archive.schemas());
             last = new Cached(active, activeJar, jars, union(Stream.concat(Stream.of(builds.schema(active)), others)));

@@ -52,7 +52,9 @@ public final class JarKeeper {
 
     private final RateLimitedWarning warning = new RateLimitedWarning();
     /** The jars whose activation may be on its way to this node, with the index of the activation before it. */
-    private final Map<Map.Entry<Integer, Long>, Long> held = new ConcurrentHashMap<>();
+    private final Map<HeldJar, Long> held = new ConcurrentHashMap<>();
+
+    private record HeldJar(int version, long fingerprint) {}
 
     public JarKeeper(
             InstalledBuilds builds,
@@ -93,11 +95,15 @@ public final class JarKeeper {
 
     /** Returns an instance's builds. Those whose files were overwritten come last. */
     List<Build> buildsOf(int instance) {
-        Map<Boolean, List<Build>> byIntact = builds.of(instance).stream()
-                .collect(Collectors.partitioningBy(build -> VariantJar.isDeployed(build.provider())
-                        || Fingerprint.ofContents(build.provider()).entrySet().stream()
-                                .allMatch(file -> Fingerprint.ofContent(file.getKey()) == file.getValue())));
-        return Stream.of(true, false).map(byIntact::get).flatMap(List::stream).toList();
+        Map<Boolean, List<Build>> byIntact = builds.of(instance).stream().collect(Collectors.partitioningBy(JarKeeper::isIntact));
+        return Stream.concat(byIntact.get(true).stream(), byIntact.get(false).stream()).toList();
+    }
+
+    /** Whether a build's files still have the content that it was loaded from. Only the node writes a deployed jar. */
+    private static boolean isIntact(Build build) {
+        return VariantJar.isDeployed(build.provider())
+                || Fingerprint.ofContents(build.provider()).entrySet().stream()
+                        .allMatch(file -> Fingerprint.ofContent(file.getKey()) == file.getValue());
     }
 
     void install() {
@@ -106,7 +112,7 @@ public final class JarKeeper {
 
     /** Keeps a jar until the next activation, even if another deploy replaces it. */
     void hold(int version, long jar) {
-        held.put(Map.entry(version, jar), builds.jars().lastIndex());
+        held.put(new HeldJar(version, jar), builds.jars().lastIndex());
     }
 
     /** Fetches the jars that instances have stopped for, and lets them continue. */
@@ -131,10 +137,12 @@ public final class JarKeeper {
     private void fetch(int version, long jar) throws InterruptedException {
         failedNanos.values().removeIf(nanos -> System.nanoTime() - nanos > RETRY_NANOS);
         for (String node : peers.connected()) {
+            if (store.find(version, jar).isPresent() || failedNanos.containsKey(node)) {
+                continue;
+            }
             try {
-                if (store.find(version, jar).isEmpty()
-                        && !failedNanos.containsKey(node)
-                        && peers.tryFetch(node, version, jar)) {
+                boolean isFetched = peers.tryFetch(node, version, jar);
+                if (isFetched) {
                     LOG.info("fetched the jar of version {}: from={}", version, node);
                     hold(version, jar); // while the instances replay the log before its activation
                     install();
@@ -173,9 +181,8 @@ public final class JarKeeper {
         held.values().removeIf(index -> index < jars.lastIndex());
         for (JarStore.Jar jar : store.all()) {
             boolean isNeeded = needed.contains(jar.version()) && jar.is(jar.version(), jars.jarOf(jar.version()));
-            if (!isNeeded
-                    && !jar.equals(staged)
-                    && held.keySet().stream().noneMatch(key -> jar.is(key.getKey(), key.getValue()))) {
+            boolean isHeld = held.keySet().stream().anyMatch(each -> jar.is(each.version(), each.fingerprint()));
+            if (!isNeeded && !isHeld && !jar.equals(staged)) {
                 store.remove(jar);
                 install();
             }

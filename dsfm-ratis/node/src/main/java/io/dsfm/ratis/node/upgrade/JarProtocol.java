@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 public final class JarProtocol {
 
     private static final byte KIND = 15;
-    private static final int REQUEST_BYTES = 21;
+    private static final int REQUEST_BYTES = Byte.BYTES + Integer.BYTES + 2 * Long.BYTES;
     private static final int CHUNK_BYTES = 256 << 10;
 
     private final JarStore store;
@@ -91,7 +91,7 @@ public final class JarProtocol {
     /** Throws unless every connected node has deployment enabled. */
     void requireAllEnabled() throws IOException, InterruptedException {
         for (String node : connected()) {
-            ask(node, 0, 0, 0);
+            ask(node, 0, 0, 0); // no jar has version 0, so only a refusal matters
         }
     }
 

@@ -138,7 +138,8 @@ public final class VersionArchive {
             List<SchemaChange> changes =
                     builds.changes(recorded.get(version).getSchema().toByteArray(), version, builds.jars());
             List<String> conflicts = descriptions(changes, Impact.INCOMPATIBLE);
-            if (!conflicts.isEmpty() && (startSnapshotIndex == 0 || version != builds.version())) {
+            boolean isCheckedByRestore = startSnapshotIndex > 0 && version == builds.version();
+            if (!conflicts.isEmpty() && !isCheckedByRestore) {
                 return "the log is intact, but the jar of version " + version
                         + " has changed incompatibly since the log was written: "
                         + String.join("; ", conflicts) + ". " + RefusedSnapshotException.ADVICE;
@@ -194,9 +195,10 @@ public final class VersionArchive {
 
     /** Writes the file if anything is new. A changed jar is recorded only once there is a newer snapshot. */
     synchronized void save(long snapshotIndex, boolean hasDiverged) {
+        boolean mayReplacePinned = !hasDiverged && snapshotIndex > startSnapshotIndex;
         for (int version : spans.executed()) {
             VersionSchema build = installed(version);
-            if (build != null && (!pinned.contains(version) || (!hasDiverged && snapshotIndex > startSnapshotIndex))) {
+            if (build != null && (!pinned.contains(version) || mayReplacePinned)) {
                 recorded.put(
                         version,
                         hasDiverged ? build.toBuilder().setFingerprint(DOUBTFUL).build() : build);

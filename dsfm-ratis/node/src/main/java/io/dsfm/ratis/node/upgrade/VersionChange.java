@@ -191,6 +191,7 @@ public final class VersionChange implements Runnable {
                 int method = result.isStandby()
                         ? SwitchMethod.SWITCH_METHOD_STANDBY_VALUE
                         : SwitchMethod.SWITCH_METHOD_CONVERSION_VALUE;
+                // The methods are numbered by their cost, and the node reports its costliest.
                 tried.setMethodValue(Math.max(tried.getMethodValue(), method))
                         .setPauseNanos(Math.max(tried.getPauseNanos(), result.pauseNanos()));
             }
@@ -286,7 +287,8 @@ public final class VersionChange implements Runnable {
                 && execution.isFit()
                 && execution.mostAdvanced().progress().index() > 0
                 && !snapshots.mightDelayResults();
-        if (isDue && !isSnapshotRequested && System.nanoTime() - snapshotRetryNanos >= 0) {
+        boolean mayRequest = !isSnapshotRequested && System.nanoTime() - snapshotRetryNanos >= 0;
+        if (isDue && mayRequest) {
             isSnapshotRequested = true;
             snapshots.take().whenComplete((taken, failure) -> {
                 snapshotRetryNanos = System.nanoTime() + (failure == null ? 0 : RETRY_NANOS);
