@@ -121,19 +121,20 @@ public record Archive(ObjectStore store, UnaryOperator<InputStream> meter) {
 
     /** Binds a new archive to a group. Of two groups that try at once, at least one sees the other and withdraws. */
     public void claim(String groupId) throws IOException {
-        if (!(keys(ArchivedJars.JARS).isEmpty()
-                        && snapshots().isEmpty()
-                        && chunks(0, first -> true).isEmpty())
-                && groupId().isEmpty()) {
+        if (hasData() && groupId().isEmpty()) {
             throw new FileSystemException("it has the data of an unknown group; use an empty location");
         }
         put(GROUP + groupId, FORMAT.getBytes(UTF_8));
         try {
-            groupId();
+            groupId(); // throws if there is a second claim
         } catch (FileSystemException e) {
             store.delete(GROUP + groupId);
             throw e;
         }
+    }
+
+    private boolean hasData() throws IOException {
+        return !keys(ArchivedJars.JARS).isEmpty() || !snapshots().isEmpty() || !chunks(0, first -> true).isEmpty();
     }
 
     /** Records this version's format, unless that is done. Older versions then refuse the archive. */

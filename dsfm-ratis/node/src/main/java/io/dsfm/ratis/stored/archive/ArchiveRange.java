@@ -49,6 +49,7 @@ public record ArchiveRange(
         ArchiveHead head = archive.head(); // first, so that the listings include all that it promises
         List<ArchivedSnapshot> snapshots = archive.snapshots();
         List<ArchivedSnapshot> starts = starts(snapshots, start, until);
+        // A chunk's key has no sequence, so the first snapshot after the point bounds the chunks to read.
         long beyondIndex = snapshots.stream()
                 .filter(each -> !each.isAtOrBefore(until))
                 .mapToLong(ArchivedSnapshot::index)
@@ -58,10 +59,10 @@ public record ArchiveRange(
         List<LogChunk> chunks = archive.chunks(starts.get(0).index(), isBeyond);
         ArchivedSnapshot first = oldestAfterGaps(starts, chunks, head);
 
-        ArchiveHead end = (chunks.isEmpty() ? head : head.after(chunks.get(chunks.size() - 1), EntryMark.UNKNOWN))
-                .through(TimeUnit.NANOSECONDS.toMillis(first.timestampNanos()));
-        if (until.timestampNanos() != Long.MAX_VALUE
-                && TimeUnit.NANOSECONDS.toMillis(until.timestampNanos()) > end.throughMillis()) {
+        ArchiveHead logEnd = chunks.isEmpty() ? head : head.after(chunks.get(chunks.size() - 1), EntryMark.UNKNOWN);
+        ArchiveHead end = logEnd.through(TimeUnit.NANOSECONDS.toMillis(first.timestampNanos()));
+        boolean isUntilATime = until.timestampNanos() != Long.MAX_VALUE;
+        if (isUntilATime && TimeUnit.NANOSECONDS.toMillis(until.timestampNanos()) > end.throughMillis()) {
             throw new IOException(
                     "the archive ends before the requested time, at " + Instant.ofEpochMilli(end.throughMillis()));
         }

@@ -191,7 +191,7 @@ public record ArchivedJars(Archive archive) {
         List<String> keys =
                 new ArrayList<>(names.stream().map(ArchivedJars::key).toList());
         allLists().headSet(BUILDS + Archive.sortable(index), true).descendingSet().stream()
-                .skip(1)
+                .skip(1) // the newest of them applies to the snapshot
                 .forEach(keys::add);
         return keys;
     }

@@ -28,7 +28,8 @@ record DirectoryStore(Path root) implements ObjectStore {
         List<String> keys = new ArrayList<>();
         for (Path path : children(folder, "*")) {
             String key = folder + path.getFileName();
-            if (keys.size() < PAGE_KEYS && (key.compareTo(after) > 0 || after.startsWith(key + "/"))) {
+            boolean mayHaveLaterKeys = key.compareTo(after) > 0 || after.startsWith(key + "/");
+            if (keys.size() < PAGE_KEYS && mayHaveLaterKeys) {
                 keys.addAll(Files.isDirectory(path) ? list(key + "/", after) : List.of(key));
             }
         }

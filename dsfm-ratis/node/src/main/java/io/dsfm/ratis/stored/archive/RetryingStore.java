@@ -87,9 +87,8 @@ public final class RetryingStore implements ObjectStore {
 
     private <T> T retry(String key, Read<T> read) throws IOException {
         long startNanos = System.nanoTime();
-        for (long pauseNanos = timeouts.pauseMin.toNanos();
-                ;
-                pauseNanos = Math.min(2 * pauseNanos, timeouts.pauseMax.toNanos())) {
+        long pauseNanos = timeouts.pauseMin.toNanos();
+        while (true) {
             try {
                 T result = read.run();
                 hasAnswered = true;
@@ -106,6 +105,7 @@ public final class RetryingStore implements ObjectStore {
                             e);
                 }
                 pause(key, e, pauseNanos);
+                pauseNanos = Math.min(2 * pauseNanos, timeouts.pauseMax.toNanos());
             }
         }
     }

@@ -9,6 +9,7 @@ import io.dsfm.ratis.stored.backup.format.BackupReader;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * What the first bytes of an archived snapshot say about it.
@@ -24,16 +25,16 @@ public record SnapshotStart(ArchivedSnapshot snapshot, BackupHeader header, Entr
         in.mark(BYTES_MAX);
         BackupReader backup = new BackupReader(in);
         BackupHeader header = backup.header();
-        DeployedJars[] jars = {DeployedJars.NONE};
+        AtomicReference<DeployedJars> jars = new AtomicReference<>(DeployedJars.NONE);
         SnapshotHeader state = header.hasSnapshot()
-                ? StoredBackup.snapshotHeader(backup, found -> jars[0] = found)
+                ? StoredBackup.snapshotHeader(backup, jars::set)
                 : new SnapshotHeader(0, 0, 0, 0, 0, 0);
         in.reset();
         return new SnapshotStart(
                 new ArchivedSnapshot(state.index(), state.sequence(), state.timestampNanos()),
                 header,
                 new EntryMark(state.index(), state.term(), state.timestampNanos(), link(header)),
-                jars[0]);
+                jars.get());
     }
 
     /** Older versions give a snapshot a random id, and the time at which it was sent. */

@@ -94,13 +94,15 @@ public record ArchiveSource(
             boolean differs = digestAt(position.getIndex()) != position.getEntryDigest();
             return differs && log.termAt(position.getIndex()) == term; // unless it was purged meanwhile
         }
-        // A leader has every entry that was committed in its own term or earlier.
-        return position.getIndex() > now.getLastLogIndex()
-                ? now.getLeaderReady() && now.getTerm() >= position.getTerm() && position.getTerm() > 0
-                : position.getIndex() <= now.getCommitIndex()
-                        && position.getTerm() > 0
-                        && term != UncommittedTail.NO_TERM
-                        && term != position.getTerm();
+        if (position.getTerm() <= 0) {
+            return false; // the archive is new, or knows only an index after a gap
+        }
+        if (position.getIndex() > now.getLastLogIndex()) {
+            // A leader has every entry that was committed in its own term or earlier.
+            return now.getLeaderReady() && now.getTerm() >= position.getTerm();
+        }
+        boolean hasCommittedEntry = position.getIndex() <= now.getCommitIndex() && term != UncommittedTail.NO_TERM;
+        return hasCommittedEntry && term != position.getTerm();
     }
 
     private long digestAt(long index) throws IOException {

@@ -29,6 +29,10 @@ public final class BackupSender implements AutoCloseable {
     /** More than one, so that a new backup need not wait for an abandoned one to time out. */
     private static final int TRANSFERS_MAX = 4;
 
+    /** Higher, because backups must not stall an archive. */
+    private static final int TRANSFERS_MAX_FOR_ARCHIVE = 4 * TRANSFERS_MAX;
+
+    private static final int WAITING_OFFERS_MAX = 256;
     private static final long CHECK_NANOS = 5_000_000;
 
     private final ArchiveSource source;
@@ -38,7 +42,7 @@ public final class BackupSender implements AutoCloseable {
     private final Duration timeout;
     private final Map<Long, BackupTransfer> transfers = new HashMap<>();
     private final ExecutorService offers = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(256), Daemons.named("dsfm-archive-offers"));
+            0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(WAITING_OFFERS_MAX), Daemons.named("dsfm-archive-offers"));
     private long lastId;
 
     /**
@@ -64,7 +68,8 @@ public final class BackupSender implements AutoCloseable {
 
     /** Returns the next chunk of a backup, or starts a new backup. The future fails with {@link IOException}. */
     public synchronized CompletableFuture<BackupPiece> next(BackupRequest request) {
-        if (request.hasArchive() && request.getPartCase() == BackupRequest.PartCase.PART_NOT_SET) {
+        boolean asksForOffer = request.hasArchive() && request.getPartCase() == BackupRequest.PartCase.PART_NOT_SET;
+        if (asksForOffer) {
             return CompletableFuture.completedFuture(request.getArchive())
                     .thenApplyAsync(source::offer, offers)
                     .thenApply(offer -> BackupPiece.newBuilder()
@@ -90,8 +95,8 @@ public final class BackupSender implements AutoCloseable {
             }
             return known;
         }
-        // Backups must not stall an archive.
-        if (transfers.size() >= (request.hasArchive() ? 4 * TRANSFERS_MAX : TRANSFERS_MAX)) {
+        int limit = request.hasArchive() ? TRANSFERS_MAX_FOR_ARCHIVE : TRANSFERS_MAX;
+        if (transfers.size() >= limit) {
             throw new IOException("too many concurrent backups: limit=" + TRANSFERS_MAX);
         }
         long id = ++lastId;
