@@ -185,11 +185,14 @@ final class SnapshotTurns {
         return polls;
     }
 
+    /** A voter that has not reported yet may hold a turn from the previous leader. */
+    private boolean mayHoldTurn(Member member) {
+        boolean isInTurn = member.phase == Phase.PAUSED && nowNanos - member.phaseNanos < TURN_NANOS_MAX;
+        return member.isVoter && (!member.isKnown || isInTurn);
+    }
+
     private Optional<Member> nextTurn() {
-        // A voter that has not reported yet may hold a turn from the previous leader.
-        boolean isTaken = anyHeard(member -> member.isVoter
-                && (!member.isKnown || member.phase == Phase.PAUSED && nowNanos - member.phaseNanos < TURN_NANOS_MAX));
-        if (isTaken) {
+        if (anyHeard(this::mayHoldTurn)) {
             return Optional.empty();
         }
         Optional<Member> waiting = answering(member -> member.phase == Phase.WAITING && mayPause(member))
@@ -304,16 +307,23 @@ final class SnapshotTurns {
                 .map(member -> new Source(member.node, member.report.newest()));
     }
 
+    /** Whether a member has the needed snapshot, or may still get to it. */
+    private boolean maySupply(Member member) {
+        if (!member.isKnown) {
+            return true;
+        }
+        if (!isUsable(member)) {
+            return false;
+        }
+        boolean isBusy = isInProgress(member) || member.phase == Phase.RESTORING;
+        // One entry can take long, for example a conversion, or a rollback that restores a snapshot.
+        boolean mayCatchUp = nowNanos - neededNanos < CATCH_UP_NANOS_MAX || nowNanos - member.advancedNanos < CATCH_UP_NANOS_MAX;
+        return hasNeeded(member) || isBusy || mayCatchUp;
+    }
+
     /** Whether no member is going to supply a snapshot, so that the leader has to write its own. */
     boolean isLeaderAlone() {
-        // One entry can take long, for example a conversion, or a rollback that restores a snapshot.
-        boolean isAnyComing = anyHeard(member -> !member.isKnown
-                || isUsable(member)
-                        && (hasNeeded(member)
-                                || isInProgress(member)
-                                || member.phase == Phase.RESTORING
-                                || nowNanos - neededNanos < CATCH_UP_NANOS_MAX
-                                || nowNanos - member.advancedNanos < CATCH_UP_NANOS_MAX));
+        boolean isAnyComing = anyHeard(this::maySupply);
         // A leader that hears from no other voter is about to step down, or its followers are about to return.
         // If neither happens, its log must still be compacted.
         return !isAnyComing

@@ -41,6 +41,10 @@ public final class Snapshots {
     public static final long NONE = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
+    /** With many idempotency keys, the interval grows until snapshots rewrite only this many keys for each entry. */
+    private static final long KEYS_REWRITTEN_PER_ENTRY = 4;
+    /** The interval grows to at most this many times the configured number of entries. */
+    private static final long INTERVAL_FACTOR_MAX = 8;
     private static final String OWN = "this node's own snapshot";
 
     private final NodeConfig.Snapshots policy;
@@ -105,8 +109,8 @@ public final class Snapshots {
     public void onCommitted(int sizeBytes) {
         long entries = entriesSince.incrementAndGet();
         long bytes = bytesSince.addAndGet(sizeBytes);
-        if (entries >= policy.everyEntries() && entries >= entriesForKeys()
-                || bytes >= everyBytes(policy.everyBytes(), lastSizeBytes)) {
+        boolean isDueByEntries = entries >= policy.everyEntries() && entries >= entriesForKeys();
+        if (isDueByEntries || bytes >= everyBytes(policy.everyBytes(), lastSizeBytes)) {
             // A follower's snapshot from the second half of the interval saves writing another.
             onDue(execution.feed().committed().index() - entries / 2);
         }
@@ -121,7 +125,8 @@ public final class Snapshots {
 
     /** Each snapshot rewrites all idempotency keys. The limit bounds the replay, and the heap for the log's index. */
     private long entriesForKeys() {
-        return Math.min(execution.mostAdvanced().progress().keys().keys() / 4, 8L * policy.everyEntries());
+        long keys = execution.mostAdvanced().progress().keys().keys();
+        return Math.min(keys / KEYS_REWRITTEN_PER_ENTRY, INTERVAL_FACTOR_MAX * policy.everyEntries());
     }
 
     /** The log bytes between snapshots. The interval grows with the last snapshot's size, up to a limit. */

@@ -408,6 +408,13 @@ public final class ShadowAgent {
         return cursor.sequence();
     }
 
+    private String stateText(CandidateStatus status) {
+        if (isInUse) {
+            return "in use";
+        }
+        return status.getTrouble().isEmpty() ? "compared" : "in trouble";
+    }
+
     InstanceStatus describe(int ordinal, long reachedSequence) {
         CandidateStatus status = status();
         MachineFactory machines = later;
@@ -417,7 +424,7 @@ public final class ShadowAgent {
                 .setName(label)
                 .setSpecificationVersion(next.version())
                 .setProcessId(machines == null ? 0 : machines.processId())
-                .setState(isInUse ? "in use" : status.getTrouble().isEmpty() ? "compared" : "in trouble")
+                .setState(stateText(status))
                 .setAppliedIndex(index())
                 .setSequence(sequence())
                 .setBehindInputs(Math.max(0, reachedSequence - sequence()))

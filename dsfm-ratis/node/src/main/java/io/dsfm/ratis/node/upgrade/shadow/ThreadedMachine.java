@@ -123,7 +123,8 @@ final class ThreadedMachine implements AutoCloseable {
                 detector = detector == null ? new HangDetector(limit.toNanos(), cpuNanos) : detector;
                 boolean isOverdue =
                         executor.isShutdown() || detector.isHanging(System.nanoTime() - startNanos, cpuNanos);
-                if (isAborting(isOverdue)) {
+                boolean isAborting = abortIfNeeded(isOverdue);
+                if (isAborting) {
                     return result.get(ABORT_MILLIS, TimeUnit.MILLISECONDS);
                 }
                 if (isOverdue) {
@@ -133,13 +134,19 @@ final class ThreadedMachine implements AutoCloseable {
         }
     }
 
-    /** A service aborts a call that is overdue or fills the heap, which spares the node a spinning thread or a crash. */
-    private boolean isAborting(boolean isOverdue) {
+    /**
+     * Returns whether the call is being aborted. A service aborts a call that is overdue or fills the heap, which spares
+     * the node a spinning thread or a crash.
+     */
+    private boolean abortIfNeeded(boolean isOverdue) {
         StateMachine running = machine;
-        if (running != null && isOverdue) {
+        if (running == null) {
+            return false;
+        }
+        if (isOverdue) {
             running.abortCall();
         }
-        return running != null && running.watchCall();
+        return running.watchCall();
     }
 
     /** Whether a call has timed out and may still be running. */
