@@ -130,8 +130,8 @@ public final class ArchiveCommand extends SubscriberCommand {
     private void testOnce(RestoreTester tester) throws Exception {
         boolean hasTested = tester.step(true);
         if (!hasTested) {
-            printError(
-                    "no restore was tested, because the last test passed " + Math.round(tester.ageSeconds()) + " s ago");
+            printError("no restore was tested, because the last test passed " + Math.round(tester.ageSeconds())
+                    + " s ago");
         }
     }
 

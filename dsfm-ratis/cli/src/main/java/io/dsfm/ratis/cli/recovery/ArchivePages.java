@@ -9,7 +9,8 @@ import io.dsfm.ratis.stored.archiver.RestoreTester;
 import org.jspecify.annotations.Nullable;
 
 /** The pages that {@code dsfm archive --http} serves. */
-record ArchivePages(Archive archive, Archiver archiver, @Nullable RestoreTester tester) {
+record ArchivePages(
+        Archive archive, Archiver archiver, @Nullable RestoreTester tester) {
 
     HttpReply readiness() {
         ArchiverStatus status = archiver.status();

@@ -212,7 +212,8 @@ public final class DeployCommand extends SwitchCommand {
 
     /** Java 22 to 24 also have a console without a terminal, and a method that says so. */
     private static boolean isTerminal(Console console) throws ReflectiveOperationException {
-        return Runtime.version().feature() < 22 || (boolean) Console.class.getMethod("isTerminal").invoke(console);
+        return Runtime.version().feature() < 22
+                || (boolean) Console.class.getMethod("isTerminal").invoke(console);
     }
 
     private List<DeployReply> ask(DeployAction action) throws Exception {

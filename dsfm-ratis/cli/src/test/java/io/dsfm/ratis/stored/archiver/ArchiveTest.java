@@ -59,8 +59,7 @@ final class ArchiveTest extends ArchivedNodeFixture {
             ArchiveFeed.Source leader = feed.leader().orElseThrow();
             assertThat(leader.asked().getIndex()).isEqualTo(log.head.index());
             assertThat(feed.isForeign(leader)).as("with no trusted instance").isFalse();
-            InputStream chunk =
-                    feed.download(leader, feed.request().setLog(true));
+            InputStream chunk = feed.download(leader, feed.request().setLog(true));
             assertThat(new String(chunk.readAllBytes(), UTF_8))
                     .as("an input that may yet be skipped")
                     .doesNotContain("throw");
@@ -322,9 +321,11 @@ final class ArchiveTest extends ArchivedNodeFixture {
         long archivedIndex = log.head.index();
 
         try (ArchiveFeed feed = feed()) {
-            await(feed, () -> feed.leader()
-                    .filter(node -> node.offer().getPurgedIndex() > 0)
-                    .isPresent());
+            await(
+                    feed,
+                    () -> feed.leader()
+                            .filter(node -> node.offer().getPurgedIndex() > 0)
+                            .isPresent());
             assertThatThrownBy(() -> feed.download(
                             feed.leader().orElseThrow(), feed.request().setLog(true)))
                     .hasMessageContaining("compacted: index=" + archivedIndex);

@@ -317,7 +317,8 @@ final class SnapshotTurns {
         }
         boolean isBusy = isInProgress(member) || member.phase == Phase.RESTORING;
         // One entry can take long, for example a conversion, or a rollback that restores a snapshot.
-        boolean mayCatchUp = nowNanos - neededNanos < CATCH_UP_NANOS_MAX || nowNanos - member.advancedNanos < CATCH_UP_NANOS_MAX;
+        boolean mayCatchUp =
+                nowNanos - neededNanos < CATCH_UP_NANOS_MAX || nowNanos - member.advancedNanos < CATCH_UP_NANOS_MAX;
         return hasNeeded(member) || isBusy || mayCatchUp;
     }
 

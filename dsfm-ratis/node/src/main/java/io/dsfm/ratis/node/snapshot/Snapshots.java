@@ -45,6 +45,7 @@ public final class Snapshots {
     private static final long KEYS_REWRITTEN_PER_ENTRY = 4;
     /** The interval grows to at most this many times the configured number of entries. */
     private static final long INTERVAL_FACTOR_MAX = 8;
+
     private static final String OWN = "this node's own snapshot";
 
     private final NodeConfig.Snapshots policy;

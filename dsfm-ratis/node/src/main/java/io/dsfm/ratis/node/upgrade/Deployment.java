@@ -69,6 +69,7 @@ public final class Deployment {
     private volatile Shadows shadows = Shadows.NONE;
     /** The snapshot that was last requested for a shadow to start from. */
     private CompletableFuture<?> snapshot = CompletableFuture.completedFuture(null);
+
     private volatile @Nullable Staged staged;
     /** The index of the last committed activation that a tick has seen. */
     private long settledIndex;
@@ -309,7 +310,8 @@ public final class Deployment {
     private boolean hasSwitchedSinceSnapshot(DeployedJars jars, int version) {
         long snapshotIndex = Math.max(0, keeper.snapshots.latestIndex());
         boolean hasLaterActivation = jars.lastIndex() > snapshotIndex;
-        boolean hasOtherVersion = !Set.of(version).containsAll(keeper.archive.spans().after(snapshotIndex));
+        boolean hasOtherVersion =
+                !Set.of(version).containsAll(keeper.archive.spans().after(snapshotIndex));
         boolean startsWithOtherVersion = snapshotIndex == 0 && builds.version() != version;
         return hasLaterActivation || hasOtherVersion || startsWithOtherVersion;
     }

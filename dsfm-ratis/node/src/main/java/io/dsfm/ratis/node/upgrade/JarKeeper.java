@@ -95,8 +95,10 @@ public final class JarKeeper {
 
     /** Returns an instance's builds. Those whose files were overwritten come last. */
     List<Build> buildsOf(int instance) {
-        Map<Boolean, List<Build>> byIntact = builds.of(instance).stream().collect(Collectors.partitioningBy(JarKeeper::isIntact));
-        return Stream.concat(byIntact.get(true).stream(), byIntact.get(false).stream()).toList();
+        Map<Boolean, List<Build>> byIntact =
+                builds.of(instance).stream().collect(Collectors.partitioningBy(JarKeeper::isIntact));
+        return Stream.concat(byIntact.get(true).stream(), byIntact.get(false).stream())
+                .toList();
     }
 
     /** Whether a build's files still have the content that it was loaded from. Only the node writes a deployed jar. */

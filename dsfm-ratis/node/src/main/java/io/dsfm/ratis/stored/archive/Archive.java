@@ -134,7 +134,9 @@ public record Archive(ObjectStore store, UnaryOperator<InputStream> meter) {
     }
 
     private boolean hasData() throws IOException {
-        return !keys(ArchivedJars.JARS).isEmpty() || !snapshots().isEmpty() || !chunks(0, first -> true).isEmpty();
+        return !keys(ArchivedJars.JARS).isEmpty()
+                || !snapshots().isEmpty()
+                || !chunks(0, first -> true).isEmpty();
     }
 
     /** Records this version's format, unless that is done. Older versions then refuse the archive. */

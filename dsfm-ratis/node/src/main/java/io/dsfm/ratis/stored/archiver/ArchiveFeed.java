@@ -91,9 +91,7 @@ final class ArchiveFeed implements AutoCloseable {
                 BackupRequest.Builder request = request();
                 ArchiveOffer offer = client.backup(request).get().getOffer();
                 sources.put(address, new Source(address, client, request.getArchive(), offer));
-                offer.getStatus()
-                        .getMembersList()
-                        .forEach(member -> watch(HostPort.parse(member.getClientAddress())));
+                offer.getStatus().getMembersList().forEach(member -> watch(HostPort.parse(member.getClientAddress())));
                 Thread.sleep(POLL_MILLIS);
             }
         } catch (IOException | ExecutionException | RuntimeException e) {

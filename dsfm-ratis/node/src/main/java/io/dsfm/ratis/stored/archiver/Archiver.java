@@ -152,7 +152,9 @@ public final class Archiver {
     /** Returns when the next step is due. */
     private long stepLog() throws IOException, ArchiverException {
         long startMillis = millis();
-        feed.leader().ifPresent(leader -> goalMillis = Math.min(goalMillis, leader.offer().getTimeMillis()));
+        feed.leader()
+                .ifPresent(leader ->
+                        goalMillis = Math.min(goalMillis, leader.offer().getTimeMillis()));
         boolean isBehind = log.step(feed, startMillis);
         if (!log.isActive()) {
             return startMillis + RETRY_MILLIS; // a standby looks often, to take over quickly
@@ -217,8 +219,7 @@ public final class Archiver {
                 } catch (IOException | RuntimeException e) {
                     errors.incrementAndGet();
                     pauseMillis = Math.min(SNAPSHOT_RETRY_MILLIS_MAX, 2 * pauseMillis + STEP_MILLIS);
-                    LOG.warn(
-                            "cannot add a snapshot or delete expired history, retrying: {}", DiskFault.describe(e));
+                    LOG.warn("cannot add a snapshot or delete expired history, retrying: {}", DiskFault.describe(e));
                 }
             }
         } catch (InterruptedException e) {

@@ -92,19 +92,18 @@ final class LogArchiver {
         }
         boolean wasActive = isActive();
         ArchiveHead stored = archive.head();
-        boolean isBehind =
-                switch (lease.onRead(stored.lease(), nowMillis)) {
-                    case RENEW -> advance(feed, nowMillis);
-                    case TAKE_OVER -> {
-                        follow(stored, nowMillis);
-                        head = archive.resumed(head);
-                        yield advance(feed, nowMillis);
-                    }
-                    case STAND_BY -> {
-                        follow(stored, nowMillis);
-                        yield false;
-                    }
-                };
+        boolean isBehind = switch (lease.onRead(stored.lease(), nowMillis)) {
+            case RENEW -> advance(feed, nowMillis);
+            case TAKE_OVER -> {
+                follow(stored, nowMillis);
+                head = archive.resumed(head);
+                yield advance(feed, nowMillis);
+            }
+            case STAND_BY -> {
+                follow(stored, nowMillis);
+                yield false;
+            }
+        };
         if (isActive() != wasActive) {
             String role = isActive() ? "active" : "the standby";
             LOG.info("this archiver is {}: archive={}, index={}", role, archive, head.index());
@@ -224,7 +223,8 @@ final class LogArchiver {
 
     /** Chooses the node that leaves the smallest gap, or the most advanced one if a stalled node would leave none. */
     private Source afterGap(List<Source> sources) {
-        Source nearest = Collections.min(sources, Comparator.comparingLong(node -> node.offer().getPurgedIndex()));
+        Source nearest = Collections.min(
+                sources, Comparator.comparingLong(node -> node.offer().getPurgedIndex()));
         return nearest.offer().getPurgedIndex() > head.index() ? nearest : sources.get(0);
     }
 
@@ -264,7 +264,8 @@ final class LogArchiver {
                     Instant.ofEpochMilli(head.throughMillis()),
                     index - head.index());
         }
-        head = new ArchiveHead(Math.max(index, head.startIndex()), EntryMark.at(index), head.throughMillis(), ArchiverLease.FREE);
+        head = new ArchiveHead(
+                Math.max(index, head.startIndex()), EntryMark.at(index), head.throughMillis(), ArchiverLease.FREE);
         return true;
     }
 

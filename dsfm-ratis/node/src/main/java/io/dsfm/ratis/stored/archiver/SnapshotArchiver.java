@@ -164,7 +164,9 @@ final class SnapshotArchiver {
     }
 
     private static boolean isHealthyFollower(Status node) {
-        return !node.getLeaderReady() && node.getReady() && node.getSnapshotTrouble().isEmpty();
+        return !node.getLeaderReady()
+                && node.getReady()
+                && node.getSnapshotTrouble().isEmpty();
     }
 
     /** Copies one of the node's snapshots. Returns false if a restore to the archive's end could not start from it. */

@@ -42,7 +42,12 @@ public final class BackupSender implements AutoCloseable {
     private final Duration timeout;
     private final Map<Long, BackupTransfer> transfers = new HashMap<>();
     private final ExecutorService offers = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(WAITING_OFFERS_MAX), Daemons.named("dsfm-archive-offers"));
+            0,
+            1,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(WAITING_OFFERS_MAX),
+            Daemons.named("dsfm-archive-offers"));
     private long lastId;
 
     /**

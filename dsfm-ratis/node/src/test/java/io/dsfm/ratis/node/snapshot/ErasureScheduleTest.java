@@ -31,7 +31,8 @@ final class ErasureScheduleTest {
         long dueNanos = Math.max(schedule.retentionNanos(), schedule.snapshotIntervalNanos() + replacementNanos);
         long snapshotNanos = dueNanos + replacementNanos + 2 * schedule.pollNanos();
 
-        assertThat(segmentNanos + snapshotNanos).isLessThan(schedule.limits().log().toNanos());
+        assertThat(segmentNanos + snapshotNanos)
+                .isLessThan(schedule.limits().log().toNanos());
     }
 
     /** Otherwise no snapshot would ever qualify, and nothing would be deleted. */
@@ -42,7 +43,8 @@ final class ErasureScheduleTest {
         long writtenNanos = idleNanos + slowestWriteNanos(schedule);
 
         assertThat(schedule.mayBeOldest(writtenNanos + schedule.pollNanos())).isTrue();
-        assertThat(schedule.mayBeOldest(schedule.graceNanos() + schedule.pollNanos())).isTrue();
+        assertThat(schedule.mayBeOldest(schedule.graceNanos() + schedule.pollNanos()))
+                .isTrue();
         assertThat(schedule.mayBeOldest(schedule.graceNanos() - 1)).isFalse();
         assertThat(schedule.mayBeOldest(schedule.retentionNanos())).isFalse();
     }
