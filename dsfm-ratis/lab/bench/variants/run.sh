@@ -11,7 +11,7 @@ if ! [[ "${*:-1} " =~ ^([1-9][0-9]{0,4}\ ){1,3}$ && $("${bin}javac" -version) =~
     exit 2
 fi
 module=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-lib=${module%/bench}/package/target/lib
+lib=${module%/lab/bench}/dist/package/target/lib
 
 # Builds DSFM if necessary. The node shares the peer benchmark's AOT cache.
 prepared=$(DSFM_CLASSPATH='' DSFM_CACHE=$module/peers/target/cache "$module/../../../dsfm" prepare)

@@ -18,7 +18,7 @@ trap 'rm -rf "$scratch"' EXIT
 # Builds DSFM if necessary, and shares the peer benchmark's CDS archive.
 prepared=$(DSFM_CLASSPATH='' DSFM_CACHE=$module/peers/target/cache "$module/../../../dsfm" prepare)
 archive=/${prepared#*/}
-class_path="${module%/bench}/package/target/lib/*"
+class_path="${module%/lab/bench}/dist/package/target/lib/*"
 
 mkdir -p "$scratch/classes/META-INF/services"
 echo "Ballast\$Provider" >"$scratch/classes/META-INF/services/io.dsfm.statemachine.StateMachineProvider"
