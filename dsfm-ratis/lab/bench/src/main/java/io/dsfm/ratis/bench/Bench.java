@@ -40,7 +40,7 @@ public record Bench(BenchOptions options, Consumer<String> progress, List<Side> 
     /** The fraction of the warm-up that runs with a full window; the rest runs with one request in flight. */
     private static final double FULL_WINDOW = 0.7;
 
-    private record Side(SystemUnderTest system, Workload workload, ResultCheck check, LeaderMemory memory) {
+    private record Side(RunningSystem system, Workload workload, ResultCheck check, LeaderMemory memory) {
         Measurement run(Load load, Duration time) throws InterruptedException {
             return workload.measure(load, time, check, LoadClock.SYSTEM);
         }
@@ -61,10 +61,10 @@ public record Bench(BenchOptions options, Consumer<String> progress, List<Side> 
         progress.accept("starting the group: nodes=" + options.subject().nodes());
         List<Side> sides = new ArrayList<>();
         try {
-            sides.add(side(options, DsfmSystem.start(options, directory.resolve("group")), flows));
+            sides.add(side(options, RunningDsfm.start(options, directory.resolve("group")), flows));
             if (options.baseline().isMeasured()) {
                 progress.accept("starting plain Ratis");
-                sides.add(side(options, PlainRatisSystem.start(options, directory.resolve("plain")), flows));
+                sides.add(side(options, RunningRatis.start(options, directory.resolve("plain")), flows));
             }
             Bench bench = new Bench(options, progress, sides);
             bench.warmUp();
@@ -88,7 +88,7 @@ public record Bench(BenchOptions options, Consumer<String> progress, List<Side> 
         }
     }
 
-    private static Side side(BenchOptions options, SystemUnderTest system, IntFunction<InputFlow> flows) {
+    private static Side side(BenchOptions options, RunningSystem system, IntFunction<InputFlow> flows) {
         ResultCheck check = new ResultCheck(system.name(), reference(options.subject()));
         List<InputFlow> own =
                 IntStream.range(0, system.clients()).mapToObj(flows).toList();
@@ -167,7 +167,7 @@ public record Bench(BenchOptions options, Consumer<String> progress, List<Side> 
     }
 
     private Round measure(Side side, Load load) throws InterruptedException {
-        SystemUnderTest system = side.system();
+        RunningSystem system = side.system();
         int leader = system.awaitLeader();
         long bytesBefore = side.memory().allocatedBytes(system.serverProcesses().get(leader));
         long before = ProcessUsage.cpuNanos(system.serverProcesses());

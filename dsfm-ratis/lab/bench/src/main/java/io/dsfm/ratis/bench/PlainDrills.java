@@ -46,7 +46,7 @@ public final class PlainDrills {
     public static List<Duration> failovers(
             Subject subject, InputFlow flow, int perSecond, int kills, Path directory, Consumer<String> progress)
             throws InterruptedException {
-        try (SystemUnderTest plain = PlainRatisSystem.start(subject, directory)) {
+        try (RunningSystem plain = RunningRatis.start(subject, directory)) {
             List<InputFlow> flows = Collections.nCopies(plain.clients(), flow);
             return new Workload(plain, flows).killLeaders(kills, perSecond, progress);
         }
@@ -69,7 +69,7 @@ public final class PlainDrills {
             Duration time,
             Path directory)
             throws InterruptedException {
-        try (SystemUnderTest plain = PlainRatisSystem.start(subject, directory);
+        try (RunningSystem plain = RunningRatis.start(subject, directory);
                 PeriodicPauses stalls = PeriodicPauses.start(plain::serverProcesses)) {
             ResultCheck check = new ResultCheck(plain.name(), reference);
             Workload load = new Workload(plain, List.of(flow));
@@ -114,12 +114,12 @@ public final class PlainDrills {
             String thrown,
             Path directory)
             throws InterruptedException {
-        try (SystemUnderTest plain = PlainRatisSystem.start(subject, directory)) {
+        try (RunningSystem plain = RunningRatis.start(subject, directory)) {
             ResultCheck check = new ResultCheck(plain.name(), reference);
             for (int i = 0; i < before; i++) {
                 byte[] next = flow.next();
                 Result result = plain.submit(0, next).get(ANSWER_SECONDS, TimeUnit.SECONDS);
-                check.onResult(SystemUnderTest.clientId(0), next, result);
+                check.onResult(RunningSystem.clientId(0), next, result);
             }
             check.verify();
             CompletableFuture<Result> answer = plain.submit(0, input);
@@ -131,7 +131,7 @@ public final class PlainDrills {
                 lost = lost(directory, servers, thrown);
             }
             if (isAnswered(answer)) {
-                check.onResult(SystemUnderTest.clientId(0), input, answer.join());
+                check.onResult(RunningSystem.clientId(0), input, answer.join());
             }
             return new Outcome(lost, !isRight(check), isAnswering(plain, flow.next()));
         } catch (ExecutionException | TimeoutException | IOException e) {
@@ -152,7 +152,7 @@ public final class PlainDrills {
         }
     }
 
-    private static boolean isAnswering(SystemUnderTest plain, byte[] input) throws InterruptedException {
+    private static boolean isAnswering(RunningSystem plain, byte[] input) throws InterruptedException {
         try {
             plain.submit(0, input).get(SILENCE_SECONDS, TimeUnit.SECONDS);
             return true;

@@ -73,7 +73,7 @@ public enum PlainSettings {
     static RaftClient.Builder client(NodeConfig server, PlainTransport transport) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.valueOf(transport.name()));
-        RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, SystemUnderTest.MAX_IN_FLIGHT);
+        RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, RunningSystem.MAX_IN_FLIGHT);
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
         return RaftClient.newBuilder()
                 .setRaftGroup(RatisSettings.group(server))

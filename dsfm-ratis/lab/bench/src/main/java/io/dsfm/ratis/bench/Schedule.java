@@ -26,7 +26,7 @@ public record Schedule(
         boolean toSaturation,
         int kills) {
 
-    public static final int WINDOW_MAX = SystemUnderTest.MAX_IN_FLIGHT;
+    public static final int WINDOW_MAX = RunningSystem.MAX_IN_FLIGHT;
 
     private static final int RATES_MAX = 12;
     private static final int FIRST_RATE = 500;

@@ -27,12 +27,12 @@ final class Workload {
     private static final long MAX_FAILURES = 1_000;
     private static final int MAX_IN_FLIGHT_BETWEEN_KILLS = 256;
 
-    private final SystemUnderTest system;
+    private final RunningSystem system;
     private final List<InputFlow> flows;
     private int lastClient;
 
     /** Takes one flow of inputs per client. */
-    Workload(SystemUnderTest system, List<InputFlow> flows) {
+    Workload(RunningSystem system, List<InputFlow> flows) {
         this.system = system;
         this.flows = List.copyOf(flows);
     }
@@ -44,7 +44,7 @@ final class Workload {
         if (load instanceof Load.Closed closed) {
             measured = closed.window() == 1 ? generator.pingPong(time) : generator.closedLoop(closed.window(), time);
         } else {
-            measured = generator.openLoop(((Load.Open) load).perSecond(), SystemUnderTest.MAX_IN_FLIGHT, time);
+            measured = generator.openLoop(((Load.Open) load).perSecond(), RunningSystem.MAX_IN_FLIGHT, time);
         }
         check.onUnanswered(measured.unanswered());
         return measured;
@@ -55,7 +55,7 @@ final class Workload {
         byte[] input = flows.get(client).next();
         return Sender.catching(() -> system.submit(client, input)).whenComplete((result, failure) -> {
             if (failure == null) {
-                check.onResult(SystemUnderTest.clientId(client), input, result);
+                check.onResult(RunningSystem.clientId(client), input, result);
             } else {
                 check.onFailed(failure);
             }
@@ -84,7 +84,7 @@ final class Workload {
         try (FailoverLoad load = FailoverLoad.start(this::sendUnchecked, perSecond, MAX_IN_FLIGHT_BETWEEN_KILLS)) {
             TimeUnit.SECONDS.sleep(1);
             leader = system.awaitLeader();
-            failover = load.timeFailover(() -> system.kill(leader), SystemUnderTest.RECOVERY_TIMEOUT);
+            failover = load.timeFailover(() -> system.kill(leader), RunningSystem.RECOVERY_TIMEOUT);
             TimeUnit.SECONDS.sleep(1);
         } catch (TimeoutException e) {
             throw new BenchException("no result since the leader was killed: system=" + system.name(), e);

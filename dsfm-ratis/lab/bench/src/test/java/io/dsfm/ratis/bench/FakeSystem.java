@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * Answers each request in a given time of a clock of its own, and can be told to stand still for a while. An answer is its
  * input's number.
  */
-final class FakeSystem implements SystemUnderTest, LoadClock {
+final class FakeSystem implements RunningSystem, LoadClock {
 
     private final long answerNanos;
     private final List<String> submissions = Collections.synchronizedList(new ArrayList<>());

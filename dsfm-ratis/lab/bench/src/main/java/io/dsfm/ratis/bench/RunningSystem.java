@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Threading: one thread at a time submits, and one controls the servers; futures complete on any thread.
  */
-interface SystemUnderTest extends AutoCloseable {
+interface RunningSystem extends AutoCloseable {
 
     /** The limit on requests in flight, across all clients. */
     int MAX_IN_FLIGHT = 4_096;

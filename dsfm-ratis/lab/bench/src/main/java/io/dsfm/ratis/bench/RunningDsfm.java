@@ -39,7 +39,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /** A DSFM group of standard nodes, used through the standard client. */
-final class DsfmSystem implements SystemUnderTest {
+final class RunningDsfm implements RunningSystem {
 
     private static final String GROUP = "local";
     private static final long POLL_MILLIS = 50;
@@ -54,14 +54,14 @@ final class DsfmSystem implements SystemUnderTest {
     private volatile boolean isRevoked;
     private volatile boolean hasKilled;
 
-    private DsfmSystem(LocalCluster cluster, BenchOptions options) {
+    private RunningDsfm(LocalCluster cluster, BenchOptions options) {
         this.cluster = cluster;
         this.isProvisional = options.subject().release() == NodeConfig.Release.LOCAL;
         this.durability = options.durability();
     }
 
     /** Starts the nodes, and waits for a leader and all client sessions. */
-    static DsfmSystem start(BenchOptions options, Path directory) {
+    static RunningDsfm start(BenchOptions options, Path directory) {
         Subject subject = options.subject();
         Certificates certificates = options.hasTls() ? Certificates.in(directory.resolveSibling(GROUP + "-tls")) : null;
         Map<String, NodeConfig.Tls> tls = new LinkedHashMap<>();
@@ -82,12 +82,12 @@ final class DsfmSystem implements SystemUnderTest {
                                 + options.durability().label()))
                         .withHeapMegabytes(HEAP_MEGABYTES)
                         .withStartTimeout(START_TIMEOUT));
-        DsfmSystem started = new DsfmSystem(cluster, options);
+        RunningDsfm started = new RunningDsfm(cluster, options);
         try {
             cluster.awaitLeader(START_TIMEOUT);
             started.requireDurability(START_TIMEOUT);
             for (int i = 0; i < subject.clients(); i++) {
-                long id = SystemUnderTest.clientId(i);
+                long id = RunningSystem.clientId(i);
                 var client = new ClientOptions(
                         cluster.clientAddresses(), GROUP, id, MAX_IN_FLIGHT, Workload.REQUEST_TIMEOUT);
                 started.clients.add(started.threads.connect(
@@ -203,7 +203,7 @@ final class DsfmSystem implements SystemUnderTest {
     /** Adds how often each of the leader's instances finished first, and by how much. */
     @Override
     public Map<String, String> state() {
-        Map<String, String> state = new LinkedHashMap<>(SystemUnderTest.super.state());
+        Map<String, String> state = new LinkedHashMap<>(RunningSystem.super.state());
         List<InstanceStatus> instances = cluster.awaitLeader(RECOVERY_TIMEOUT)
                 .status()
                 .map(Status::getInstancesList)

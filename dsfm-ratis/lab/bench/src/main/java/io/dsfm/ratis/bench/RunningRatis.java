@@ -31,7 +31,7 @@ import org.apache.ratis.util.VersionInfo;
 import org.jspecify.annotations.Nullable;
 
 /** The baseline: Apache Ratis servers that execute each input at commit, used through the Ratis client. */
-final class PlainRatisSystem implements SystemUnderTest {
+final class RunningRatis implements RunningSystem {
 
     private static final long POLL_MILLIS = 100;
     private static final long LEADER_POLL_MILLIS = 20;
@@ -47,7 +47,7 @@ final class PlainRatisSystem implements SystemUnderTest {
 
     private long submitted;
 
-    private PlainRatisSystem(BenchOptions options, PlainProcesses servers) {
+    private RunningRatis(BenchOptions options, PlainProcesses servers) {
         this.options = options;
         this.servers = servers;
         PlainTransport transport = options.baseline().transport();
@@ -62,14 +62,14 @@ final class PlainRatisSystem implements SystemUnderTest {
     }
 
     /** Starts the servers with default options, for the demo's comparisons. */
-    static PlainRatisSystem start(Subject subject, Path directory) throws InterruptedException {
+    static RunningRatis start(Subject subject, Path directory) throws InterruptedException {
         Schedule none = new Schedule(1, Duration.ofSeconds(1), Duration.ZERO, 2, List.of(), false, 0);
         return start(new BenchOptions(subject, Baseline.DEFAULT, none, Durability.SYNCED), directory);
     }
 
     /** Starts the servers, and waits until a leader responds. */
-    static PlainRatisSystem start(BenchOptions options, Path directory) throws InterruptedException {
-        PlainRatisSystem started = new PlainRatisSystem(options, PlainProcesses.start(options, directory));
+    static RunningRatis start(BenchOptions options, Path directory) throws InterruptedException {
+        RunningRatis started = new RunningRatis(options, PlainProcesses.start(options, directory));
         try {
             started.awaitService();
             return started;
@@ -132,7 +132,7 @@ final class PlainRatisSystem implements SystemUnderTest {
     @Override
     public CompletableFuture<Result> submit(int client, byte[] input) {
         long number = ++submitted;
-        ByteBuffer id = ByteBuffer.allocate(CLIENT_ID_BYTES).putLong(0, SystemUnderTest.clientId(client));
+        ByteBuffer id = ByteBuffer.allocate(CLIENT_ID_BYTES).putLong(0, RunningSystem.clientId(client));
         ByteString request = UnsafeByteOperations.unsafeWrap(id).concat(UnsafeByteOperations.unsafeWrap(input));
         return clients.get(client)
                 .send(Message.valueOf(request))
