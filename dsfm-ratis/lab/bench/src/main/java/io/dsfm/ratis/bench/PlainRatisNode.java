@@ -1,5 +1,6 @@
 package io.dsfm.ratis.bench;
 
+import io.dsfm.ratis.bench.driver.PlainServer;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
@@ -56,15 +57,12 @@ public final class PlainRatisNode {
                         config, "configuration", StateMachineCatalog.load().providers())
                 .full()
                 .get(0);
-        RaftServer server = RaftServer.newBuilder()
+        RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.node()))
                 .setGroup(RatisSettings.group(config))
                 .setProperties(settings.server(config, transport, config.dataDirectory(), durability))
-                .setStateMachine(new PlainStateMachine(provider.create()))
                 .setParameters(PlainSettings.tls(config))
-                .setOption(startup)
-                .build();
-        server.start();
-        return server;
+                .setOption(startup);
+        return PlainServer.start(builder, new PlainApplication(provider.create()));
     }
 }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.bench;
 
+import io.dsfm.ratis.bench.driver.PlainServer;
 import io.dsfm.ratis.config.DurationText;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
@@ -8,7 +9,6 @@ import io.dsfm.ratis.raft.server.RatisSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -19,7 +19,6 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
-import org.apache.ratis.netty.NettyConfigKeys;
 import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
@@ -54,13 +53,9 @@ public enum PlainSettings {
         RaftProperties properties =
                 this == TUNED ? RatisSettings.properties(config, storage, durability) : new RaftProperties();
         RatisSettings.setDurability(properties, durability);
-        RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
-        HostPort address = config.self().raftAddress();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.valueOf(transport.name()));
-        GrpcConfigKeys.Server.setHost(properties, address.host());
-        GrpcConfigKeys.Server.setPort(properties, address.port());
-        NettyConfigKeys.Server.setHost(properties, address.host());
-        NettyConfigKeys.Server.setPort(properties, address.port());
+        HostPort address = config.self().raftAddress();
+        PlainServer.setLocation(properties, address.host(), address.port(), storage);
         // Plain Ratis needs its retry cache to deduplicate client retries; DSFM uses sessions instead.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, RaftServerConfigKeys.RetryCache.EXPIRY_TIME_DEFAULT);
         // The client reads once at startup to find the leader. For a linearizable read, a follower would ask the
@@ -96,6 +91,7 @@ public enum PlainSettings {
         }
         return parameters;
     }
+
     /** The effective values of the reported keys. */
     static Map<String, String> describe(RaftProperties properties) {
         Map<String, String> described = new LinkedHashMap<>();

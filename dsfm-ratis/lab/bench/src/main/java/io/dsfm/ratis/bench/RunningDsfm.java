@@ -3,12 +3,11 @@ package io.dsfm.ratis.bench;
 import static io.dsfm.ratis.bench.BenchOptions.HEAP_MEGABYTES;
 import static io.dsfm.ratis.bench.BenchOptions.START_TIMEOUT;
 
+import io.dsfm.ratis.bench.driver.DsfmDriver;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.ClientThreads;
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.client.Result;
-import io.dsfm.ratis.client.Submission;
 import io.dsfm.ratis.cluster.Certificates;
 import io.dsfm.ratis.cluster.ClusterOptions;
 import io.dsfm.ratis.cluster.LocalCluster;
@@ -48,15 +47,16 @@ final class RunningDsfm implements RunningSystem {
 
     private final LocalCluster cluster;
     private final List<GroupClient> clients = new ArrayList<>();
+    /** One for each client. */
+    private final List<DsfmDriver> drivers = new ArrayList<>();
+
     private final ClientThreads threads = ClientThreads.of(Runtime.getRuntime().availableProcessors());
-    private final boolean isProvisional;
     private final Durability durability;
-    private volatile boolean isRevoked;
+    private volatile boolean hasUnconfirmedResult;
     private volatile boolean hasKilled;
 
     private RunningDsfm(LocalCluster cluster, BenchOptions options) {
         this.cluster = cluster;
-        this.isProvisional = options.subject().release() == NodeConfig.Release.LOCAL;
         this.durability = options.durability();
     }
 
@@ -87,11 +87,7 @@ final class RunningDsfm implements RunningSystem {
             cluster.awaitLeader(START_TIMEOUT);
             started.requireDurability(START_TIMEOUT);
             for (int i = 0; i < subject.clients(); i++) {
-                long id = RunningSystem.clientId(i);
-                var client = new ClientOptions(
-                        cluster.clientAddresses(), GROUP, id, MAX_IN_FLIGHT, Workload.REQUEST_TIMEOUT);
-                started.clients.add(started.threads.connect(
-                        client.with(cluster.nodes().get(0).tls())));
+                started.connect(RunningSystem.clientId(i), subject.release());
                 if ((i + 1) % CONNECTING_MAX == 0) {
                     started.awaitSessions();
                 }
@@ -101,6 +97,21 @@ final class RunningDsfm implements RunningSystem {
         } catch (RuntimeException e) {
             started.close();
             throw e;
+        }
+    }
+
+    private void connect(long clientId, NodeConfig.Release level) {
+        var options =
+                new ClientOptions(cluster.clientAddresses(), GROUP, clientId, MAX_IN_FLIGHT, Workload.REQUEST_TIMEOUT);
+        GroupClient client = threads.connect(options.with(cluster.nodes().get(0).tls()));
+        clients.add(client);
+        drivers.add(new DsfmDriver(client, level, reason -> onUnconfirmed()));
+    }
+
+    /** Until a node is killed, every provisional result must be confirmed. Otherwise, all later requests fail. */
+    private void onUnconfirmed() {
+        if (!hasKilled) {
+            hasUnconfirmedResult = true;
         }
     }
 
@@ -183,21 +194,11 @@ final class RunningDsfm implements RunningSystem {
 
     @Override
     public CompletableFuture<Result> submit(int client, byte[] input) {
-        if (!isProvisional) {
-            return clients.get(client).submit(input);
+        CompletableFuture<Result> result = drivers.get(client).submit(input);
+        if (hasUnconfirmedResult) {
+            return CompletableFuture.failedFuture(new BenchException("a provisional result was not confirmed"));
         }
-        // Until a node is killed, no provisional result may be revoked, so a revocation counts as a failure.
-        Submission submission = clients.get(client).submit(input, Release.LOCAL);
-        submission.settled().whenComplete((settled, failure) -> {
-            if (!hasKilled
-                    && (failure != null
-                            || !settled.isSameAs(submission.released().getNow(settled)))) {
-                isRevoked = true;
-            }
-        });
-        return isRevoked
-                ? CompletableFuture.failedFuture(new BenchException("a provisional result was not confirmed"))
-                : submission.released();
+        return result;
     }
 
     /** Adds how often each of the leader's instances finished first, and by how much. */

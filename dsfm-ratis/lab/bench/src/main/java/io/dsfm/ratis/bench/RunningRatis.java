@@ -2,6 +2,7 @@ package io.dsfm.ratis.bench;
 
 import static io.dsfm.ratis.bench.BenchOptions.START_TIMEOUT;
 
+import io.dsfm.ratis.bench.driver.PlainClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.harness.process.Polling;
@@ -54,11 +55,18 @@ final class RunningRatis implements RunningSystem {
         NodeConfig first = servers.configs().get(0);
         int count = options.subject().clients();
         for (int i = 0; i < count; i++) {
-            clients.add(PlainClient.connect(first, transport, Math.max(1, CLIENT_THREADS / count)));
+            clients.add(connect(first, transport, Math.max(1, CLIENT_THREADS / count)));
         }
         this.observer = PlainSettings.client(first, transport)
                 .setRetryPolicy(RetryPolicies.noRetry())
                 .build();
+    }
+
+    /** Connects to a server's group in the mode that suits the transport; see {@link PlainClient}. */
+    private static PlainClient connect(NodeConfig server, PlainTransport transport, int blockingThreads) {
+        boolean isBlocking = transport == PlainTransport.NETTY;
+        return new PlainClient(
+                () -> PlainSettings.client(server, transport), isBlocking ? blockingThreads : 1, isBlocking);
     }
 
     /** Starts the servers with default options, for the demo's comparisons. */

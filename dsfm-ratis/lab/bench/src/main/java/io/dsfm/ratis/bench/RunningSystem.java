@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A replicated application running in separate server processes, with connected clients.
+ * A replicated application running in separate server processes, with connected clients: one side of
+ * {@code dsfm bench}.
  *
  * <p>Threading: one thread at a time submits, and one controls the servers; futures complete on any thread.
  */

@@ -1,14 +1,12 @@
 package io.dsfm.ratis.peers.dsfm;
 
+import io.dsfm.ratis.bench.driver.DsfmDriver;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.NodeClient;
-import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.client.Result;
-import io.dsfm.ratis.client.Submission;
 import io.dsfm.ratis.config.HostPort;
-import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.peers.Cluster;
 import io.dsfm.ratis.peers.ClusterClient;
 import io.dsfm.ratis.proto.Status;
@@ -34,27 +32,22 @@ final class DsfmClient implements ClusterClient {
 
     private final List<HostPort> addresses;
     private final GroupClient client;
-    private final boolean isProvisional;
+    private final DsfmDriver driver;
     private final LongAdder revoked = new LongAdder();
 
     DsfmClient(Cluster cluster) {
         addresses = cluster.nodes().stream().map(DsfmSystem::clientAddress).toList();
         client = GroupClient.connect(new ClientOptions(addresses, DsfmSystem.GROUP, CLIENT_ID, WINDOW, DEADLINE));
-        isProvisional = DsfmSystem.release(cluster) == NodeConfig.Release.LOCAL;
+        driver = new DsfmDriver(client, DsfmSystem.release(cluster), this::onUnconfirmed);
     }
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] request) {
-        if (!isProvisional) {
-            return client.submit(request).thenApply(Result::reply);
-        }
-        Submission submission = client.submit(request, Release.LOCAL);
-        submission.released().thenAcceptBoth(submission.settled(), this::onSettled);
-        return submission.released().thenApply(Result::reply);
+        return driver.submit(request).thenApply(Result::reply);
     }
 
-    private void onSettled(Result released, Result settled) {
-        if (!settled.isSameAs(released)) {
+    private void onUnconfirmed(DsfmDriver.Unconfirmed reason) {
+        if (reason == DsfmDriver.Unconfirmed.REVOKED) {
             revoked.increment();
         }
     }

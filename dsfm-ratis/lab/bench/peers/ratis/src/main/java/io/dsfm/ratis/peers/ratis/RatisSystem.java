@@ -1,6 +1,7 @@
 package io.dsfm.ratis.peers.ratis;
 
-import io.dsfm.ratis.bench.PlainClient;
+import io.dsfm.ratis.bench.driver.PlainClient;
+import io.dsfm.ratis.bench.driver.PlainServer;
 import io.dsfm.ratis.peers.Cluster;
 import io.dsfm.ratis.peers.ClusterClient;
 import io.dsfm.ratis.peers.CountingStateMachine;
@@ -22,9 +23,6 @@ import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.netty.NettyConfigKeys;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -32,10 +30,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.statemachine.TransactionContext;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
@@ -111,21 +106,15 @@ public abstract class RatisSystem implements SystemUnderTest {
     @Override
     public AutoCloseable startServer(Node node, CountingStateMachine machine) throws IOException {
         RaftProperties properties = properties(node.cluster());
-        GrpcConfigKeys.Server.setHost(properties, node.host());
-        GrpcConfigKeys.Server.setPort(properties, node.port(0));
-        NettyConfigKeys.Server.setHost(properties, node.host());
-        NettyConfigKeys.Server.setPort(properties, node.port(0));
         Path storage = node.directory().resolve("raft");
-        RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
-        RaftServer server = RaftServer.newBuilder()
+        PlainServer.setLocation(properties, node.host(), node.port(0), storage);
+        StartupOption startup = Files.exists(storage) ? StartupOption.RECOVER : StartupOption.FORMAT;
+        RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(peerId(node))
                 .setGroup(group(node.cluster()))
                 .setProperties(properties)
-                .setStateMachine(new Machine(machine))
-                .setOption(Files.exists(storage) ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT)
-                .build();
-        server.start();
-        return server;
+                .setOption(startup);
+        return PlainServer.start(builder, (index, entry) -> machine.apply(entry));
     }
 
     @Override
@@ -188,23 +177,6 @@ public abstract class RatisSystem implements SystemUnderTest {
         @Override
         public void close() {
             client.close();
-        }
-    }
-
-    private static final class Machine extends BaseStateMachine {
-        private final CountingStateMachine machine;
-
-        Machine(CountingStateMachine machine) {
-            this.machine = machine;
-        }
-
-        @Override
-        public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-            LogEntryProto entry = transaction.getLogEntry();
-            byte[] output =
-                    machine.apply(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
-            updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-            return CompletableFuture.completedFuture(Message.valueOf(UnsafeByteOperations.unsafeWrap(output)));
         }
     }
 }

@@ -1,6 +1,5 @@
-package io.dsfm.ratis.bench;
+package io.dsfm.ratis.bench.driver;
 
-import io.dsfm.ratis.config.NodeConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -55,13 +54,6 @@ public final class PlainClient implements AutoCloseable {
                 .toList();
     }
 
-    /** Connects to a server's group in the mode that suits the transport. */
-    static PlainClient connect(NodeConfig server, PlainTransport transport, int blockingThreads) {
-        boolean isBlocking = transport == PlainTransport.NETTY;
-        return new PlainClient(
-                () -> PlainSettings.client(server, transport), isBlocking ? blockingThreads : 1, isBlocking);
-    }
-
     /** Sends a request. The future also fails if the reply reports a failure. */
     public CompletableFuture<RaftClientReply> send(Message message) {
         next = (next + 1) % clients.size();
@@ -81,7 +73,7 @@ public final class PlainClient implements AutoCloseable {
     }
 
     /** Waits until a leader has responded to every client. */
-    void awaitLeader() {
+    public void awaitLeader() {
         try {
             for (RaftClient client : clients) {
                 requireSuccess(client.io().sendReadOnly(Message.EMPTY));
@@ -98,7 +90,8 @@ public final class PlainClient implements AutoCloseable {
         return reply;
     }
 
-    String description() {
+    /** The mode, for reports. */
+    public String description() {
         return threads.isEmpty()
                 ? "one RaftClient, asynchronous ordered requests"
                 : clients.size() + " RaftClients, a blocking thread each";
