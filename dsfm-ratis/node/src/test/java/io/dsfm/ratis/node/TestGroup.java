@@ -141,7 +141,7 @@ public final class TestGroup implements AutoCloseable {
     }
 
     /** The nodes reach each other through proxies from now on, whose connections {@link #breakLinks} breaks. */
-    TestGroup throughProxies() throws IOException {
+    TestGroup throughProxies() {
         members.startProxies();
         return this;
     }

@@ -4,7 +4,7 @@ import io.dsfm.ratis.TestPorts;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Role;
-import java.io.IOException;
+import io.dsfm.ratis.network.gateway.FaultyProxy;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +16,7 @@ final class TestMembers implements AutoCloseable {
 
     private final List<Member> members = new ArrayList<>();
     private final Map<String, List<String>> variants = new LinkedHashMap<>();
-    private final Map<String, LinkProxy> proxies = new LinkedHashMap<>();
+    private final Map<String, FaultyProxy> proxies = new LinkedHashMap<>();
 
     /** Creates the members n1, n2 and so on. Each argument lists one member's variants, separated by "+". */
     TestMembers(String... variantsOfNodes) {
@@ -58,15 +58,15 @@ final class TestMembers implements AutoCloseable {
     }
 
     /** Puts a proxy in front of each member's Raft port. */
-    void startProxies() throws IOException {
+    void startProxies() {
         for (Member member : members) {
-            proxies.put(member.node(), new LinkProxy(member.raftAddress().port()));
+            proxies.put(member.node(), new FaultyProxy(member.raftAddress().port()));
         }
     }
 
-    /** Breaks the connections through all proxies, and returns their number. */
+    /** Breaks the connections through all proxies, and returns the number of their sockets. */
     int breakLinks() {
-        return proxies.values().stream().mapToInt(LinkProxy::breakAll).sum();
+        return proxies.values().stream().mapToInt(FaultyProxy::cut).sum();
     }
 
     List<Member> all() {
@@ -93,8 +93,7 @@ final class TestMembers implements AutoCloseable {
         return members.stream()
                 .map(member -> member.node().equals(node) || proxies.isEmpty()
                         ? member
-                        : new Member(
-                                member.node(), local(proxies.get(member.node()).port()), member.clientAddress()))
+                        : new Member(member.node(), proxies.get(member.node()).address(), member.clientAddress()))
                 .toList();
     }
 
@@ -104,6 +103,6 @@ final class TestMembers implements AutoCloseable {
 
     @Override
     public void close() {
-        proxies.values().forEach(LinkProxy::close);
+        proxies.values().forEach(FaultyProxy::close);
     }
 }

@@ -9,13 +9,15 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Stands between clients and a node: cuts connections, or holds what goes through them, as a suspended process does.
+ * A TCP proxy in front of one port of a node, for its clients or its peers. It cuts connections, or holds what goes
+ * through them, as a suspended process does. While the node is down, new connections are reset.
  *
  * <p>Threading: any; two threads for each connection.
  */
@@ -47,11 +49,11 @@ public final class FaultyProxy implements AutoCloseable {
         return accepted.get();
     }
 
-    /** Resets all connections that are open now. */
-    public void cut() {
-        for (Socket socket : sockets) {
-            closeQuietly(socket);
-        }
+    /** Resets all connections that are open now, and returns the number of their sockets, two for each. */
+    public int cut() {
+        List<Socket> open = List.copyOf(sockets);
+        open.forEach(FaultyProxy::closeQuietly);
+        return open.size();
     }
 
     /** On each connection that is made from now on, the node's first answer takes so long. */
@@ -74,18 +76,26 @@ public final class FaultyProxy implements AutoCloseable {
             while (true) {
                 Socket client = server.accept();
                 accepted.incrementAndGet();
-                Socket node = new Socket(InetAddress.getLoopbackAddress(), target);
-                client.setTcpNoDelay(true);
-                node.setTcpNoDelay(true);
-                sockets.add(client);
-                sockets.add(node);
-                start(() -> forward(client, node, 0));
-                start(() -> forward(node, client, answerMillis));
+                connect(client);
             }
         } catch (IOException e) {
             if (!server.isClosed()) {
                 throw new UncheckedIOException("the proxy takes no more connections: target=" + target, e);
             }
+        }
+    }
+
+    private void connect(Socket client) {
+        try {
+            client.setTcpNoDelay(true);
+            Socket node = new Socket(InetAddress.getLoopbackAddress(), target);
+            node.setTcpNoDelay(true);
+            sockets.add(client);
+            sockets.add(node);
+            start(() -> forward(client, node, 0));
+            start(() -> forward(node, client, answerMillis));
+        } catch (IOException e) {
+            closeQuietly(client); // the node is down
         }
     }
 
