@@ -13,7 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs of the program in processes of their own, with the application {@code echo} on their class path. */
+/**
+ * Runs of the program in processes of their own, with the application {@code echo} on their class path. It bypasses the
+ * launcher, and keeps standard output and error apart. Use {@code CommandRun} if a command needs no process, and
+ * {@code Terminal} for the commands of a document.
+ */
 public final class DsfmProcesses implements AutoCloseable {
 
     private static final long PATIENCE_SECONDS = 60;

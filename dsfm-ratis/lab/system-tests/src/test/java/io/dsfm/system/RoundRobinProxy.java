@@ -13,7 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A TCP load balancer on the loopback interface. Each connection goes to the next backend that accepts it. */
+/**
+ * A TCP load balancer on the loopback interface. Each connection goes to the next backend that accepts it. Use it for
+ * callers that know one address for the whole group. The node module's {@code FaultyProxy} fails the link to one node.
+ */
 final class RoundRobinProxy implements AutoCloseable {
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

@@ -21,7 +21,10 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import javax.tools.ToolProvider;
 
-/** A directory in which a test builds and runs an application, as its author would. */
+/**
+ * A directory in which a test builds and runs an application, as its author would. The system tests use it for programs
+ * that run beside the test, whose output they wait for.
+ */
 record Workspace(Path directory) {
 
     static final Path LIB = Path.of("../../dist/package/target/lib").toAbsolutePath();

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 
 /**
  * Whole nodes in this process, with real files, over the in-memory network. They can be killed and restarted.
+ * Use it where a fault must strike at a chosen message of a node or client; otherwise use {@code TestGroup}.
  *
  * <p>Threading: any thread.
  */

@@ -27,7 +27,11 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/** Cuts nodes off from each other: what passes between a node that is cut off and another is lost, both ways. */
+/**
+ * Cuts nodes off from each other: what passes between a node that is cut off and another is lost, both ways. It wraps the
+ * real network of a {@link TestGroup}, and carries no messages itself. For a network without sockets, use
+ * {@code MemoryNetwork}.
+ */
 final class Partition {
 
     private final Set<String> cutOff = ConcurrentHashMap.newKeySet();

@@ -42,7 +42,8 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Real nodes for {@link Races}. Their timers are so slow that the test decides when elections start.
+ * Real nodes for {@link Races}. Their timers are so slow that the test decides when elections start. Use it only to
+ * hold a thread at a boundary: unlike {@link TestGroup}, it attributes every thread to its node.
  *
  * <p>The steps of a race only steer: each waits for its effect while {@link #steerFor} allows, and then gives up, since
  * the held thread may rightly prevent that effect. Only {@link #healAndCheck} asserts, and it does not depend on timing.

@@ -50,7 +50,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A group of nodes in this process, on real sockets and files, for tests. It keeps its leader on an overloaded machine
- * (see {@link Elections}), unless the test sets the timeouts.
+ * (see {@link Elections}), unless the test sets the timeouts. Use it unless a test holds threads ({@code RacingGroup}) or
+ * injects a fault at every message ({@code faults.Cluster}).
  */
 public final class TestGroup implements AutoCloseable {
 

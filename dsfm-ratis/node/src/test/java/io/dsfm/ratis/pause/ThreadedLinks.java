@@ -17,7 +17,8 @@ import java.util.concurrent.RejectedExecutionException;
 
 /**
  * A network in which each link delivers on its own thread, as on a machine with many event loops. A thread that is
- * held on one link therefore does not keep other nodes' messages from racing with it.
+ * held on one link therefore does not keep other nodes' messages from racing with it. Use it only for such
+ * races: it has no connections, handshakes or membership changes, which {@code MemoryNetwork} has.
  *
  * <p>Threading: any thread.
  */

@@ -5,7 +5,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs a test's main class in a JVM of its own, with no flag that the engine could depend on. */
+/**
+ * Runs a test's main class in a JVM of its own, with no flag that the engine could depend on. Use it to test the engine
+ * alone: it starts neither a node nor the launcher.
+ */
 public final class ChildJvm {
 
     private ChildJvm() {}

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Runs programs as people would. */
+/**
+ * Runs programs as people would, one at a time and to their end. Use it for the unpacked archive and for tools that may be
+ * missing: it returns the exit code instead of asserting it.
+ */
 public final class Programs {
 
     private static final int PATIENCE_MINUTES = 10;

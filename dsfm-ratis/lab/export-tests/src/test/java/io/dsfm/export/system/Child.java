@@ -8,7 +8,10 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A child process that does not outlive this JVM, even if the JVM is killed. Its output is appended to a file. */
+/**
+ * A child process that does not outlive this JVM, even if the JVM is killed. Its output is appended to a file. Use it for
+ * servers and exporters that a test suspends or kills, and that do not exit when their standard input closes.
+ */
 final class Child implements AutoCloseable {
 
     private static final int TAIL_CHARS = 4_000;

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Carries messages between nodes of one process, over {@link MemoryLinks}. Like the socket network, a node connects to
  * the members that it knows, reconnects, and reports the state of each link.
  *
+ * <p>Use it to test without sockets, or to fail a connection as TCP would. {@code ThreadedLinks} is for races between
+ * threads, and {@code Partition} adds faults to the real network of a {@code TestGroup}.
+ *
  * <p>Threading: any thread; each node has a thread on which everything arrives.
  */
 public final class MemoryNetwork implements PeerNetwork {
