@@ -27,12 +27,12 @@ import java.util.TreeMap;
 /** {@code --history}: an operator investigates a rounding bug from the archive alone. A model checks each answer. */
 record HistoryDrill(Path directory, long seed, PrintWriter out) {
     private static final int ACCOUNTS = 500;
+    private static final int INTEREST_PERCENT = 3;
 
     /** Throws if a check fails. */
     void run() throws IOException, InterruptedException, CommandException {
         Map<Long, Long> balances = new TreeMap<>();
         Map<Long, Long> before;
-
         long badSequence;
         EngineJar.writeService(directory.resolve("fixed.jar"), Ledger.Fixed.class);
         ClusterOptions options = DemoContext.service(Ledger.class, directory);
@@ -43,18 +43,18 @@ record HistoryDrill(Path directory, long seed, PrintWriter out) {
             Random random = new Random(seed);
             deposit(client, random, balances);
             before = Map.copyOf(balances);
-            byte[] interest = Interest.newBuilder().setPercent(3).build().toByteArray();
+            byte[] interest = Interest.newBuilder().setPercent(INTEREST_PERCENT).build().toByteArray();
             badSequence = client.submit(new Envelope("PayInterest", interest).encode())
                     .join()
                     .sequence();
-            balances.replaceAll((id, cents) -> cents + Math.round(cents * 3 / 100.0));
-            out.println("paid 3% to " + ACCOUNTS + " accounts at sequence " + badSequence + "; deposits continue");
+            balances.replaceAll((id, cents) -> cents + Math.round(cents * INTEREST_PERCENT / 100.0));
+            out.println("paid " + INTEREST_PERCENT + "% to " + ACCOUNTS + " accounts at sequence " + badSequence + "; deposits continue");
             deposit(client, random, balances);
             out.println(dsfm("archive archive --once --config n1/node.yaml"));
         }
         out.println("the group is stopped; the next commands read only its archive");
         Map<Long, Long> owed = new TreeMap<>(balances);
-        owed.keySet().removeIf(id -> before.get(id) * 3 % 100 != 50);
+        owed.keySet().removeIf(id -> !earnsHalfCent(before.get(id)));
         out.println(
                 dsfm("history accounts " + owed.keySet().stream().findFirst().orElse(1L) + " --in archive"));
 
@@ -65,6 +65,11 @@ record HistoryDrill(Path directory, long seed, PrintWriter out) {
         String impact = "impact --with fixed.jar --from " + badSequence + " --in archive";
         out.println(dsfm(impact));
         check(impact, "fixed", owed, "impact names exactly the accounts that lack a cent: " + owed.keySet());
+    }
+
+    /** Whether the interest on a balance ends in exactly half a cent, the only case that the bug rounds wrongly. */
+    private static boolean earnsHalfCent(long cents) {
+        return cents * INTEREST_PERCENT % 100 == 50;
     }
 
     private static void deposit(GroupClient client, Random random, Map<Long, Long> balances) {

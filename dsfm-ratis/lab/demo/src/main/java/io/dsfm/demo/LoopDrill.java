@@ -74,7 +74,8 @@ final class LoopDrill {
         for (int i = 0; i < CALLS; i++) {
             long dueNanos = startNanos + TimeUnit.SECONDS.toNanos(i) / PER_SECOND;
             TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
-            long amount = i >= FIRST_POISON && i % RETRY_EVERY == 0 ? POISON : i;
+            boolean isPoison = i >= FIRST_POISON && i % RETRY_EVERY == 0;
+            long amount = isPoison ? POISON : i;
             byte[] request = Amount.newBuilder().setValue(amount).build().toByteArray();
             calls.add(new Call(
                     amount,
@@ -92,16 +93,17 @@ final class LoopDrill {
         for (Call call : calls) {
             Answer answer = call.answer().join();
             Reply reply = answer.reply();
+            boolean isRight;
             if (call.amount() == POISON) {
                 failed++;
-                wrong += reply.code() == Code.INTERNAL ? 0 : 1;
+                isRight = reply.code() == Code.INTERNAL;
             } else {
                 total += call.amount();
-                wrong += reply.code() == null
-                                && Amount.parseFrom(reply.response()).getValue() == total
-                        ? 0
-                        : 1;
+                isRight = hasTotal(reply, total);
                 longestNanos = Math.max(longestNanos, answer.nanos() - call.dueNanos());
+            }
+            if (!isRight) {
+                wrong++;
             }
         }
         if (wrong > 0) {
@@ -113,6 +115,12 @@ final class LoopDrill {
                 + " calls got the right total, after at most " + TimeUnit.NANOSECONDS.toMillis(longestNanos) + " ms");
     }
 
+    private static boolean hasTotal(Reply reply, long total) throws IOException {
+        boolean isSuccess = reply.code() == null;
+        return isSuccess && Amount.parseFrom(reply.response()).getValue() == total;
+    }
+
+    /** Quotes the line that reports the aborted call, and the top frame of its stack trace. */
     private void quoteLog(Path log) throws IOException {
         List<String> lines = Files.readString(log)
                 .lines()

@@ -107,7 +107,8 @@ public final class Verifier {
     /** Counts violations that share one description, and keeps the first few descriptions of each kind. */
     private void violation(Kind kind, long count, String text) {
         counts.merge(kind, count, Long::sum);
-        if (described.merge(kind, 1, Integer::sum) <= MAX_DESCRIBED) {
+        int descriptions = described.merge(kind, 1, Integer::sum);
+        if (descriptions <= MAX_DESCRIBED) {
             findings.add(text);
         }
     }
