@@ -79,11 +79,13 @@ final class ReadPhases implements RequestHandler.Group, AutoCloseable {
     }
 
     private CompletableFuture<Boolean> reachesMajority() {
+        // This node counts toward the majority, so the peers must supply the rest.
         AtomicInteger missing = new AtomicInteger((peers.size() + 1) / 2);
         CompletableFuture<Boolean> reached = new CompletableFuture<>();
         CompletableFuture<?>[] probes = peers.stream()
                 .map(peer -> probe(peer, WRITE_PROBE_TIMEOUT).thenAccept(hasAnswered -> {
-                    if (hasAnswered && missing.decrementAndGet() == 0) {
+                    int stillMissing = hasAnswered ? missing.decrementAndGet() : missing.get();
+                    if (stillMissing == 0) {
                         reached.complete(true);
                     }
                 }))

@@ -34,6 +34,10 @@ record MemberFaults(
     private static final int LINK_DELAY_MILLIS = 30;
 
     private static final int STRIKE_WINDOW_MILLIS = 8 * LINK_DELAY_MILLIS;
+    /** Adding a learner leaves the quorum unchanged, so only one in this many additions is interrupted. */
+    private static final int ADDITIONS_PER_INTERRUPTION = 3;
+    /** For {@link #awaitLeader}: no node is unwanted. */
+    private static final String NO_NODE = "";
 
     enum Action {
         ADD,
@@ -68,6 +72,7 @@ record MemberFaults(
     void change(Interruption interruption) throws IOException, InterruptedException {
         List<String> outsiders = outsiders();
         String voter = targets.oneOf(roster.voters());
+        // A change that is listed twice is twice as likely.
         List<Change> possible = new ArrayList<>();
         if (!outsiders.isEmpty()) {
             possible.addAll(List.of(Change.GROW, Change.GROW, Change.REPLACE));
@@ -110,7 +115,8 @@ record MemberFaults(
     /** Starts a stopped node with an empty disk, and makes it a voter. */
     private void grow(String node, Interruption interruption) throws IOException, InterruptedException {
         startEmpty(node);
-        step(Action.ADD, node, targets.random().nextInt(3) == 0 ? interruption : leader -> {});
+        boolean isInterrupted = targets.random().nextInt(ADDITIONS_PER_INTERRUPTION) == 0;
+        step(Action.ADD, node, isInterrupted ? interruption : leader -> {});
         step(Action.PROMOTE, node, interruption);
     }
 
@@ -151,9 +157,12 @@ record MemberFaults(
     private void complete(Action action, String node, String step) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + STEP_TIMEOUT.toNanos();
         String progress = step;
+        String unwanted = action == Action.REMOVE ? node : NO_NODE;
+        // The leader's status when it first showed the change, which may have been uncommitted then. The change has
+        // committed once the commit index reaches that status's last index, in the same term.
         Leader appended = null;
         while (true) {
-            Leader leader = awaitLeader(action == Action.REMOVE ? node : "", deadline, progress);
+            Leader leader = awaitLeader(unwanted, deadline, progress);
             if (!isDone(action, node, leader)) {
                 appended = null;
                 try {

@@ -60,11 +60,12 @@ final class Roster {
     boolean hasQuorum(BiPredicate<String, String> reaches) {
         return voters.stream()
                 .filter(nextVoters::contains)
-                .anyMatch(leader -> Stream.of(voters, nextVoters)
-                        .allMatch(some -> 2
-                                        * some.stream()
-                                                .filter(voter -> reaches.test(leader, voter))
-                                                .count()
-                                > some.size()));
+                .anyMatch(leader ->
+                        reachesMajority(leader, voters, reaches) && reachesMajority(leader, nextVoters, reaches));
+    }
+
+    private static boolean reachesMajority(String leader, List<String> nodes, BiPredicate<String, String> reaches) {
+        long reached = nodes.stream().filter(node -> reaches.test(leader, node)).count();
+        return 2 * reached > nodes.size();
     }
 }
