@@ -28,6 +28,13 @@ import picocli.CommandLine.Option;
 @Command(name = "keys", description = "Measures the cost of retaining idempotency keys.")
 final class KeyRetention extends LedgerBench.Benchmark {
 
+    /** Stands for the input that opens the accounts. The keys of transfers count from 0. */
+    private static final long OPENING_KEY = -1;
+    /** The sequence of the transfer with key 0, which follows the opening. */
+    private static final long FIRST_TRANSFER_SEQUENCE = 2;
+
+    private static final int RETRIES = 10_000;
+
     @Option(names = "--rate", defaultValue = "1000", description = "Transfers per second of log time.")
     int perSecond;
 
@@ -52,7 +59,7 @@ final class KeyRetention extends LedgerBench.Benchmark {
         try (Replica replica = replica()) {
             List<Input> first = List.of(new Input.ChangeKeyLimits(limits), new Input.OpenSession(1, 1));
             replica.execute(InputBatch.of(1, 1, 0, first, new byte[0]), outcome -> {});
-            submit(replica, -1, OutcomeKind.EXECUTED);
+            submit(replica, OPENING_KEY, OutcomeKind.EXECUTED);
             for (long tenth = 1, key = 0; tenth <= 10; tenth++) {
                 long start = System.nanoTime();
                 for (; key < count * tenth / 10; key++) {
@@ -74,10 +81,10 @@ final class KeyRetention extends LedgerBench.Benchmark {
             report(replica, "restore", start);
             long retained = Math.min(count, 60L * retentionMinutes * perSecond);
             start = System.nanoTime();
-            for (int i = 0; i < 10_000; i++) {
-                submit(replica, count - retained + retained * i / 10_000, OutcomeKind.KEY_REPEATED);
+            for (int i = 0; i < RETRIES; i++) {
+                submit(replica, count - retained + retained * i / RETRIES, OutcomeKind.KEY_REPEATED);
             }
-            report(replica, "10000 retries of all ages", start);
+            report(replica, RETRIES + " retries of all ages", start);
         }
         return 0;
     }
@@ -87,13 +94,14 @@ final class KeyRetention extends LedgerBench.Benchmark {
         return new Replica(machine, Versions.ANY, Versions.NONE, 1 << 20, new KeyFile(LedgerBench.scratchDirectory()));
     }
 
-    /** Executes one entry speculatively, as a node does. Key -1 opens the accounts. */
+    /** Executes one entry speculatively, as a node does. */
     private void submit(Replica replica, long key, OutcomeKind expected) {
-        byte[] bytes = key < 0 ? Requests.TABLES.open() : transfers.get((int) (key % 2));
+        byte[] bytes = key == OPENING_KEY ? Requests.TABLES.open() : transfers.get((int) (key % 2));
+        number++;
         Input input = new Input.Submit(
                 1,
                 1,
-                ++number,
+                number,
                 number - 1,
                 false,
                 0,
@@ -106,7 +114,7 @@ final class KeyRetention extends LedgerBench.Benchmark {
         replica.mark();
         replica.execute(InputBatch.of(1, replica.lastIndex() + 1, nowNanos, List.of(input), bytes), outcome -> {
             if (outcome.kind() != expected
-                    || Objects.requireNonNull(outcome.response()).sequence() != key + 2) {
+                    || Objects.requireNonNull(outcome.response()).sequence() != FIRST_TRANSFER_SEQUENCE + key) {
                 throw new IllegalStateException("wrong outcome: key=" + key + ", " + outcome);
             }
         });

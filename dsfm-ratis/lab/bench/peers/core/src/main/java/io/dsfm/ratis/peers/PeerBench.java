@@ -95,14 +95,12 @@ public final class PeerBench {
         Path logs = Path.of(args[3], system.name());
         String mode = args[4];
         Pattern selected = Pattern.compile(args[6]);
-        Setup.Extent widest = mode.equals("quick")
-                ? Setup.Extent.QUICK
-                : args[6].isEmpty() ? Setup.Extent.FULL : Setup.Extent.ON_REQUEST;
+        Setup.Extent widest = widestExtent(mode, args[6]);
         boolean hasFailed = false;
         for (Setup setup : system.setups()) {
-            if (isPartOf(mode, setup)
-                    && selected.matcher(setup.name()).find()
-                    && setup.extent().compareTo(widest) <= 0) {
+            boolean isSelected = selected.matcher(setup.name()).find();
+            boolean isWithinExtent = setup.extent().compareTo(widest) <= 0;
+            if (isPartOf(mode, setup) && isSelected && isWithinExtent) {
                 MachineUse.awaitQuiet(Integer.parseInt(args[5]));
                 PeerBench bench = new PeerBench(system, setup, mode, results, args[1]);
                 try {
@@ -115,6 +113,13 @@ public final class PeerBench {
             }
         }
         System.exit(hasFailed ? 1 : 0); // some clients leave threads behind
+    }
+
+    private static Setup.Extent widestExtent(String mode, String selection) {
+        if (mode.equals("quick")) {
+            return Setup.Extent.QUICK;
+        }
+        return selection.isEmpty() ? Setup.Extent.FULL : Setup.Extent.ON_REQUEST;
     }
 
     private static boolean isPartOf(String mode, Setup setup) {
