@@ -43,12 +43,14 @@ record HistoryDrill(Path directory, long seed, PrintWriter out) {
             Random random = new Random(seed);
             deposit(client, random, balances);
             before = Map.copyOf(balances);
-            byte[] interest = Interest.newBuilder().setPercent(INTEREST_PERCENT).build().toByteArray();
+            byte[] interest =
+                    Interest.newBuilder().setPercent(INTEREST_PERCENT).build().toByteArray();
             badSequence = client.submit(new Envelope("PayInterest", interest).encode())
                     .join()
                     .sequence();
             balances.replaceAll((id, cents) -> cents + Math.round(cents * INTEREST_PERCENT / 100.0));
-            out.println("paid " + INTEREST_PERCENT + "% to " + ACCOUNTS + " accounts at sequence " + badSequence + "; deposits continue");
+            out.println("paid " + INTEREST_PERCENT + "% to " + ACCOUNTS + " accounts at sequence " + badSequence
+                    + "; deposits continue");
             deposit(client, random, balances);
             out.println(dsfm("archive archive --once --config n1/node.yaml"));
         }

@@ -43,7 +43,7 @@ import org.apache.ratis.server.RaftServer;
 
 /**
  * Real nodes for {@link Races}. Their timers are so slow that the test decides when elections start. Use it only to
- * hold a thread at a boundary: unlike {@link TestGroup}, it attributes every thread to its node.
+ * hold a thread at a boundary: unlike {@link TestGroup}, it tells {@link Pause} which node a thread works for.
  *
  * <p>The steps of a race only steer: each waits for its effect while {@link #steerFor} allows, and then gives up, since
  * the held thread may rightly prevent that effect. Only {@link #healAndCheck} asserts, and it does not depend on timing.
