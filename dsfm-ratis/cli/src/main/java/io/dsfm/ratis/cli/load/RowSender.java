@@ -108,13 +108,17 @@ final class RowSender {
         }
         var executed = leader.getInstancesList().stream().mapToLong(each -> each.getSequence());
         long endSequence = executed.reduce(leader.getReleasedSequence(), Math::max); // covers the fenced process
-        requireHistory((at.accepted == 0 || endSequence >= at.sequence)
-                && (lastNumber == 0 || lastNumber >= at.requestNumber));
+        boolean isSessionNew = lastNumber == 0;
+        boolean hasRecordedResults = at.accepted == 0 || endSequence >= at.sequence;
+        boolean hasRecordedRequests = isSessionNew || lastNumber >= at.requestNumber;
+        requireHistory(hasRecordedResults && hasRecordedRequests);
         long line = 0;
         for (long i = 0; i < at.rows(); i++) {
             line = rows.next().line();
         }
-        if (lastNumber == 0 ? !at.inFlight : lastNumber == at.requestNumber) {
+        // A session that has survived tells how many rows it executed. Otherwise, only the checkpoint's flag is left.
+        boolean hasRowsInDoubt = isSessionNew ? at.inFlight : lastNumber != at.requestNumber;
+        if (!hasRowsInDoubt) {
             return;
         }
         var options = StreamOptions.builder(session.addresses())
@@ -138,12 +142,12 @@ final class RowSender {
         } catch (StreamEndedException e) {
             String message =
                     "cannot resume without the result stream: %s%nThe rows through line %s are recorded, and %s more were sent with an unknown result. Check those, and load the rest from a new file."
-                            .formatted(
-                                    e.getMessage(), line, lastNumber == 0 ? "possibly" : lastNumber - at.requestNumber);
+                            .formatted(e.getMessage(), line, isSessionNew ? "possibly" : lastNumber - at.requestNumber);
             throw new CommandException(e.missing() == null ? ExitCode.FAILED : ExitCode.NOT_PERMITTED, message, e);
         }
     }
 
+    /** Records the rows up to and including the one that this result of an earlier process belongs to. */
     private void recover(StreamResult result) throws IOException, CommandException {
         requireHistory(result.number() > at.requestNumber);
         at.requireSameReading(false);
@@ -152,7 +156,10 @@ final class RowSender {
             requireHistory(call != null);
             if (call.input == null) {
                 record(call, call.problem);
-            } else if (++at.requestNumber < result.number()) {
+                continue;
+            }
+            at.requestNumber++;
+            if (at.requestNumber < result.number()) {
                 record(call, "not executed: the group refused or skipped the call");
             } else {
                 at.sequence = result.sequence();
@@ -170,13 +177,13 @@ final class RowSender {
     }
 
     private void send(GroupClient client, ClientOptions session) throws Exception {
-        long before = at.requestNumber; // the first call goes alone, so that a denial leaves no row in doubt
+        long numberBefore = at.requestNumber;
         for (Call call = next(); call != null && !isStopping; call = next()) {
-            Future<Result> result = null;
-            while (pending.size() >= (at.requestNumber == before ? 1 : session.window())
-                    || (call.input != null && (result = client.trySubmit(call.input, PATIENT)) == null)) {
+            while (pending.size() >= window(session, numberBefore)) {
                 settleOldest(session.deadline());
             }
+            // A malformed row is queued too, so that rejections are recorded in file order.
+            Future<Result> result = call.input == null ? null : submit(client, call.input, session.deadline());
             pending.add(new Pending(call, result));
         }
         while (!pending.isEmpty()) {
@@ -184,6 +191,23 @@ final class RowSender {
         }
     }
 
+    /** Returns how many rows may be pending. The first call goes alone, so that a denial leaves no row in doubt. */
+    private int window(ClientOptions session, long numberBefore) {
+        boolean hasResult = at.requestNumber != numberBefore;
+        return hasResult ? session.window() : 1;
+    }
+
+    /** The group may grant a smaller window than the session asked for, so this settles rows until the client has room. */
+    private Future<Result> submit(GroupClient client, byte[] input, Duration deadline) throws Exception {
+        Future<Result> result = client.trySubmit(input, PATIENT);
+        while (result == null) {
+            settleOldest(deadline);
+            result = client.trySubmit(input, PATIENT);
+        }
+        return result;
+    }
+
+    /** Waits for the result of the oldest pending row, if it was sent, and records it. */
     private void settleOldest(Duration deadline) throws Exception {
         Pending oldest = pending.remove();
         String reason = oldest.call.problem;
@@ -215,8 +239,10 @@ final class RowSender {
         if (rejection == null) {
             at.accepted++;
         } else {
-            at.unsavedRejections.append(rows.rejected(call.row, rejection, at.rejected == 0));
-            if (at.rejected++ == 0) {
+            boolean isFirst = at.rejected == 0;
+            at.unsavedRejections.append(rows.rejected(call.row, rejection, isFirst));
+            at.rejected++;
+            if (isFirst) {
                 progress.accept("first rejected row: line " + call.row.line() + ": " + rejection);
             }
         }
