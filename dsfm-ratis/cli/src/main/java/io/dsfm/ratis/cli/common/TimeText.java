@@ -34,8 +34,10 @@ public final class TimeText {
             """);
 
     /** An interval of PostgreSQL or DuckDB, or a timedelta of pandas. The days and the clock each have their own sign. */
-    private static final Pattern INTERVAL = Pattern.compile(
-            "(?=.)(?:([-+]?\\d{1,7}) days?(?:,? |$))?(?:([-+]?)(\\d{1,8}):([0-5]\\d):([0-5]\\d(?:\\.\\d{1,9})?))?");
+    private static final Pattern INTERVAL = Pattern.compile("(?=.)(?:(?<days>[-+]?\\d{1,7}) days?(?:,? |$))?"
+            + "(?:(?<sign>[-+]?)(?<hours>\\d{1,8}):(?<minutes>[0-5]\\d):(?<seconds>[0-5]\\d(?:\\.\\d{1,9})?))?");
+
+    private static final String NANO_ZEROS = "000000000";
 
     /** The text is a time, but neither it nor the caller has a zone. */
     public static final class NoZoneException extends DateTimeException {
@@ -71,11 +73,17 @@ public final class TimeText {
         if (!parts.matches()) {
             return Duration.parse(text);
         }
-        Duration days = Duration.ofDays(parts.group(1) == null ? 0 : Long.parseLong(parts.group(1)));
-        return parts.group(3) == null
-                ? days
-                : days.plus(Duration.parse(
-                        parts.group(2) + "PT" + parts.group(3) + "H" + parts.group(4) + "M" + parts.group(5) + "S"));
+        Duration days = Duration.ofDays(number(parts, "days"));
+        if (parts.group("hours") == null) {
+            return days;
+        }
+        String clock = "PT" + parts.group("hours") + "H" + parts.group("minutes") + "M" + parts.group("seconds") + "S";
+        return days.plus(Duration.parse(parts.group("sign") + clock));
+    }
+
+    /** Converts the digits after a second's decimal mark, if there are any, to nanoseconds. */
+    public static int fractionNanos(@Nullable String digits) {
+        return digits == null ? 0 : Integer.parseInt((digits + NANO_ZEROS).substring(0, NANO_ZEROS.length()));
     }
 
     private static LocalTime clock(Matcher parts) {
@@ -84,8 +92,7 @@ public final class TimeText {
             hour = ChronoField.CLOCK_HOUR_OF_AMPM.checkValidIntValue(hour) % 12
                     + (parts.group("half").equalsIgnoreCase("pm") ? 12 : 0);
         }
-        String fraction = parts.group("fraction");
-        int nanos = fraction == null ? 0 : Integer.parseInt(fraction + "000000000", 0, 9, 10);
+        int nanos = fractionNanos(parts.group("fraction"));
         return LocalTime.of(hour, number(parts, "minute"), number(parts, "second"), nanos);
     }
 

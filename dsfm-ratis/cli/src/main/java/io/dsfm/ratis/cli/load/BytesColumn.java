@@ -17,8 +17,11 @@ final class BytesColumn {
     private static final Pattern PYTHON = Pattern.compile("b(['\"])[ -~]*\\1");
 
     private @Nullable Cell firstHex;
+    /** Whether a hexadecimal cell cannot be escaped text, whose digits are upper case. */
     private boolean hasOnlyHexReading;
+    /** Whether a cell is text without an escape: Base64, unless the column is escaped text. */
     private boolean hasBase64;
+    /** Whether a cell has an escape and is not hexadecimal. */
     private boolean isEscaped;
 
     void observe(Cell cell) {
@@ -34,7 +37,10 @@ final class BytesColumn {
 
     /** Refuses the file if the column mixes forms. */
     void decide() {
-        if (firstHex != null && (isEscaped ? hasOnlyHexReading : hasBase64 && !hasOnlyHexReading)) {
+        boolean isContradictory = isEscaped && hasOnlyHexReading;
+        // The plain cells and the hexadecimal ones could all be escaped text, but none proves it.
+        boolean isUndecided = !isEscaped && hasBase64 && !hasOnlyHexReading;
+        if (firstHex != null && (isContradictory || isUndecided)) {
             throw firstHex.refusal("the column may hold hexadecimal or escaped text; export it as Base64");
         }
     }

@@ -2,6 +2,9 @@ package io.dsfm.ratis.cli.load;
 
 /** A value as it stands in a file, with its place for messages. */
 record Cell(long line, String column, String text) {
+    /** How much of a long line a message shows before the place in question. */
+    static final int CONTEXT_CHARS = 20;
+
     private static final int EXCERPT_LENGTH_MAX = 80;
 
     /** Returns the exception that refuses the whole file because of this cell. */

@@ -46,7 +46,7 @@ final class CellReader implements Closeable {
             protected void handleField(int index, char[] buffer, int offset, int length, boolean isQuoted) {
                 String cell = new String(buffer, offset, length);
                 quoted.set(index, isQuoted);
-                cells.add(!isQuoted ? unquoted(cell) : cell.isEmpty() && layout.quotesAll() ? null : cell);
+                cells.add(isQuoted ? quoted(cell) : unquoted(cell));
             }
 
             @Override
@@ -81,14 +81,24 @@ final class CellReader implements Closeable {
     @Nullable
     Row next() throws IOException {
         for (Row row = nextRecord(); row != null; row = nextRecord()) {
-            for (String cell : row.cells()) {
-                // Programs write no filler rows, so their blank text is data.
-                if (dialect == Dialect.COPY || (cell != null && (layout.isOwn() || !cell.isBlank()))) {
-                    return row;
-                }
+            if (hasData(row)) {
+                return row;
             }
         }
         return null;
+    }
+
+    /** Spreadsheets add filler rows. PostgreSQL and DSFM do not, so their blank text is data. */
+    private boolean hasData(Row row) {
+        if (dialect == Dialect.COPY) {
+            return true;
+        }
+        for (String cell : row.cells()) {
+            if (cell != null && (layout.isOwn() || !cell.isBlank())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private @Nullable Row nextRecord() throws IOException {
@@ -129,10 +139,19 @@ final class CellReader implements Closeable {
                 String cell = line.substring(start, i);
                 cells.add(cell.equals("\\N") ? null : Lines.unescapeCopy(cell));
                 start = i + 1;
-            } else if (line.charAt(i) == '\\' && ++i == line.length()) {
-                throw new Cell(lines.number(), "", line).refusal("a backslash ends the line; export the file as CSV");
+            } else if (line.charAt(i) == '\\') {
+                i++; // an escaped separator does not end the cell
+                if (i == line.length()) {
+                    throw new Cell(lines.number(), "", line)
+                            .refusal("a backslash ends the line; export the file as CSV");
+                }
             }
         }
+    }
+
+    /** A file that quotes all cells cannot tell empty text from a missing value. */
+    private @Nullable String quoted(String cell) {
+        return cell.isEmpty() && layout.quotesAll() ? null : cell;
     }
 
     private @Nullable String unquoted(String cell) {

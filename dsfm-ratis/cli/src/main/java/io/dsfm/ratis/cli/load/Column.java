@@ -77,7 +77,10 @@ final class Column {
 
     /** Rewrites a value whose reading depends on the other rows, so that it means the same among the rejected ones. */
     String standalone(String text) {
-        return field.isRepeated() ? text : isText() ? bytes.standalone(text) : numbers.standalone(text);
+        if (field.isRepeated()) {
+            return text;
+        }
+        return isText() ? bytes.standalone(text) : numbers.standalone(text);
     }
 
     /** Reads a CSV cell. Returns null if it leaves the field unset. */
@@ -89,13 +92,16 @@ final class Column {
         FieldDescriptor leaf = field.isRepeated() ? field : Fields.unwrapped(field);
         if (!leaf.isRepeated() && leaf.getJavaType() != JavaType.MESSAGE) {
             boolean isNull = is("NullValue") && text.equals("null");
-            return isNull ? NullNode.instance : scalar(leaf, TextNode.valueOf(text), line, true);
+            return isNull ? NullNode.instance : scalar(leaf, TextNode.valueOf(text), line, /* isWholeCell= */ true);
         }
         boolean isStringForm = is("Timestamp") || is("Duration") || is("FieldMask");
         if (isStringForm && !text.startsWith("{")) {
             return value(field, TextNode.valueOf(text), line);
         }
-        return !isFreeForm() && NullMarkers.isCommon(text) ? null : member(field, structure(text, line), line);
+        if (!isFreeForm() && NullMarkers.isCommon(text)) {
+            return null;
+        }
+        return member(field, structure(text, line), line);
     }
 
     /** Reads a member of a JSON object. Returns null if it leaves the field unset. */
@@ -104,9 +110,11 @@ final class Column {
         return member(field, json, line);
     }
 
+    /** Parses the cell of a list, a map or a message: as JSON if possible, and otherwise as a {@linkplain Literals literal}. */
     private JsonNode structure(String text, long line) {
         boolean isList = field.isRepeated() && !field.isMapField();
-        JsonNode json = isList && text.startsWith("{") ? null : JsonTree.tryParse(text);
+        boolean isPostgresArray = isList && text.startsWith("{");
+        JsonNode json = isPostgresArray ? null : JsonTree.tryParse(text);
         if (json != null) {
             return json;
         }
@@ -128,13 +136,10 @@ final class Column {
         }
     }
 
+    /** Converts the value of a field, with all of its elements. Returns null if it leaves the field unset. */
     private @Nullable JsonNode member(FieldDescriptor target, JsonNode json, long line) {
-        if (json.isNull() || json.equals(JsonTree.NAN)) {
-            boolean holdsIt =
-                    json.isNull() ? Set.of("Value", "NullValue").contains(Fields.wellKnown(target)) : isReal(target);
-            if (target.isRepeated() || !holdsIt) {
-                return null;
-            }
+        if (isMissing(target, json)) {
+            return null;
         }
         if (target.isMapField() && json instanceof ObjectNode map) {
             map.properties().forEach(entry -> entry.setValue(element(mapValue(target), entry.getValue(), line)));
@@ -146,17 +151,29 @@ final class Column {
         return target.isRepeated() ? json : value(target, json, line);
     }
 
+    /** Null and pandas' NaN stand for a missing value, unless they are values of the field's type. */
+    private static boolean isMissing(FieldDescriptor target, JsonNode json) {
+        if (json.isNull()) {
+            return target.isRepeated() || !Set.of("Value", "NullValue").contains(Fields.wellKnown(target));
+        }
+        return json.equals(JsonTree.NAN) && (target.isRepeated() || !isReal(target));
+    }
+
     /** An element cannot be unset, so a missing one stays for the encoder to reject. */
     private JsonNode element(FieldDescriptor target, JsonNode json, long line) {
         JsonNode value = value(target, json, line);
         return value == null ? json : value;
     }
 
+    /** Converts a single value. A well-known type that is written as an object is left to the encoder. */
     private @Nullable JsonNode value(FieldDescriptor target, JsonNode json, long line) {
         if (json instanceof ObjectNode object && target.getJavaType() == JavaType.MESSAGE) {
             return Fields.wellKnown(target).isEmpty() ? message(target, object, line) : json;
         }
-        return json.isContainerNode() || json.isNull() ? json : scalar(Fields.unwrapped(target), json, line, false);
+        if (json.isContainerNode() || json.isNull()) {
+            return json;
+        }
+        return scalar(Fields.unwrapped(target), json, line, /* isWholeCell= */ false);
     }
 
     private JsonNode message(FieldDescriptor target, ObjectNode object, long line) {
@@ -171,6 +188,7 @@ final class Column {
         return message;
     }
 
+    /** Returns null for a null marker. {@code isWholeCell} is false for a value inside JSON or a literal. */
     private @Nullable JsonNode scalar(FieldDescriptor target, JsonNode json, long line, boolean isWholeCell) {
         String text = json.asText();
         String converted;
@@ -182,10 +200,12 @@ final class Column {
             if (!json.isTextual()) {
                 return json;
             }
-            if (!isDecided) {
+            if (isDecided) {
+                converted = bytes.read(text);
+            } else {
                 bytes.observe(new Cell(line, name, text));
+                converted = text;
             }
-            converted = isDecided ? bytes.read(text) : text;
         } else if (target.getJavaType() == JavaType.MESSAGE && !isTime(target)) {
             return json;
         } else {
@@ -228,7 +248,10 @@ final class Column {
                 default -> null;
             };
         }
-        return switch (isReal(target) ? text.toLowerCase(Locale.ROOT) : "") {
+        if (!isReal(target)) {
+            return null;
+        }
+        return switch (text.toLowerCase(Locale.ROOT)) {
             case "nan", "-nan" -> "NaN";
             case "inf", "+inf", "infinity", "+infinity" -> "Infinity";
             case "-inf", "-infinity" -> "-Infinity";
@@ -262,7 +285,7 @@ final class Column {
     }
 
     private static FieldDescriptor mapValue(FieldDescriptor map) {
-        return map.getMessageType().findFieldByNumber(2);
+        return map.getMessageType().findFieldByName("value");
     }
 
     private static boolean isTime(FieldDescriptor field) {

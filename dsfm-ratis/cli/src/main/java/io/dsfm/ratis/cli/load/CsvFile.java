@@ -48,7 +48,8 @@ final class CsvFile implements RowFile {
         }
         for (String name : header.names()) {
             List<FieldDescriptor> path = header.path(columns.size());
-            columns.add(path.isEmpty() ? null : new Column(name, path.get(path.size() - 1), options, true));
+            columns.add(
+                    path.isEmpty() ? null : new Column(name, path.get(path.size() - 1), options, /* isCsv= */ true));
         }
         dialect = options.dialect != null
                 ? options.dialect
@@ -70,6 +71,7 @@ final class CsvFile implements RowFile {
                 .allMatch(i -> columns.get(i) == null || columns.get(i).admits(cells.get(i)));
     }
 
+    /** Gathers evidence of the formats from one row of the first reading. */
     private void observe(Row row) {
         if (header.isShort(row) || isOverlong(row)) {
             return; // it will be rejected, and its cells may be in the wrong columns
@@ -83,16 +85,14 @@ final class CsvFile implements RowFile {
             }
             boolean mayBeText = column.isText() || column.isFreeForm();
             if (mayBeText && cell != null) {
-                nulls.observeText(
+                observeText(
                         new Cell(row.line(), header.names().get(i), cell),
                         row.quoted().get(i));
             }
-            boolean mayBeEscaped = mayBeText && cell != null && cell.startsWith("'") && !layout.isOwn();
-            if (mayBeEscaped && firstUnescaped == null && !text(cell).equals(cell)) {
-                firstUnescaped = new Cell(row.line(), header.names().get(i), cell);
-            }
             try {
-                if (!column.isString() && value(row, i) == null && !mayBeText) {
+                // Reading a value is what lets its column gather evidence. A string has none to give.
+                boolean isUnset = !column.isString() && value(row, i) == null;
+                if (isUnset && !mayBeText) {
                     nulls.observeUnset(Objects.requireNonNullElse(cell, ""));
                 }
             } catch (IllegalArgumentException e) {
@@ -101,6 +101,15 @@ final class CsvFile implements RowFile {
         }
     }
 
+    private void observeText(Cell cell, boolean isQuoted) {
+        nulls.observeText(cell, isQuoted);
+        boolean mayBeEscaped = cell.text().startsWith("'") && !layout.isOwn();
+        if (mayBeEscaped && firstUnescaped == null && !text(cell.text()).equals(cell.text())) {
+            firstUnescaped = cell;
+        }
+    }
+
+    /** Ends the first reading, or refuses the file. */
     private void decide(Consumer<String> notices) {
         header.decide(layout.quotesAll(), notices);
         if (!isFromDatabase() && !layout.isOwn()) {
@@ -221,7 +230,7 @@ final class CsvFile implements RowFile {
 
     private boolean isDamaged(String cell) {
         return dialect == Dialect.CSV
-                && cell.compareTo(">") < 0 // spares most matches
+                && cell.compareTo(">") < 0 // spares most matches, since digits, '#' and '=' sort before letters
                 && DAMAGED.matcher(cell).matches();
     }
 

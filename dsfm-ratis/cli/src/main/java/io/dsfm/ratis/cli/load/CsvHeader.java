@@ -25,9 +25,13 @@ final class CsvHeader {
     private int lastNamed;
 
     private long rows;
+    /** The cell to name in a refusal: the first in a column without a name, preferably one that is no row number. */
     private @Nullable Cell firstUnnamed;
+
     private int unnamedColumn;
+    /** Whether all cells without a column name are integers in the first column. */
     private boolean isIndexOfIntegers = true;
+    /** Whether those cells count the rows from 0. */
     private boolean isIndexFromZero = true;
 
     CsvHeader(List<@Nullable String> cells, Descriptor type, FileLoad options) {
@@ -35,7 +39,9 @@ final class CsvHeader {
         cells.forEach(cell -> names.add(cell == null ? "" : CsvRows.unescape(cell.strip(), false, ',')));
         ignored = options.ignored(type, names.contains(CsvDump.OTHER_KEY));
         for (String name : names) {
-            lastNamed = name.isEmpty() ? lastNamed : paths.size();
+            if (!name.isEmpty()) {
+                lastNamed = paths.size();
+            }
             boolean hasField = !name.isEmpty() && !name.equals(CsvDump.UNKNOWN) && !isLeftOut(name);
             paths.add(hasField ? path(name) : List.of());
         }
@@ -99,7 +105,9 @@ final class CsvHeader {
         }
         boolean hasFirstField =
                 paths.stream().anyMatch(path -> !path.isEmpty() && path.get(0).getIndex() == 0);
-        if (!isIndexOfIntegers || !(isIndexFromZero || isQuoted || hasFirstField)) {
+        // pandas counts from 0, and R quotes its header.
+        boolean holdsRowNumbers = isIndexOfIntegers && (isIndexFromZero || isQuoted || hasFirstField);
+        if (!holdsRowNumbers) {
             throw firstUnnamed.refusal(
                     "column " + unnamedColumn + " has no name; name it, or use --ignore '' to leave it out");
         }

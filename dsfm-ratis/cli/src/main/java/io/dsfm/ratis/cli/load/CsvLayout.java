@@ -28,26 +28,36 @@ record CsvLayout(
     /** {@code columns} is the number of columns in a file without a header, and otherwise 0. */
     static CsvLayout of(FileHead head, int columns) {
         String first = head.first();
+        // Keeps only the separators outside quotes. A spreadsheet may have quoted its "sep=" line.
         String separators = first.replaceAll("\"(?!sep=)[^\"]*\"|[^,;\t|]", "");
         boolean hasSeparatorLine = first.matches("(?i)\"?sep=.*");
         if (columns > 0 && !hasSeparatorLine) {
             RowFile.require(!first.matches(" .* \\| .*"), "an aligned table without a header; export with psql --csv");
-            return new CsvLayout(
-                    separatorOfRow(first, separators, columns), columns == 1, false, false, false, false, false, false);
+            return withoutHeader(separatorOfRow(first, separators, columns), columns == 1);
         }
         boolean isOwn = head.hasByteOrderMark() && OWN_HEADER.matcher(first).matches();
-        char separator = (separators + ",").charAt(0);
+        char separator = separators.isEmpty() ? ',' : separators.charAt(0);
         boolean isAligned =
                 first.startsWith(" ") && Lines.RULE.matcher(head.second()).matches();
+        boolean isSingleColumn = separators.isEmpty();
+        boolean hasHeader = columns == 0;
+        boolean isPadded = isAligned || first.contains(separator + " ");
+        boolean quotesAll = !isOwn && first.startsWith("\"") && first.endsWith("\"");
+        return new CsvLayout(
+                separator, isSingleColumn, hasSeparatorLine, hasHeader, isPadded, quotesAll, isAligned, isOwn);
+    }
+
+    /** A row shows nothing but its separator, since its spaces and quotes may belong to its values. */
+    private static CsvLayout withoutHeader(char separator, boolean isSingleColumn) {
         return new CsvLayout(
                 separator,
-                separators.isEmpty(),
-                hasSeparatorLine,
-                columns == 0,
-                isAligned || first.contains(separator + " "),
-                !isOwn && first.startsWith("\"") && first.endsWith("\""),
-                isAligned,
-                isOwn);
+                isSingleColumn,
+                /* hasSeparatorLine= */ false,
+                /* hasHeader= */ false,
+                /* isPadded= */ false,
+                /* quotesAll= */ false,
+                /* isAligned= */ false,
+                /* isOwn= */ false);
     }
 
     /** Unlike a header, a row may have the other separators in its values. */
@@ -67,8 +77,11 @@ record CsvLayout(
     List<String> split(String line) {
         List<String> cells = new ArrayList<>();
         int start = 0;
-        for (int end; !isSingleColumn && (end = line.indexOf(separator, start)) >= 0; start = end + 1) {
+        int end = isSingleColumn ? -1 : line.indexOf(separator);
+        while (end >= 0) {
             cells.add(line.substring(start, end));
+            start = end + 1;
+            end = line.indexOf(separator, start);
         }
         cells.add(line.substring(start));
         return cells;

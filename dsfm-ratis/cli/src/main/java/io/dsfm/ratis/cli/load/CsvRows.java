@@ -14,13 +14,19 @@ final class CsvRows {
     private static final String MONTH = "jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?"
             + "|sep(t(ember)?)?|oct(ober)?|nov(ember)?|dec(ember)?";
 
-    /** Leading apostrophes are skipped, so that text which only looks escaped is escaped too. */
+    /**
+     * Text that a spreadsheet would convert: it starts with a control character or a formula's sign, also in full width;
+     * or it is a boolean or an error; or it has a digit, and otherwise only the parts of numbers, amounts, dates and
+     * times. Leading apostrophes are skipped, so that text which only looks escaped is escaped too.
+     */
     private static final Pattern CONVERTED = Pattern.compile(
             "(?is)'*+([\\t\\r\\n].*|[\\h\\v]*+([-=+@\\uff0d\\uff1d\\uff0b\\uff20].*|(true|false|#n/a|#[a-z/0]+[!?])\\h*"
                     + "|(?=\\D*+\\d)([-+.,:/%()\\d\\h\\p{Sc}]++|(?<=\\d)[et](?=[-+\\d])|(?<=[\\d ])[ap]m|" + MONTH
                     + ")++))");
 
+    /** Looks ahead for the start of a formula, which apostrophes and quotes may precede. */
     private static final String FORMULA = "(?='*+\"*+(?:[-+\\uff0d\\uff0b]|[\\h&&[^\\t]]*+[=@\\uff1d\\uff20]))";
+
     private static final Pattern SEMICOLON_BEFORE_FORMULA = Pattern.compile(";" + FORMULA);
     private static final Pattern INSIDE_COMMAS = Pattern.compile("([;\\t\\r\\n])" + FORMULA + "('?)");
     private static final Pattern INSIDE_OTHERS = Pattern.compile("([,;\\t\\r\\n])" + FORMULA + "('?)");

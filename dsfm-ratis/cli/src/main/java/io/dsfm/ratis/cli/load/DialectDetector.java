@@ -29,12 +29,15 @@ final class DialectDetector {
     // What the lines show.
     private String lastLine = "";
     private boolean hasQuotes;
+    /** Whether every line splits into {@code width} cells. Not tracked between commas, where it decides nothing. */
     private boolean hasEvenLines = true;
+    /** Whether a backslash starts no escape that {@code COPY} writes. */
     private boolean hasStrayBackslash;
 
     /** The first {@code \N} or {@code \\x00}, which are unlikely text. */
     private @Nullable Cell copyMarker;
 
+    /** The first cell whose backslashes could all be escapes, but also text, as in a Windows path. */
     private @Nullable Cell copyEscape;
 
     // What the records show, if the file is read as quoted.
@@ -43,8 +46,11 @@ final class DialectDetector {
     private boolean rulesOutCopy;
 
     private @Nullable IllegalArgumentException brokenQuoting;
+    /** The first quoted cell whose lines look like rows of their own. */
     private @Nullable Cell swallowedRows;
+    /** By column: the first quoted cell that needs no quotes. */
     private final Map<Integer, Cell> needlessQuotes = new TreeMap<>();
+
     private final BitSet hasUnquotedCell = new BitSet();
 
     /** {@code isRow} tells whether {@code width} cells could be a row of the file. */
@@ -71,9 +77,13 @@ final class DialectDetector {
         if (hasQuotes) {
             readRecords();
         }
-        return isCopy() ? Dialect.COPY : isPlain() ? Dialect.PLAIN : Dialect.CSV;
+        if (isCopy()) {
+            return Dialect.COPY;
+        }
+        return isPlain() ? Dialect.PLAIN : Dialect.CSV;
     }
 
+    /** Whether backslashes are PostgreSQL's escapes. Refuses the file if they may be either escapes or text. */
     private boolean isCopy() {
         boolean hasCopySeparator = layout.separator() == '\t' || layout.isSingleColumn();
         if (hasStrayBackslash) {
@@ -82,21 +92,25 @@ final class DialectDetector {
         if (hasCopySeparator && copyMarker != null && !provesQuoting) {
             return true;
         }
-        boolean hasDoubtfulEscape = copyEscape != null && (copyMarker != null || (hasCopySeparator && !rulesOutCopy));
+        boolean mayBeCopy = copyMarker != null || (hasCopySeparator && !rulesOutCopy);
+        boolean hasDoubtfulEscape = copyEscape != null && mayBeCopy;
         boolean hasMarkerAndQuotes = copyMarker != null && layout.separator() == '\t';
         if (hasDoubtfulEscape || hasMarkerAndQuotes) {
-            throw (hasDoubtfulEscape ? copyEscape : copyMarker)
-                    .refusal("a backslash may be an escape or text; use --dialect copy for PostgreSQL's text"
-                            + " format, or else --dialect csv if cells may be quoted, or --dialect plain");
+            Cell doubtful = hasDoubtfulEscape ? copyEscape : copyMarker;
+            throw doubtful.refusal("a backslash may be an escape or text; use --dialect copy for PostgreSQL's text"
+                    + " format, or else --dialect csv if cells may be quoted, or --dialect plain");
         }
         return false;
     }
 
+    /** Whether quotation marks are text. Refuses the file if that is unclear, or if its quoting is broken. */
     private boolean isPlain() {
         boolean isOftenPlain = layout.separator() == '\t' || layout.separator() == '|';
         if (brokenQuoting != null) {
             boolean mayBeCutShort = lastLine.chars().filter(each -> each == '"').count() % 2 == 1;
-            if (isOftenPlain && hasEvenLines && !provesQuoting && !mayBeCutShort) {
+            boolean fitsPlain = isOftenPlain && hasEvenLines;
+            boolean mayBeDamagedCsv = provesQuoting || mayBeCutShort;
+            if (fitsPlain && !mayBeDamagedCsv) {
                 return true;
             }
             throw brokenQuoting;

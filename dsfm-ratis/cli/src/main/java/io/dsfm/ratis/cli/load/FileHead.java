@@ -12,16 +12,19 @@ import java.util.List;
  */
 record FileHead(List<String> lines, boolean hasByteOrderMark, boolean hasCarriageReturns) {
     private static final int CHARS_MAX = 1 << 16;
+    /** A header, psql's rule, and a row. */
+    private static final int LINES_MAX = 3;
 
     static FileHead of(RowFile.Source source) throws IOException {
         CharBuffer head = CharBuffer.allocate(CHARS_MAX);
         try (BufferedReader in = source.open()) {
-            while (head.hasRemaining() && in.read(head) >= 0) {
-                // a read may return only the first few characters
+            int count = 0;
+            while (count >= 0 && head.hasRemaining()) {
+                count = in.read(head); // may return only the first few characters
             }
         }
         String text = head.flip().toString();
-        var lines = text.lines().filter(line -> !line.matches("[\\s,;\"]*")).limit(3);
+        var lines = text.lines().filter(line -> !line.matches("[\\s,;\"]*")).limit(LINES_MAX);
         return new FileHead(lines.toList(), source.hasByteOrderMark(), text.contains("\r\n"));
     }
 

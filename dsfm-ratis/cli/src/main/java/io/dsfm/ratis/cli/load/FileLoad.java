@@ -40,6 +40,11 @@ import picocli.CommandLine.Option;
 public final class FileLoad implements RowFile.Source {
     private static final Charset WESTERN = Charset.forName("windows-1252");
 
+    /** The first four bytes, in hexadecimal, of ZIP (.xlsx, .ods), a compound file (.xls) and gzip. */
+    private static final String PACKED_MAGIC = "504b0304|d0cf11e0|1f8b.*";
+
+    private static final String UTF_8_MARK = "efbbbf";
+
     /** Text in Windows-1252 whose bytes mean the same in the other common code pages, or no likely word. */
     private static final Pattern SURELY_WESTERN = Pattern.compile(
             "(?!.*\\P{ASCII}{3})(?:[\\p{ASCII}äöüßÄÖÜáéíóúÁÉÍÓÚâîôëçÇàåÀÅ€§°©®«»’\\xa0]|ñ(?=[aeiouáéíóú])|ão"
@@ -131,26 +136,11 @@ public final class FileLoad implements RowFile.Source {
         GroupOptions group = command.group;
         String content = checksum();
         String application = NodeRequests.application(group); // waits for nodes that are starting
-        Status leader = GroupLeader.status(group);
-        for (; leader.getGroupIdentity().isEmpty(); leader = GroupLeader.status(group)) {
-            require(!GroupLeader.isOver(group), "the group has no id yet; try again when it is ready");
-            Thread.sleep(GroupLeader.PAUSE_MILLIS);
-        }
-        String groupId = leader.getGroupIdentity();
+        String groupId = awaitGroupId(group);
         var at = LoadStore.open(
                 state, Map.of("file", content, "method", method, "options", options(), "group", groupId));
         if (at.schema.length == 0) {
-            leader = GroupLeader.awaitReady(group); // until then, it may be replaying the log with an earlier version
-            try (var nodes = new GroupHistory(group, application)) {
-                var active = HistoryRequest.newBuilder().setSchemaOf(0).build();
-                var node = nodes.ask(active, GroupHistory.Answer::isFromLeader).get(0);
-                var schemas = node.history().getSchemasList();
-                at.schema = schemas.isEmpty()
-                        ? at.schema
-                        : schemas.get(0).getSchema().toByteArray();
-                at.maxInputBytes = node.node().getMaxInputBytes();
-                at.sequence = leader.getReleasedSequence();
-            }
+            begin(at, group, application);
         }
         RequestEncoder encoder = RequestEncoder.of(at.schema, method);
         try (RowFile rows = rows(encoder.method().getInputType(), command)) {
@@ -180,6 +170,32 @@ public final class FileLoad implements RowFile.Source {
         return at;
     }
 
+    private static String awaitGroupId(GroupOptions group) throws Exception {
+        String groupId = GroupLeader.status(group).getGroupIdentity();
+        while (groupId.isEmpty()) {
+            require(!GroupLeader.isOver(group), "the group has no id yet; try again when it is ready");
+            Thread.sleep(GroupLeader.PAUSE_MILLIS);
+            groupId = GroupLeader.status(group).getGroupIdentity();
+        }
+        return groupId;
+    }
+
+    /** Records what a new load keeps until its end: the active schema, the size limit, and where its results start. */
+    private static void begin(LoadStore at, GroupOptions group, String application) throws Exception {
+        // Until it is ready, the leader may be replaying the log with an earlier version.
+        Status leader = GroupLeader.awaitReady(group);
+        try (var nodes = new GroupHistory(group, application)) {
+            var active = HistoryRequest.newBuilder().setSchemaOf(0).build();
+            var node = nodes.ask(active, GroupHistory.Answer::isFromLeader).get(0);
+            var schemas = node.history().getSchemasList();
+            if (!schemas.isEmpty()) {
+                at.schema = schemas.get(0).getSchema().toByteArray();
+            }
+            at.maxInputBytes = node.node().getMaxInputBytes();
+            at.sequence = leader.getReleasedSequence();
+        }
+    }
+
     /** Describes the options for the checkpoint. Those that format 1 lacks are named only if they are set. */
     private String options() {
         return "ignore=" + ignored + ", encoding=" + encoding + ", decimal=" + decimal + ", time-zone=" + zone
@@ -192,23 +208,28 @@ public final class FileLoad implements RowFile.Source {
     /** Reads the whole file, so that a wrong encoding or an ambiguous value stops a load before its first row. */
     private RowFile rows(Descriptor type, GroupCommand command) throws IOException {
         try {
-            boolean isPacked = firstBytes().matches("504b0304|d0cf11e0|1f8b.*");
+            boolean isPacked = firstBytes().matches(PACKED_MAGIC);
             require(!isPacked, "a workbook (.xlsx, .xls, .ods) or an archive; save it as CSV UTF-8");
             return RowFile.open(this, type, this, command::printError);
         } catch (CharacterCodingException e) {
-            try (var in = EncodedText.reader(Files.newInputStream(file), charset());
-                    var western = EncodedText.reader(Files.newInputStream(file), WESTERN)) {
-                long before =
-                        in.lines().takeWhile(text -> !text.contains("\ufffd")).count();
-                String problem = "line " + (before + 1) + " is not " + charset();
-                require(
-                        encoding == null && western.lines().allMatch(SURELY_WESTERN.asMatchPredicate()),
-                        problem + "; save the file as UTF-8, or name its encoding, as in --encoding windows-1252");
-                command.printError(problem + ", so the file is read as " + WESTERN);
-            }
-            encoding = WESTERN;
+            switchToWestern(command);
             return rows(type, command);
         }
+    }
+
+    /** Changes to Windows-1252 after a decoding error, or refuses the file if that would be a guess. */
+    private void switchToWestern(GroupCommand command) throws IOException {
+        try (var in = EncodedText.reader(Files.newInputStream(file), charset());
+                var western = EncodedText.reader(Files.newInputStream(file), WESTERN)) {
+            long validLines =
+                    in.lines().takeWhile(text -> !text.contains("\ufffd")).count();
+            String problem = "line " + (validLines + 1) + " is not " + charset();
+            require(
+                    encoding == null && western.lines().allMatch(SURELY_WESTERN.asMatchPredicate()),
+                    problem + "; save the file as UTF-8, or name its encoding, as in --encoding windows-1252");
+            command.printError(problem + ", so the file is read as " + WESTERN);
+        }
+        encoding = WESTERN;
     }
 
     @Override
@@ -218,7 +239,7 @@ public final class FileLoad implements RowFile.Source {
 
     @Override
     public boolean hasByteOrderMark() throws IOException {
-        return firstBytes().startsWith("efbbbf");
+        return firstBytes().startsWith(UTF_8_MARK);
     }
 
     private String firstBytes() throws IOException {

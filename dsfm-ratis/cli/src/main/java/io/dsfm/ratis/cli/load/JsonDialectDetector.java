@@ -16,6 +16,7 @@ final class JsonDialectDetector {
 
     /** Returns {@code COPY} or {@code PLAIN}, or refuses a file that may be either. */
     static Dialect detect(RowFile.Source source, Consumer<String> notices) throws IOException {
+        // The first line that is valid JSON both with and without unescaping.
         Cell first = null;
         boolean needsUnescaping = false;
         boolean isCompact = false;
@@ -31,13 +32,16 @@ final class JsonDialectDetector {
                     needsUnescaping |= isValidUnescaped;
                     continue;
                 }
-                if (!isValidUnescaped
-                        || !line.startsWith("{")
-                        || OWN.matcher(line).lookingAt()) {
+                // One line that COPY cannot have written decides for the whole file.
+                boolean mayBeFromCopy = isValidUnescaped
+                        && line.startsWith("{")
+                        && !OWN.matcher(line).lookingAt();
+                if (!mayBeFromCopy) {
                     return Dialect.PLAIN;
                 }
                 if (first == null) {
-                    first = new Cell(lines.number(), "", line.substring(Math.max(0, line.indexOf('\\') - 20)));
+                    int excerptStart = Math.max(0, line.indexOf('\\') - Cell.CONTEXT_CHARS);
+                    first = new Cell(lines.number(), "", line.substring(excerptStart));
                     isCompact = COMPACT.matcher(line).lookingAt();
                 }
             }

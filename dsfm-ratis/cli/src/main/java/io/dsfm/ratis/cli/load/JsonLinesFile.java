@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** A file with one request per line, in Protobuf's JSON mapping or with the spellings that CSV cells may have. */
 final class JsonLinesFile implements RowFile {
     private static final String ROW = "row";
+    /** The member that holds a line which is not a JSON object. */
     private static final String TEXT = "#text";
 
     private final Source source;
@@ -44,7 +45,8 @@ final class JsonLinesFile implements RowFile {
         this.type = type;
         this.options = options;
         ignoredInDump = options.ignored(type, true);
-        type.getFields().forEach(field -> columns.put(field, new Column(field.getName(), field, options, false)));
+        type.getFields()
+                .forEach(field -> columns.put(field, new Column(field.getName(), field, options, /* isCsv= */ false)));
         dialect = options.dialect == null ? JsonDialectDetector.detect(source, notices) : options.dialect;
         unwrapsRows = unwrapsRows();
         try (Lines all = open()) {
@@ -52,7 +54,7 @@ final class JsonLinesFile implements RowFile {
                 observe(row);
             }
         }
-        columns.values().forEach(column -> column.decide(true));
+        columns.values().forEach(column -> column.decide(/* impliesPoint= */ true));
         lines = open();
     }
 
@@ -110,6 +112,7 @@ final class JsonLinesFile implements RowFile {
                 throw Fields.unknownColumn(member.getKey(), type);
             }
             FieldDescriptor field = RequestEncoder.field(type, member.getKey());
+            // By default, pandas writes each column as an object whose keys are the row numbers.
             boolean isWholeColumn = field != null
                     && field.getJavaType() != JavaType.MESSAGE
                     && member.getValue().has("0");
@@ -199,6 +202,7 @@ final class JsonLinesFile implements RowFile {
         throw new IllegalArgumentException("the line is not a JSON object");
     }
 
+    /** Like {@link #parse}, but returns an invalid line under {@link #TEXT}. */
     private static ObjectNode members(Row row) {
         try {
             return parse(row);

@@ -43,7 +43,7 @@ final class JsonTree {
         } catch (JsonProcessingException e) {
             // Jackson's message is advice for programmers.
             long offset = e.getLocation() == null ? 0 : e.getLocation().getCharOffset();
-            int start = (int) Math.max(0, Math.min(offset, text.length()) - 20);
+            int start = (int) Math.max(0, Math.min(offset, text.length()) - Cell.CONTEXT_CHARS);
             throw new IllegalArgumentException(
                     "invalid JSON near " + new Cell(0, "", text.substring(start)).quoted(), e);
         } catch (IOException e) {

@@ -34,8 +34,11 @@ final class Lines implements Closeable {
     String next() throws IOException {
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             number++;
-            boolean isFrame =
-                    dialect == Dialect.PSQL ? isPsqlFrame(line) : dialect == Dialect.COPY && line.equals(END_OF_COPY);
+            boolean isFrame = switch (dialect) {
+                case PSQL -> isPsqlFrame(line);
+                case COPY -> line.equals(END_OF_COPY);
+                case CSV, PLAIN -> false;
+            };
             if (!isFrame && !line.isEmpty()) {
                 return line;
             }
@@ -48,14 +51,17 @@ final class Lines implements Closeable {
         return number;
     }
 
+    /** Whether the line is the rule or the footer. Remembers the rule, and checks the count in the footer. */
     private boolean isPsqlFrame(String line) {
         if (number == 2 && RULE.matcher(line).matches()) {
             ruleLength = line.length();
             return true;
         }
         Matcher footer = FOOTER.matcher(line);
-        long rowLines = number - (ruleLength > 0 ? 3 : 2);
+        int frameLines = ruleLength > 0 ? 3 : 2; // the header, any rule, and the footer
+        long rowLines = number - frameLines;
         boolean isMiscounted = footer.matches() && Long.parseLong(footer.group(1)) != rowLines;
+        // In an aligned table, a plus at a cell's right edge says that the value continues on the next line.
         boolean isContinued =
                 ruleLength > 0 && (line.contains("+| ") || (line.endsWith("+") && line.length() == ruleLength));
         if (isMiscounted || isContinued) {

@@ -117,6 +117,7 @@ final class Literals {
         };
     }
 
+    /** Consumes the closing bracket and returns false, or else the comma that precedes all elements but the first. */
     private boolean hasMore(JsonNode container, char end) {
         if (skip(end)) {
             return false;
@@ -145,7 +146,9 @@ final class Literals {
     private boolean skip(char wanted) {
         skipSpaces();
         boolean isThere = next < text.length() && text.charAt(next) == wanted;
-        next += isThere ? 1 : 0;
+        if (isThere) {
+            next++;
+        }
         return isThere;
     }
 

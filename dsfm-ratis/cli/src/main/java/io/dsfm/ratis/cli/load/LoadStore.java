@@ -53,7 +53,8 @@ final class LoadStore {
                 saved.format >= 1 && saved.format <= FORMAT,
                 file + " has format " + saved.format + "; use the dsfm that wrote it");
         boolean mayDiffer = saved.format != FORMAT || !saved.identity.equals(identity);
-        if (saved.accepted == 0 && !saved.inFlight && mayDiffer) {
+        boolean hadNoEffect = saved.accepted == 0 && !saved.inFlight;
+        if (hadNoEffect && mayDiffer) {
             saved = new LoadStore();
             saved.identity = identity;
         }

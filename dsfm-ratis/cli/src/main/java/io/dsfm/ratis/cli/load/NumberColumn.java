@@ -30,6 +30,7 @@ final class NumberColumn {
 
         Decimal(char mark, char thousands) {
             this.mark = mark;
+            // A sign, digits that may be grouped in threes, a fraction, and an exponent.
             number = Pattern.compile("[-+]?(?=.?\\d)(\\d{0,400}|[1-9]\\d{0,2}([" + thousands + "'’\\h]\\d{3}){1,9})(["
                     + mark + "]\\d{1,400})?([eE][-+]?\\d{1,3})?");
         }
@@ -77,6 +78,7 @@ final class NumberColumn {
 
     void observe(Cell cell, boolean isInteger) {
         String text = cell.text();
+        // Spares most cells the patterns. A point before exactly three digits may separate thousands.
         boolean hasThreeDecimals = text.length() > 4 && text.charAt(text.length() - 4) == '.';
         boolean tellsNothingNew =
                 !hasThreeDecimals && RequestEncoder.isPlainNumber(text, shown.contains(Decimal.POINT));
@@ -85,7 +87,8 @@ final class NumberColumn {
         }
         String point = Decimal.POINT.read(text);
         String comma = Decimal.COMMA.read(text);
-        if (point == null ^ comma == null) {
+        boolean hasOneReading = (point == null) != (comma == null);
+        if (hasOneReading) {
             shown.add(point == null ? Decimal.COMMA : Decimal.POINT);
         } else if (point != null && !point.equals(comma)) {
             firstDoubtful = firstDoubtful == null ? cell : firstDoubtful;
@@ -117,13 +120,18 @@ final class NumberColumn {
         if (RequestEncoder.isPlainNumber(text, decimal != Decimal.COMMA)) {
             return text;
         }
-        String number = decimal == Decimal.COMMA ? null : Decimal.POINT.read(text);
-        number = number != null || decimal == Decimal.POINT ? number : Decimal.COMMA.read(text);
+        String number = decimal == null ? readEither(text) : decimal.read(text);
         if (number == null) {
             throw cell.rejection("not a number, accepted: digits and separators, without a unit"
                     + (decimal == null ? "" : ", and with a decimal " + decimal));
         }
         return number;
+    }
+
+    /** No cell of the column has two readings, so any mark that fits is right. */
+    private static @Nullable String readEither(String text) {
+        String number = Decimal.POINT.read(text);
+        return number == null ? Decimal.COMMA.read(text) : number;
     }
 
     /** Removes the points that separate thousands, which a file without the other rows would not show. */
@@ -148,10 +156,12 @@ final class NumberColumn {
         };
         int bits = (field.getJavaType() == JavaType.LONG ? Long.SIZE : Integer.SIZE) - (isUnsigned ? 0 : 1);
         BigInteger whole = value.toBigInteger();
-        if (value.stripTrailingZeros().scale() > 0 || whole.bitLength() > bits || (isUnsigned && whole.signum() < 0)) {
+        boolean hasFraction = value.stripTrailingZeros().scale() > 0;
+        boolean isOutOfRange = whole.bitLength() > bits || (isUnsigned && whole.signum() < 0);
+        if (hasFraction || isOutOfRange) {
             BigInteger max = BigInteger.ONE.shiftLeft(bits).subtract(BigInteger.ONE);
-            throw cell.rejection(
-                    "accepted: an integer from " + (isUnsigned ? BigInteger.ZERO : max.not()) + " to " + max);
+            BigInteger min = isUnsigned ? BigInteger.ZERO : max.negate().subtract(BigInteger.ONE);
+            throw cell.rejection("accepted: an integer from " + min + " to " + max);
         }
         return whole.toString();
     }

@@ -12,6 +12,8 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.WireFormat;
+import io.dsfm.ratis.cli.common.TimeText;
 import io.dsfm.ratis.network.api.ApiPorts;
 import io.dsfm.statemachine.TextFormat;
 import java.io.ByteArrayOutputStream;
@@ -33,6 +35,14 @@ record RequestEncoder(MethodDescriptor method, TextFormat format) {
     private static final Pattern TIME = Pattern.compile(
             "([1-8]\\d{3})-(\\d\\d)-(\\d\\d)T(\\d\\d):(\\d\\d):(\\d\\d)(?:\\.(\\d{1,9}))?(Z|.\\d\\d:\\d\\d)");
 
+    // Field numbers in a service's envelope and in its reply.
+    private static final int METHOD_FIELD = 1;
+    private static final int BODY_FIELD = 2;
+    private static final int REPLY_CODE_FIELD = 3;
+
+    /** Longer numbers are left to the text format. */
+    private static final int PLAIN_NUMBER_CHARS_MAX = 29;
+
     static RequestEncoder of(byte[] schema, String name) {
         var commands = ApiPorts.commands(schema);
         require(!commands.isEmpty(), "the group runs no service, or an older dsfm; use 'dsfm submit -'");
@@ -49,10 +59,11 @@ record RequestEncoder(MethodDescriptor method, TextFormat format) {
         } catch (IllegalArgumentException | DateTimeException uncommon) {
             return format.parseInput(method.getName() + " " + request);
         }
-        byte[] input = new byte[computeStringSize(1, method.getName()) + computeByteArraySize(2, body)];
+        byte[] input =
+                new byte[computeStringSize(METHOD_FIELD, method.getName()) + computeByteArraySize(BODY_FIELD, body)];
         CodedOutputStream envelope = CodedOutputStream.newInstance(input);
-        envelope.writeString(1, method.getName());
-        envelope.writeByteArray(2, body);
+        envelope.writeString(METHOD_FIELD, method.getName());
+        envelope.writeByteArray(BODY_FIELD, body);
         return input;
     }
 
@@ -60,14 +71,19 @@ record RequestEncoder(MethodDescriptor method, TextFormat format) {
     @Nullable
     String rejection(byte[] reply) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(reply);
-        for (int tag = in.readTag(); tag != 0 && in.skipField(tag); tag = in.readTag()) {
-            if (tag >>> 3 == 3) { // Reply.code
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            boolean isField = in.skipField(tag);
+            if (!isField) {
+                break;
+            }
+            if (WireFormat.getTagFieldNumber(tag) == REPLY_CODE_FIELD) {
                 return format.formatReply(ByteBuffer.wrap(reply)).substring("rejected: ".length());
             }
         }
         return null;
     }
 
+    /** Finds a field by its own name or, failing that, by its JSON name. */
     static @Nullable FieldDescriptor field(Descriptor type, String name) {
         FieldDescriptor found = null;
         for (int i = 0; i < type.getFieldCount(); i++) {
@@ -93,9 +109,10 @@ record RequestEncoder(MethodDescriptor method, TextFormat format) {
                 return false;
             }
         }
-        return text.length() > start && text.length() < 30;
+        return text.length() > start && text.length() <= PLAIN_NUMBER_CHARS_MAX;
     }
 
+    /** Throws {@link IllegalArgumentException} for a request that is left to the text format. No user sees its message. */
     private static byte[] message(Descriptor type, JsonNode json) throws IOException {
         require(json.isObject() && !type.getFullName().startsWith("google.protobuf."), "no plain message");
         var bytes = new ByteArrayOutputStream();
@@ -105,7 +122,10 @@ record RequestEncoder(MethodDescriptor method, TextFormat format) {
             FieldDescriptor field = field(type, member.getKey());
             JsonNode value = member.getValue();
             require(field != null && !field.isMapField() && field.isRepeated() == value.isArray(), "no plain field");
-            require(field.getRealContainingOneof() == null || ++oneofs == 1, "may exclude another field");
+            if (field.getRealContainingOneof() != null) {
+                oneofs++;
+            }
+            require(oneofs <= 1, "may exclude another field");
             require(member.getKey().equals(field.getName()) || !json.has(field.getName()), "duplicate");
             for (int i = 0; i < (value.isArray() ? value.size() : 1); i++) {
                 write(out, field, value.isArray() ? value.get(i) : value);
@@ -151,7 +171,7 @@ record RequestEncoder(MethodDescriptor method, TextFormat format) {
         int[] parts = new int[6];
         Arrays.setAll(parts, i -> Integer.parseInt(time.group(i + 1)));
         var local = LocalDateTime.of(parts[0], parts[1], parts[2], parts[3], parts[4], parts[5]);
-        int nanos = time.group(7) == null ? 0 : Integer.parseInt(time.group(7) + "00000000", 0, 9, 10);
+        int nanos = TimeText.fractionNanos(time.group(7));
         var stamp = Timestamp.newBuilder().setSeconds(local.toEpochSecond(ZoneOffset.of(time.group(8))));
         return stamp.setNanos(nanos).build().toByteArray();
     }

@@ -60,13 +60,16 @@ public interface RowFile extends Closeable {
         require(
                 !hasHeader || !first.matches("\\[.*|\\{"),
                 "a JSON document, accepted: JSON Lines, one object per line");
+        // psql prints the column's name, such as row_to_json, above the lines of JSON.
         boolean hasTitle = hasHeader
                 && first.matches("\\w+")
                 && Fields.find(type.getFields(), first) == null
                 && head.firstBelowHeader().strip().startsWith("{");
-        return first.isEmpty() || hasTitle || (hasHeader && first.startsWith("{"))
-                ? new JsonLinesFile(source, hasTitle, type, options, notices)
-                : new CsvFile(source, head, type, options, notices);
+        boolean isJsonLines = first.isEmpty() || hasTitle || (hasHeader && first.startsWith("{"));
+        if (isJsonLines) {
+            return new JsonLinesFile(source, hasTitle, type, options, notices);
+        }
+        return new CsvFile(source, head, type, options, notices);
     }
 
     static void require(boolean holds, String otherwise) {

@@ -25,6 +25,14 @@ final class TimeColumn {
     private static final Pattern COMPACT =
             Pattern.compile("(19|20)\\d\\d(0[1-9]|1[0-2])[0-3]\\d[0-2]\\d([0-5]\\d){1,2}");
 
+    // As milliseconds since 1970, these are the years 1973 and 5138, which the other units come nowhere near.
+    private static final double MILLIS_MIN = 1e11;
+    private static final double MILLIS_END = 1e14;
+
+    // As seconds since 1970, these are the years 2001 and 2096.
+    private static final double SECONDS_MIN = 1e9;
+    private static final double SECONDS_END = 4e9;
+
     enum Unit {
         SECONDS(0),
         MILLIS(3),
@@ -58,12 +66,21 @@ final class TimeColumn {
     void observe(Cell cell, boolean isDuration) {
         if (isNumber(cell)) {
             observeNumber(cell, isDuration);
-        } else if (!isDuration && zone == null && firstWithoutZone == null && !surelyHasZone(cell.text())) {
-            try {
-                TimeText.parse(cell.text(), null);
-            } catch (DateTimeException e) {
-                firstWithoutZone = e instanceof TimeText.NoZoneException ? cell : null;
-            }
+        } else if (!isDuration && zone == null) {
+            observeZone(cell);
+        }
+    }
+
+    private void observeZone(Cell cell) {
+        if (firstWithoutZone != null || surelyHasZone(cell.text())) {
+            return;
+        }
+        try {
+            TimeText.parse(cell.text(), null);
+        } catch (TimeText.NoZoneException e) {
+            firstWithoutZone = cell;
+        } catch (DateTimeException e) {
+            // The row is rejected when its turn comes.
         }
     }
 
@@ -72,14 +89,14 @@ final class TimeColumn {
         return text.endsWith("Z") || text.contains("+") || text.lastIndexOf('-') > "YYYY-MM-DD".length();
     }
 
-    /** From 1e11 to 1e14, milliseconds are the years 1973 to 5138, which the other units come nowhere near. */
     private void observeNumber(Cell cell, boolean isDuration) {
         double size = Math.abs(Double.parseDouble(cell.text()));
-        boolean mayBeSeconds = size >= 1e9 && size < 4e9; // 2001 to 2096
-        if (firstOfOtherUnit == null && (isDuration || mayBeSeconds || size >= 1e14)) {
+        boolean mayBeSeconds = size >= SECONDS_MIN && size < SECONDS_END;
+        boolean mayHaveOtherUnit = isDuration || mayBeSeconds || size >= MILLIS_END;
+        if (mayHaveOtherUnit && firstOfOtherUnit == null) {
             firstOfOtherUnit = cell;
         }
-        hasMillis |= size >= 1e11 && !COMPACT.matcher(cell.text()).matches();
+        hasMillis |= size >= MILLIS_MIN && !COMPACT.matcher(cell.text()).matches();
         firstNumber = firstNumber == null ? cell : firstNumber;
     }
 
@@ -91,9 +108,9 @@ final class TimeColumn {
         }
         if (unit == null && firstNumber != null) {
             if (firstOfOtherUnit != null || !hasMillis) {
-                throw (firstOfOtherUnit == null ? firstNumber : firstOfOtherUnit)
-                        .refusal("the number has no unit; if it is a duration or counts from 1970,"
-                                + " use --time-unit seconds, millis, micros or nanos");
+                Cell doubtful = firstOfOtherUnit == null ? firstNumber : firstOfOtherUnit;
+                throw doubtful.refusal("the number has no unit; if it is a duration or counts from 1970,"
+                        + " use --time-unit seconds, millis, micros or nanos");
             }
             if (zone != null && !zone.normalized().equals(ZoneOffset.UTC)) {
                 throw firstNumber.refusal(
@@ -127,8 +144,8 @@ final class TimeColumn {
         }
         try {
             Duration duration = isNumber(cell) ? amount(cell) : TimeText.parseDuration(cell.text());
-            BigDecimal seconds =
-                    BigDecimal.valueOf(duration.getSeconds()).add(BigDecimal.valueOf(duration.getNano(), 9));
+            BigDecimal seconds = BigDecimal.valueOf(duration.getSeconds())
+                    .add(BigDecimal.valueOf(duration.getNano(), Unit.NANOS.decimals));
             return seconds.toPlainString() + "s";
         } catch (DateTimeException | ArithmeticException e) {
             throw cell.rejection("not a duration, accepted: 1.5s, 02:03:04, 1 day 02:03:04 or P1DT2H, without months");
@@ -137,9 +154,10 @@ final class TimeColumn {
 
     private Duration amount(Cell cell) {
         BigDecimal seconds = new BigDecimal(cell.text()).movePointLeft(unit.decimals);
-        BigDecimal[] parts = seconds.divideAndRemainder(BigDecimal.ONE);
+        BigDecimal fraction = seconds.remainder(BigDecimal.ONE);
         return Duration.ofSeconds(
-                parts[0].longValueExact(), parts[1].movePointRight(9).longValueExact());
+                seconds.subtract(fraction).longValueExact(),
+                fraction.movePointRight(Unit.NANOS.decimals).longValueExact());
     }
 
     private static boolean isNumber(Cell cell) {
