@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class LoggedRequests implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /** In place of an index: only checks that a node answers and permits the request. */
+    private static final long PROBE = 0;
+
     private static final long RETRY_MILLIS = 50;
 
     private final GroupOptions group;
@@ -44,7 +47,7 @@ final class LoggedRequests implements AutoCloseable {
     LoggedRequests(GroupOptions group) throws ConfigException, CommandException, InterruptedException {
         this.group = group;
         nodes = new LinkedHashSet<>(group.addresses());
-        fetch(0, group.groupId(), "");
+        fetch(PROBE, group.groupId(), "");
     }
 
     /** Returns the request, or the default instance if no reachable node still has its entry. */
@@ -56,15 +59,16 @@ final class LoggedRequests implements AutoCloseable {
         return page.getOrDefault(id, LoggedInput.getDefaultInstance());
     }
 
+    /** Replaces the page with the one that starts at an index. It stays empty if the nodes have compacted that entry. */
     private void fetch(long index, String groupId, String hint)
             throws ConfigException, CommandException, InterruptedException {
         page.clear();
         long startIndex = Long.MAX_VALUE;
-        for (long startNanos = System.nanoTime();
-                System.nanoTime() - startNanos < group.deadline().toNanos(); ) {
+        long startNanos = System.nanoTime();
+        while (System.nanoTime() - startNanos < group.deadline().toNanos()) {
             for (int asked = 0; asked < nodes.size(); asked++) {
                 HostPort node = nodes.iterator().next();
-                LoggedInputs answer = ask(node, index == 0 ? Long.MAX_VALUE : index, groupId);
+                LoggedInputs answer = ask(node, index == PROBE ? Long.MAX_VALUE : index, groupId);
                 if (answer != null && answer.getThroughIndex() >= index) {
                     for (LoggedInput input : answer.getInputsList()) {
                         page.put(new Id(input.getIndex(), input.getClientId(), input.getRequestNumber()), input);
@@ -74,17 +78,23 @@ final class LoggedRequests implements AutoCloseable {
                 } else if (answer != null && answer.getStartIndex() > index) {
                     startIndex = Math.min(startIndex, answer.getStartIndex());
                 }
-                close();
-                nodes.remove(node);
-                nodes.add(node);
+                turnFrom(node);
             }
             if (startIndex != Long.MAX_VALUE) {
+                // No node has the entries before that, so they are not asked for again.
                 throughIndex = startIndex - 1;
                 return;
             }
             Thread.sleep(RETRY_MILLIS);
         }
         throw CommandException.unreachable("no node sends requests: " + hint + "last failure: " + failure);
+    }
+
+    /** Moves the current node to the end of the line. */
+    private void turnFrom(HostPort node) {
+        close();
+        nodes.remove(node);
+        nodes.add(node);
     }
 
     private @Nullable LoggedInputs ask(HostPort node, long index, String groupId) throws ConfigException {

@@ -32,6 +32,11 @@ record TailText(
             DateTimeFormatter.ofPattern("HH:mm:ss.SSSSSS", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final String EVENT_INDENT = " ".repeat(31);
 
+    // ANSI codes.
+    private static final int BOLD = 1;
+    private static final int YELLOW = 33;
+    private static final int CYAN = 36;
+
     /** Returns one or more lines, without a final line break. */
     String lines(StreamResult result) {
         return isJson ? json(result).toString() : plain(result);
@@ -39,28 +44,37 @@ record TailText(
 
     private String plain(StreamResult result) {
         String time = TIME.format(Instant.ofEpochSecond(0, result.timestampNanos()));
-        String method = method(result);
-        String who = result.isTimer()
-                ? "timer " + result.number()
-                : result.clientId() + "#" + result.number() + "  " + (method.isEmpty() ? "" : method + " ")
-                        + format.formatReply(ByteBuffer.wrap(result.reply()));
-        String sequence = coloured(1, String.format(Locale.ROOT, "%12d", result.sequence()));
-        StringBuilder lines = new StringBuilder(sequence + "  " + time + "  " + who);
+
+        String sequence = coloured(BOLD, String.format(Locale.ROOT, "%12d", result.sequence()));
+        StringBuilder lines = new StringBuilder(sequence + "  " + time + "  " + headline(result));
         if (request != null) {
-            String caller = request.getCaller().isEmpty() ? "" : " by " + new TextNode(request.getCaller());
-            String text = request.hasInput()
-                    ? caller + ": "
-                            + format.formatInput(
-                                    ByteBuffer.wrap(request.getInput().toByteArray()))
-                    : " unavailable: " + whyUnavailable(request);
-            lines.append(System.lineSeparator()).append(EVENT_INDENT).append(coloured(33, "request" + text));
+            lines.append(System.lineSeparator()).append(EVENT_INDENT).append(coloured(YELLOW, describe(request)));
         }
         for (StreamResult.Event event : result.events()) {
             lines.append(System.lineSeparator())
                     .append(EVENT_INDENT)
-                    .append(coloured(36, format.formatEvent(event.type(), ByteBuffer.wrap(event.payload()))));
+                    .append(coloured(CYAN, format.formatEvent(event.type(), ByteBuffer.wrap(event.payload()))));
         }
         return lines.toString();
+    }
+
+    /** The timer, or the client and its reply. */
+    private String headline(StreamResult result) {
+        if (result.isTimer()) {
+            return "timer " + result.number();
+        }
+        String method = method(result);
+        return result.clientId() + "#" + result.number() + "  " + (method.isEmpty() ? "" : method + " ")
+                + format.formatReply(ByteBuffer.wrap(result.reply()));
+    }
+
+    private String describe(LoggedInput logged) {
+        if (!logged.hasInput()) {
+            return "request unavailable: " + whyUnavailable(logged);
+        }
+        String caller = logged.getCaller().isEmpty() ? "" : " by " + new TextNode(logged.getCaller());
+        return "request" + caller + ": "
+                + format.formatInput(ByteBuffer.wrap(logged.getInput().toByteArray()));
     }
 
     private static String whyUnavailable(LoggedInput request) {

@@ -37,9 +37,7 @@ public final class GroupAnswers {
             // reachable. The threshold is half the deadline, because the client's timer started slightly before this
             // method's.
             boolean late = System.nanoTime() - startNanos >= deadlineNanos / 2;
-            if (e.getCause() instanceof RefusedException refused
-                    && refused.reason() != RefusedException.Reason.NOT_PERMITTED
-                    && (late || refused.reason() == RefusedException.Reason.DEADLINE)) {
+            if (e.getCause() instanceof RefusedException refused && meansUnreachable(refused.reason(), late)) {
                 throw unreachable(group, unanswered + ": " + refused.getMessage(), refused);
             }
             if (e.getCause() instanceof GroupClientException failed) {
@@ -47,6 +45,14 @@ public final class GroupAnswers {
             }
             throw e;
         }
+    }
+
+    private static boolean meansUnreachable(RefusedException.Reason reason, boolean isLate) {
+        return switch (reason) {
+            case NOT_PERMITTED -> false;
+            case DEADLINE -> true;
+            default -> isLate;
+        };
     }
 
     private static CommandException unreachable(GroupOptions group, String message, Throwable cause) throws Exception {

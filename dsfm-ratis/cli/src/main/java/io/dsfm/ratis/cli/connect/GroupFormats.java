@@ -53,12 +53,16 @@ public final class GroupFormats implements AutoCloseable {
     /** How long to wait for a node to commit a result that the caller already has. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final Source nodes;
     private final Function<byte[], Optional<TextFormat>> decoder;
     private final Supplier<List<StateMachineProvider>> jars;
     private final Map<String, VersionHistory> histories = new HashMap<>();
     private final Map<Integer, Optional<TextFormat>> formats = new HashMap<>();
+    /** The versions whose schema no reachable node had, as opposed to those that are no service. */
     private final Set<Integer> missing = new HashSet<>();
+
     private final Map<StateMachineProvider, TextFormat> ofJars = new HashMap<>();
     private @Nullable List<StateMachineProvider> builds;
     private int activeVersion;
@@ -96,6 +100,27 @@ public final class GroupFormats implements AutoCloseable {
      * fit, the most likely first.
      */
     public List<TextFormat> at(long index) throws CommandException {
+        fetchHistory(index);
+        int version = versionAt(index);
+        Optional<TextFormat> exact = version == UNKNOWN ? Optional.empty() : formatOf(version);
+        if (exact.isPresent()) {
+            return List.of(exact.get());
+        }
+        if (missing.contains(version)) {
+            // Forgotten, so that the caller's retry asks the nodes again.
+            missing.remove(version);
+            formats.remove(version);
+            throw CommandException.unreachable("no reachable node has the schema of version " + version);
+        }
+        int next = spansAfter(index)
+                .min(Comparator.comparingLong(VersionSpan::getFirstIndex))
+                .map(VersionSpan::getVersion)
+                .orElse(activeVersion);
+        return candidates(version == UNKNOWN ? next : version);
+    }
+
+    /** Asks until the version of an entry is known, or it is clear that no node knows it. */
+    private void fetchHistory(long index) throws CommandException {
         long startNanos = System.nanoTime();
         while (versionAt(index) == UNKNOWN && index > exhaustedIndex) {
             List<Answer> answers =
@@ -106,33 +131,23 @@ public final class GroupFormats implements AutoCloseable {
                     .orElseThrow();
             if (answers.stream().noneMatch(Answer::isSupported)) {
                 exhaustedIndex = Long.MAX_VALUE;
-            } else if (reached >= index) {
-                exhaustedIndex = versionAt(index) == UNKNOWN
-                        ? spansAfter(index)
-                                .mapToLong(span -> span.getFirstIndex() - 1)
-                                .min()
-                                .orElse(reached)
-                        : exhaustedIndex;
-            } else if (System.nanoTime() - startNanos >= PATIENCE_NANOS) {
-                throw CommandException.unreachable("no reachable node has committed the entry: index=" + index);
-            } else {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+            } else if (reached < index) {
+                awaitCommit(index, startNanos);
+            } else if (versionAt(index) == UNKNOWN) {
+                // The gap in the nodes' histories lasts until the next span that one of them knows.
+                exhaustedIndex = spansAfter(index)
+                        .mapToLong(span -> span.getFirstIndex() - 1)
+                        .min()
+                        .orElse(reached);
             }
         }
-        int version = versionAt(index);
-        Optional<TextFormat> exact = version == UNKNOWN ? Optional.empty() : formatOf(version);
-        if (exact.isPresent()) {
-            return List.of(exact.get());
+    }
+
+    private static void awaitCommit(long index, long startNanos) throws CommandException {
+        if (System.nanoTime() - startNanos >= PATIENCE_NANOS) {
+            throw CommandException.unreachable("no reachable node has committed the entry: index=" + index);
         }
-        if (missing.remove(version)) {
-            formats.remove(version);
-            throw CommandException.unreachable("no reachable node has the schema of version " + version);
-        }
-        int next = spansAfter(index)
-                .min(Comparator.comparingLong(VersionSpan::getFirstIndex))
-                .map(VersionSpan::getVersion)
-                .orElse(activeVersion);
-        return candidates(version == UNKNOWN ? next : version);
+        LockSupport.parkNanos(RETRY_NANOS);
     }
 
     /** Returns the formats of all versions, the active one first. */
@@ -183,7 +198,8 @@ public final class GroupFormats implements AutoCloseable {
             ask(
                     HistoryRequest.newBuilder().setSchemaOf(version),
                     answer -> answer.history().getSchemasCount() > 0);
-            if (formats.putIfAbsent(version, Optional.empty()) == null) {
+            if (!formats.containsKey(version)) {
+                formats.put(version, Optional.empty());
                 missing.add(version);
             }
         }

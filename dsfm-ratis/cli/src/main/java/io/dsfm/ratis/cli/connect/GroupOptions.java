@@ -265,12 +265,17 @@ public final class GroupOptions {
         try {
             return ClientToken.fromFile(file);
         } catch (IOException e) {
-            // Every JWT starts like this, and the message must not repeat one.
-            String problem = file.toString().startsWith("eyJ")
-                    ? "found a token; accepted: the path of a file, or the token in " + TOKEN_VARIABLE
-                    : e.getCause() == null ? "cannot read the file: " + e : e.getMessage();
-            throw new ParameterException(spec.commandLine(), "--token-file: " + problem, e);
+            throw new ParameterException(spec.commandLine(), "--token-file: " + tokenProblem(file, e), e);
         }
+    }
+
+    private static String tokenProblem(Path file, IOException failure) {
+        // Every JWT starts like this, and the message must not repeat one.
+        if (file.toString().startsWith("eyJ")) {
+            return "found a token; accepted: the path of a file, or the token in " + TOKEN_VARIABLE;
+        }
+        boolean isInvalidContent = failure.getCause() != null;
+        return isInvalidContent ? failure.getMessage() : "cannot read the file: " + failure;
     }
 
     private @Nullable ClientToken tokenOfEnvironment() {

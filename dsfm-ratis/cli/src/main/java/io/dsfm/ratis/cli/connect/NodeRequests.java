@@ -142,11 +142,15 @@ public final class NodeRequests {
                 .map(NodeAddress::of)
                 .distinct()
                 .filter(member -> !asked.contains(member))
-                .filter(member -> answers.stream()
-                        .noneMatch(answer -> answer.address().address().equals(member.address())
-                                || answer.address().node().equals(member.node())
-                                        && answer.exitCode() != ExitCode.UNREACHABLE))
+                .filter(member -> answers.stream().noneMatch(answer -> covers(answer, member)))
                 .toList();
+    }
+
+    /** Whether the member's address was already tried, or the member has answered at another. */
+    private static boolean covers(NodeAnswer<Status> answer, NodeAddress member) {
+        boolean isSameAddress = answer.address().address().equals(member.address());
+        boolean isSameNode = answer.address().node().equals(member.node());
+        return isSameAddress || (isSameNode && answer.exitCode() != ExitCode.UNREACHABLE);
     }
 
     /** Keeps one answer per member. */

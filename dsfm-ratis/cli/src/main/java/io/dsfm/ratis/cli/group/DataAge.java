@@ -13,13 +13,18 @@ record DataAge(long millis, String node) {
 
     static Map<String, DataAge> byKind(List<NodeAnswer<Status>> answers) {
         Map<String, DataAge> oldest = new TreeMap<>();
-        NodeAnswer.values(answers)
-                .forEach(status -> status.getMetricsMap().forEach((name, millis) -> {
-                    if (name.startsWith(METRIC)) {
-                        DataAge age = new DataAge(millis.longValue(), status.getNode());
-                        oldest.merge(name.substring(METRIC.length()), age, (a, b) -> a.millis >= b.millis ? a : b);
-                    }
-                }));
+        for (Status status : NodeAnswer.values(answers).toList()) {
+            status.getMetricsMap().forEach((name, millis) -> {
+                if (name.startsWith(METRIC)) {
+                    DataAge age = new DataAge(millis.longValue(), status.getNode());
+                    oldest.merge(name.substring(METRIC.length()), age, DataAge::older);
+                }
+            });
+        }
         return oldest;
+    }
+
+    private DataAge older(DataAge other) {
+        return millis >= other.millis ? this : other;
     }
 }

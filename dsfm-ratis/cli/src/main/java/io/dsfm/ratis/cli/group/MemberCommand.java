@@ -66,10 +66,17 @@ public final class MemberCommand extends DsfmCommand {
             return ExitCode.OK.code();
         }
 
+        private static String vote(MemberStatus member) {
+            if (member.getVotes()) {
+                return "yes";
+            }
+            return member.getObserver() ? "never" : "no";
+        }
+
         private static void add(TextTable table, MemberStatus member, @Nullable Status status, long released) {
             table.add(
                     member.getNode(),
-                    member.getVotes() ? "yes" : member.getObserver() ? "never" : "no",
+                    vote(member),
                     member.getRaftAddress(),
                     member.getClientAddress(),
                     status == null ? "unreachable" : status.getRole().toLowerCase(Locale.ROOT),
@@ -104,11 +111,15 @@ public final class MemberCommand extends DsfmCommand {
         public Integer call() throws Exception {
             Optional<MemberStatus> before = new MemberSteps(group).add(node, addresses, isObserver);
             boolean votes = before.map(MemberStatus::getVotes).orElse(false);
-            print(node + " is " + (before.isPresent() ? "already " : "")
-                    + (isObserver
-                            ? "an observer"
-                            : votes ? "a voter" : "a learner; 'dsfm member promote " + node + "' makes it a voter"));
+            print(node + " is " + (before.isPresent() ? "already " : "") + role(votes));
             return ExitCode.OK.code();
+        }
+
+        private String role(boolean votes) {
+            if (isObserver) {
+                return "an observer";
+            }
+            return votes ? "a voter" : "a learner; 'dsfm member promote " + node + "' makes it a voter";
         }
     }
 

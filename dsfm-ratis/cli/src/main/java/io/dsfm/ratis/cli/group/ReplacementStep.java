@@ -28,10 +28,10 @@ enum ReplacementStep {
             return ADD;
         }
         boolean isPromoted = !votes || replacement.get().getVotes();
-        if (old.isPresent()
-                && (isPromoted || old.get().getAway() && !replacement.get().getAway())) {
-            return REMOVE;
+        if (old.isEmpty()) {
+            return isPromoted ? NONE : PROMOTE;
         }
-        return isPromoted ? NONE : PROMOTE;
+        boolean isOnlyOldAway = old.get().getAway() && !replacement.get().getAway();
+        return isPromoted || isOnlyOldAway ? REMOVE : PROMOTE;
     }
 }

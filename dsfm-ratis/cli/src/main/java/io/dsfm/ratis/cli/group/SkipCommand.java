@@ -17,6 +17,7 @@ import io.dsfm.ratis.proto.SkipStep;
 import io.dsfm.ratis.proto.SkippedInput;
 import io.dsfm.ratis.proto.Status;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -75,6 +76,7 @@ public final class SkipCommand extends GroupCommand {
             return ExitCode.OK.code(); // the nodes tell each other
         }
         requireVoters(statuses);
+        // Phase 1: every node promises to accept no outcome. The check first spares a hold that would be cancelled.
         List<String> objections = objections(nodes, SkipStep.CHECK_INPUT, input);
         if (objections.isEmpty()) {
             objections = objections(nodes, SkipStep.HOLD_INPUT, input);
@@ -84,6 +86,7 @@ public final class SkipCommand extends GroupCommand {
             throw CommandException.failed(
                     "nothing was skipped, because the input may have a result: " + String.join("; ", objections));
         }
+        // Phase 2: the skip becomes final.
         boolean areUpgraded = statuses.stream().allMatch(Status::getSkipsWithKey);
         objections(nodes, areUpgraded ? SkipStep.SKIP_INPUT_WITH_KEY : SkipStep.SKIP_INPUT, input);
         print("skipped the input: " + describe(input) + "; the stuck instances are being restored");
@@ -114,16 +117,21 @@ public final class SkipCommand extends GroupCommand {
         if (found.size() == 1) {
             return found.get(0);
         }
-        String list = (found.isEmpty() ? known : found)
-                .stream()
-                        .map(input -> describe(input) + (isFinal(statuses, input) ? " (already skipped)" : " (stuck)"))
-                        .collect(Collectors.joining("; "));
+        if (found.size() > 1) {
+            throw CommandException.failed(
+                    "nothing was skipped, because several inputs have had this sequence; choose one with --input: "
+                            + list(found, statuses));
+        }
+        String others = known.isEmpty() ? "" : "; found: " + list(known, statuses);
         throw CommandException.failed(
-                found.isEmpty()
-                        ? "nothing was skipped, because no instance has thrown or crashed on that input, or been in it for"
-                                + " arbiter.stall: sequence=" + sequence + (list.isEmpty() ? "" : "; found: " + list)
-                        : "nothing was skipped, because several inputs have had this sequence; choose one with --input: "
-                                + list);
+                "nothing was skipped, because no instance has thrown or crashed on that input, or been in it for"
+                        + " arbiter.stall: sequence=" + sequence + others);
+    }
+
+    private static String list(Collection<SkippedInput> inputs, List<Status> statuses) {
+        return inputs.stream()
+                .map(input -> describe(input) + (isFinal(statuses, input) ? " (already skipped)" : " (stuck)"))
+                .collect(Collectors.joining("; "));
     }
 
     private static SkippedInput inputOf(InstanceFault fault) {
@@ -166,13 +174,10 @@ public final class SkipCommand extends GroupCommand {
         List<String> objections = new ArrayList<>();
         for (NodeAnswer<String> answer : ask(nodes, step, input)) {
             if (answer.value() == null) {
-                throw new CommandException(
-                        answer.exitCode(),
-                        (step == SkipStep.CHECK_INPUT
-                                        ? "nothing was changed, because a node cannot take part, or runs an older"
-                                                + " version of DSFM: "
-                                        : "the command is not complete, so repeat it: ")
-                                + answer.address() + ": " + answer.reason());
+                String outcome = step == SkipStep.CHECK_INPUT
+                        ? "nothing was changed, because a node cannot take part, or runs an older version of DSFM: "
+                        : "the command is not complete, so repeat it: ";
+                throw new CommandException(answer.exitCode(), outcome + answer.address() + ": " + answer.reason());
             }
             if (!answer.value().isEmpty()) {
                 objections.add(answer.address().node() + ": " + answer.value());

@@ -52,11 +52,7 @@ final class StatusTable {
         lines.add("");
         lines.addAll(instances.lines());
         List<String> ages = new ArrayList<>();
-        DataAge.byKind(answers)
-                .forEach((kind, age) -> ages.add(kind + " "
-                        + (age.millis() == 0
-                                ? "none"
-                                : uptime(Duration.ofMillis(age.millis())) + " on " + age.node())));
+        DataAge.byKind(answers).forEach((kind, age) -> ages.add(kind + " " + ageText(age)));
         if (!ages.isEmpty()) {
             lines.add("oldest data: " + String.join(", ", ages));
         }
@@ -73,6 +69,10 @@ final class StatusTable {
                 .distinct()
                 .collect(Collectors.joining(" and "));
         return identities.isEmpty() ? "" : ", group id " + identities;
+    }
+
+    private static String ageText(DataAge age) {
+        return age.millis() == 0 ? "none" : uptime(Duration.ofMillis(age.millis())) + " on " + age.node();
     }
 
     private static String orNone(String text) {

@@ -6,7 +6,6 @@ import io.dsfm.ratis.cli.LogConfigurator;
 import io.dsfm.ratis.cli.common.DsfmCommand;
 import io.dsfm.ratis.cli.node.NodeShutdown;
 import io.dsfm.ratis.network.api.ApiPorts;
-import io.dsfm.ratis.support.disk.FileTree;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +14,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.spi.ToolProvider;
@@ -56,8 +54,8 @@ public final class DevCommand extends DsfmCommand {
             Files.writeString(DevNode.HOME.resolve(".gitignore"), "*\n");
             Files.writeString(
                     DevNode.HOME.resolve("running"), ProcessHandle.current().pid() + " " + clients + "\n");
-            for (String name : resets ? List.of("current", "a", "b") : List.<String>of()) {
-                FileTree.delete(DevNode.HOME.resolve(name));
+            if (resets) {
+                DevNode.deleteBuilds();
             }
             LogConfigurator.showApplication();
             DevNode node = new DevNode(api, clients);
@@ -85,7 +83,9 @@ public final class DevCommand extends DsfmCommand {
         while (true) {
             Map<Path, Object> sources = DevProject.sources();
             Thread.sleep(POLL_MILLIS);
-            if (sources.equals(built) || !sources.equals(DevProject.sources())) {
+            // A build waits until the files have stopped changing, since an editor may save several.
+            boolean isBuildDue = !sources.equals(built) && sources.equals(DevProject.sources());
+            if (!isBuildDue) {
                 continue;
             }
             built = sources;

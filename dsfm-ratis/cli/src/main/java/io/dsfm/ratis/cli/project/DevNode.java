@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,8 @@ final class DevNode {
 
     static final Path HOME = Path.of(".dsfm-dev").toAbsolutePath();
     private static final Path CURRENT = HOME.resolve("current");
+    private static final Path FIRST_BUILD = HOME.resolve("a");
+    private static final Path SECOND_BUILD = HOME.resolve("b");
 
     /** A build's directory also holds the data, which no other build ever runs on. */
     private record Build(Path directory, StateMachineProvider provider, URLClassLoader loader) {}
@@ -65,9 +68,18 @@ final class DevNode {
         }
     }
 
+    /** Deletes the builds of earlier runs, and with them the data. */
+    static void deleteBuilds() throws IOException {
+        for (Path path : List.of(CURRENT, FIRST_BUILD, SECOND_BUILD)) {
+            FileTree.delete(path);
+        }
+    }
+
     /** Clears and returns the directory for the next build. */
     Path spare() throws IOException {
-        Path spare = HOME.resolve(current != null && current.directory().endsWith("a") ? "b" : "a");
+        // By name, because the current build's path may have had its symbolic links resolved.
+        boolean isFirstInUse = current != null && current.directory().endsWith(FIRST_BUILD.getFileName());
+        Path spare = isFirstInUse ? SECOND_BUILD : FIRST_BUILD;
         FileTree.delete(spare);
         return spare;
     }
