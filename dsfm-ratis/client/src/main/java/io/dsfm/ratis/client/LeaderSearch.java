@@ -81,6 +81,10 @@ final class LeaderSearch {
         /** Whether the last link ended because of the token. */
         private boolean isTokenRefused;
 
+        private boolean isSameNodeAs(Endpoint other) {
+            return !node.isEmpty() && node.equals(other.node);
+        }
+
         private boolean isLinked() {
             return link != null && link.isOpen();
         }
@@ -179,7 +183,8 @@ final class LeaderSearch {
     private void closeDuplicates() {
         for (Endpoint endpoint : endpoints.values()) {
             NodeLink link = endpoint.link;
-            if (link != null && link != leader && link.isOpen() && duplicateLink(endpoint) != null) {
+            boolean isStandby = link != null && link != leader && link.isOpen();
+            if (isStandby && duplicateLink(endpoint) != null) {
                 link.close("not needed");
             }
         }
@@ -188,7 +193,7 @@ final class LeaderSearch {
     /** The open link to the same node through another address, or null. */
     private @Nullable NodeLink duplicateLink(Endpoint endpoint) {
         for (Endpoint other : endpoints.values()) {
-            if (other != endpoint && other.isLinked() && !other.node.isEmpty() && other.node.equals(endpoint.node)) {
+            if (other != endpoint && other.isLinked() && other.isSameNodeAs(endpoint)) {
                 return other.link;
             }
         }
@@ -218,8 +223,12 @@ final class LeaderSearch {
             endpoint.link = null;
             endpoint.isIncompatible = link.isIncompatible();
             endpoint.isTokenRefused = link.isTokenRefused();
-            tokenRefusal = link.isTokenRefused() ? link.address() + " " + reason : tokenRefusal;
-            foreign = link.isForeign() ? link.address() + " " + reason : foreign;
+            if (link.isTokenRefused()) {
+                tokenRefusal = link.address() + " " + reason;
+            }
+            if (link.isForeign()) {
+                foreign = link.address() + " " + reason;
+            }
             if (link.address().equals(named)) {
                 named = null; // so that the client reconnects immediately if this address is named as leader again
             }

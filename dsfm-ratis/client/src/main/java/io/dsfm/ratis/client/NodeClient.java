@@ -364,7 +364,8 @@ public final class NodeClient implements AutoCloseable {
 
     private void abandonSlowRoute() {
         NodeLink opened = link;
-        if (opened != null && opened.welcome() == null && (route.isTunnel() || !opened.wasConnected())) {
+        boolean isOpening = opened != null && opened.welcome() == null;
+        if (isOpening && (route.isTunnel() || !opened.wasConnected())) {
             opened.close(
                     opened.wasConnected()
                             ? "handshake timed out: timeoutMillis=" + timeout.toMillis()

@@ -316,7 +316,7 @@ final class NodeLink {
                 onTunnelReply(frame);
                 return;
             }
-            if (token != null && token.isPresented() && welcome == null && !endsVerification(frame)) {
+            if (isVerifyingToken() && !endsVerification(frame)) {
                 return; // the welcome that accepts the token has the newest leader and members
             }
             onHeard();
@@ -358,6 +358,10 @@ final class NodeLink {
                 isTokenRefused = true;
                 close(problem);
             }
+        }
+
+        private boolean isVerifyingToken() {
+            return welcome == null && token != null && token.isPresented();
         }
 
         private static boolean endsVerification(NodeFrame frame) {

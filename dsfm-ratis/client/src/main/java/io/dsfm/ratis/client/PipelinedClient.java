@@ -101,7 +101,8 @@ final class PipelinedClient implements GroupClient {
     }
 
     private Request submit(Request request) {
-        if (queue.tryReserve() || awaitPermit(request)) {
+        boolean hasPermit = queue.tryReserve() || awaitPermit(request);
+        if (hasPermit) {
             enqueue(request);
         }
         return request;

@@ -66,8 +66,10 @@ final class QueryTracker {
                         new RefusedException(RefusedException.Reason.KEYS_UNSUPPORTED, ClientSession.NO_VOUCHERS));
             } else if (pending != null) {
                 Query.Builder query = Query.newBuilder();
-                return (pending.tables == null ? query : query.setTables(pending.tables))
-                        .setVoucher(pending.voucher)
+                if (pending.tables != null) {
+                    query.setTables(pending.tables);
+                }
+                return query.setVoucher(pending.voucher)
                         .setCorrelationId(id)
                         .setQuery(UnsafeByteOperations.unsafeWrap(pending.query))
                         .build();

@@ -38,6 +38,9 @@ record Route(HostPort address, HostPort dial, HostPort advertised, String node, 
 
     /** Prefixes a failure with the route, unless it is the direct one. */
     String explain(String failure) {
-        return isOwnAddress() ? failure : (isTunnel ? "through " : "at ") + dial + ": " + failure;
+        if (isOwnAddress()) {
+            return failure;
+        }
+        return (isTunnel ? "through " : "at ") + dial + ": " + failure;
     }
 }

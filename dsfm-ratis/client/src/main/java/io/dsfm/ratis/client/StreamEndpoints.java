@@ -92,12 +92,13 @@ final class StreamEndpoints {
         return foreign.containsAll(addresses);
     }
 
-    /**
-     * The current node has refused the token. Returns whether all nodes have done so from the start. A stream that was
-     * accepted once waits for a new token instead.
-     */
-    boolean onTokenRefused() {
+    /** The current node has refused the token. */
+    void onTokenRefused() {
         refusing.add(current());
+    }
+
+    /** Whether all nodes have refused the token from the start. A stream that was accepted once waits for a new token. */
+    boolean haveAllRefusedToken() {
         return !isWelcomed && refusing.containsAll(addresses);
     }
 

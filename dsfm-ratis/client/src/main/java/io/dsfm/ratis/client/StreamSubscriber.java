@@ -369,12 +369,14 @@ final class StreamSubscriber implements NodeLink.Listener {
     public void onClosed(NodeLink from, String reason) {
         if (from == link) {
             lastFailure = from.address() + " " + from.route().explain(reason);
-            if (from.isTokenRefused() && endpoints.onTokenRefused()) {
-                end(Reason.REFUSED, 0, "no node accepts the token: " + lastFailure, Right.FOLLOW);
+            if (from.isTokenRefused()) {
+                endpoints.onTokenRefused();
+                if (endpoints.haveAllRefusedToken()) {
+                    end(Reason.REFUSED, 0, "no node accepts the token: " + lastFailure, Right.FOLLOW);
+                }
             }
-            if (from.welcome() == null
-                    && !from.isTokenRefused()
-                    && routes.hasUntried(from.address(), transport.usesSockets(), ClientClock.nanos())) {
+            boolean hasRouteFailed = from.welcome() == null && !from.isTokenRefused();
+            if (hasRouteFailed && routes.hasUntried(from.address(), transport.usesSockets(), ClientClock.nanos())) {
                 leave(from, false);
                 return;
             }

@@ -63,7 +63,10 @@ final class ConfigValues {
     }
 
     private String keyOf(String name) {
-        return isIndex(name) ? key + "[" + name + "]" : key.isEmpty() ? name : key + "." + name;
+        if (isIndex(name)) {
+            return key + "[" + name + "]";
+        }
+        return key.isEmpty() ? name : key + "." + name;
     }
 
     private Node compose(YamlValues literals) throws ConfigException {

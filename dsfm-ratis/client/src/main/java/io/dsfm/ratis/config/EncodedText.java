@@ -43,8 +43,15 @@ public final class EncodedText {
             throws IOException {
         byte[] head = new byte[HEAD_BYTES];
         int length = 0;
-        for (int next = 0; length < HEAD_BYTES && next != '\n' && (next = in.read()) >= 0; ) {
+        while (length < HEAD_BYTES) {
+            int next = in.read();
+            if (next < 0) {
+                break;
+            }
             head[length++] = (byte) next;
+            if (next == '\n') {
+                break; // a terminal would block until the next line
+            }
         }
         Form form = form(Arrays.copyOf(head, length), fallback);
         InputStream begin = new ByteArrayInputStream(head, form.markBytes, length - form.markBytes);
@@ -55,7 +62,8 @@ public final class EncodedText {
     /** Returns the encoding of a whole file that starts with a byte order mark or an ASCII character. */
     static Charset charset(byte[] bytes, Charset fallback) {
         Form form = form(bytes, fallback);
-        return form.markBytes == 0 && bytes.length > 1 && (bytes[0] < 0 || bytes[1] < 0) ? fallback : form.charset;
+        boolean startsBeyondAscii = bytes.length > 1 && (bytes[0] < 0 || bytes[1] < 0);
+        return form.markBytes == 0 && startsBeyondAscii ? fallback : form.charset;
     }
 
     /** Throws {@link IllegalArgumentException} if part of the text could not be decoded. */
@@ -72,7 +80,8 @@ public final class EncodedText {
     private static Form form(byte[] head, Charset fallback) {
         int first = head.length > 0 ? head[0] & 0xff : -1;
         int second = head.length > 1 ? head[1] & 0xff : -1;
-        if (first == 0xef && second == 0xbb && head.length > 2 && (head[2] & 0xff) == 0xbf) {
+        int third = head.length > 2 ? head[2] & 0xff : -1;
+        if (first == 0xef && second == 0xbb && third == 0xbf) {
             return new Form(UTF_8, 3);
         } else if (first == 0xff && second == 0xfe) {
             return new Form(UTF_16LE, 2);

@@ -57,7 +57,10 @@ final class InstanceProfileReader {
             return null;
         }
         YamlSection process = section.sectionIfGiven("process");
-        return process != null ? process(process, paths) : role == Role.SHADOW ? ProcessOptions.DEFAULT : null;
+        if (process != null) {
+            return process(process, paths);
+        }
+        return role == Role.SHADOW ? ProcessOptions.DEFAULT : null;
     }
 
     private static ProcessOptions process(YamlSection section, ConfigPaths paths) {
@@ -69,7 +72,8 @@ final class InstanceProfileReader {
         List<String> command =
                 section.texts("command", MAX_WORDS, WORD, "a string: first the program, then its arguments");
         String percent = section.text("replace-at", PERCENT, "a share of the heap from 10% to 95%", "");
-        if (!command.isEmpty() && (java != null || !options.isEmpty() || !percent.isEmpty())) {
+        boolean hasJvmSettings = java != null || !options.isEmpty() || !percent.isEmpty();
+        if (!command.isEmpty() && hasJvmSettings) {
             section.reject("command", command.get(0), "either command, or java, options and replace-at");
         }
         section.end();

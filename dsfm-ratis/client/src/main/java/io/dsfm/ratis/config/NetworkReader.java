@@ -23,7 +23,8 @@ final class NetworkReader {
         HostPort raft = address(section, "raft", host, self == null ? null : self.raftAddress());
         HostPort client = address(section, "client", host, self == null ? null : self.clientAddress());
         HostPort http = address(section, "http", host, self == null ? null : self.httpAddress());
-        if (self != null && http == null && section.isValid() && section.has("http")) {
+        boolean lacksHttpPort = self != null && http == null;
+        if (lacksHttpPort && section.isValid() && section.has("http")) {
             section.reject(
                     "http",
                     section.text("http", HOST, ADDRESS_RULE, host),
@@ -37,9 +38,13 @@ final class NetworkReader {
 
     /** Tools for YAML 1.1, such as Helm, rewrite "on" and "off" as "true" and "false". */
     private static boolean deploy(YamlSection root) {
-        return root.isText("deploy", "true")
-                || !root.isText("deploy", "false")
-                        && root.choice("deploy", List.of("on", "off"), "off").equals("on");
+        if (root.isText("deploy", "true")) {
+            return true;
+        }
+        if (root.isText("deploy", "false")) {
+            return false;
+        }
+        return root.choice("deploy", List.of("on", "off"), "off").equals("on");
     }
 
     private static @Nullable Api api(YamlSection root, NodeConfig.@Nullable Member listening) {
@@ -66,9 +71,10 @@ final class NetworkReader {
     }
 
     private static void rejectOverlap(YamlSection section, HostPort api, String name, @Nullable HostPort other) {
-        if (other != null
-                && other.port() == api.port()
-                && (other.isWildcard() || api.isWildcard() || other.host().equals(api.host()))) {
+        if (other == null || other.port() != api.port()) {
+            return;
+        }
+        if (other.isWildcard() || api.isWildcard() || other.host().equals(api.host())) {
             section.reject("address", api, "a port of its own; this node's " + name + " port listens at " + other);
         }
     }

@@ -215,9 +215,8 @@ public final class NodeConfigReader {
                     "required, because permissions are based on client certificates");
         }
         section.end();
-        return certificate == null || key == null || trust == null || !isPossible
-                ? null
-                : new Tls(certificate, key, trust, clients, permissions);
+        boolean hasFiles = certificate != null && key != null && trust != null;
+        return hasFiles && isPossible ? new Tls(certificate, key, trust, clients, permissions) : null;
     }
 
     private static List<Member> members(YamlSection root, Set<String> nodes, Map<String, HostPort> external) {
@@ -241,7 +240,8 @@ public final class NodeConfigReader {
             }
             Role role = section.choice("role", Role.VOTER);
             section.end();
-            if (node != null && !nodes.add(node)) {
+            boolean isDuplicate = node != null && !nodes.add(node);
+            if (isDuplicate) {
                 section.reject("node", node, "an id that no other member has");
             }
             if (node != null && raft != null && client != null) {

@@ -133,7 +133,8 @@ public final class NodeConfigWriter {
 
     /** Writes nothing by default, so that earlier versions can read the file. */
     private static void listen(Lines lines, Network network) {
-        if (network.raft() != null || network.client() != null || network.http() != null || !network.tunnels()) {
+        boolean hasListenAddress = network.raft() != null || network.client() != null || network.http() != null;
+        if (hasListenAddress || !network.tunnels()) {
             lines.section("listen");
             lines.addIfSet("  raft", network.raft());
             lines.addIfSet("  client", network.client());

@@ -20,8 +20,10 @@ final class PermissionReader {
     private static final Pattern NAME = Pattern.compile("[!-~]{1,255}|token:\\P{Cc}{1,255}");
     private static final Pattern METHOD = Pattern.compile("\\w+");
     private static final Pattern ANY = Pattern.compile(".+");
+    /** A path, an https address, or an http address on loopback. */
     private static final Pattern KEYS = Pattern.compile(
             "(?!.*://).+|https://[\\w\\[]\\S*|http://(localhost|127\\.0\\.0\\.1|\\[::1])(:\\d+)?(/\\S*)?");
+
     private static final String KEYS_RULE = "the path of a JWKS or PEM file, or the https address of a JWKS";
     private static final String NAME_RULE =
             "the name in a client's certificate, 1 to 255 visible ASCII characters, or a pattern with '*', or 'token:' and a subject";

@@ -202,9 +202,8 @@ public final class NodeTls {
             LOG.info("reloaded the TLS files: certificate={}, {}", Credentials.name(own), Credentials.span(own));
         }
         boolean isOut = connectionProblem() != null;
-        if (change != TlsFiles.Change.NONE
-                || (isOut && !isOutageLogged)
-                || System.nanoTime() - warnedNanos >= WARNING_NANOS) {
+        boolean isNews = change != TlsFiles.Change.NONE || (isOut && !isOutageLogged);
+        if (isNews || System.nanoTime() - warnedNanos >= WARNING_NANOS) {
             warnOfExpiry();
         }
         isOutageLogged = isOut;

@@ -28,13 +28,18 @@ final class TlsFiles<T> {
 
         private Contents reread() {
             NamedFile chain = certificate == null ? null : certificate.reread();
+            return new Contents(chain, rereadKey(chain), trust.reread());
+        }
+
+        private @Nullable NamedFile rereadKey(@Nullable NamedFile chain) {
+            if (key == null) {
+                return null;
+            }
             // One read for a combined file, so that both halves are of the same version.
-            NamedFile secret = key == null
-                    ? null
-                    : chain != null && chain.path().equals(key.path())
-                            ? new NamedFile(key.where(), key.key(), key.path(), chain.content())
-                            : key.reread();
-            return new Contents(chain, secret, trust.reread());
+            if (chain != null && chain.path().equals(key.path())) {
+                return new NamedFile(key.where(), key.key(), key.path(), chain.content());
+            }
+            return key.reread();
         }
     }
 

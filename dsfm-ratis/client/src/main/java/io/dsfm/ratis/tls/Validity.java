@@ -101,16 +101,23 @@ record Validity(
     }
 
     private String describe(X509Certificate certificate, Instant now) {
-        String what = certificate.equals(enforced.get(0))
-                ? "this node's certificate"
-                : enforced.contains(certificate) || issuers.contains(certificate)
-                        ? "a CA of this node's certificate"
-                        : "a CA in tls.trust";
-        String state = now.isAfter(expiry(certificate))
-                ? " has expired"
-                : now.isBefore(certificate.getNotBefore().toInstant()) ? " is not valid yet" : " expires soon";
-        return what + state + "; replace the file, which needs no restart: certificate=" + Credentials.name(certificate)
-                + ", expires=" + expiry(certificate);
+        return role(certificate) + state(certificate, now) + "; replace the file, which needs no restart: certificate="
+                + Credentials.name(certificate) + ", expires=" + expiry(certificate);
+    }
+
+    private String role(X509Certificate certificate) {
+        if (certificate.equals(enforced.get(0))) {
+            return "this node's certificate";
+        }
+        boolean isOwnIssuer = enforced.contains(certificate) || issuers.contains(certificate);
+        return isOwnIssuer ? "a CA of this node's certificate" : "a CA in tls.trust";
+    }
+
+    private static String state(X509Certificate certificate, Instant now) {
+        if (now.isAfter(expiry(certificate))) {
+            return " has expired";
+        }
+        return now.isBefore(certificate.getNotBefore().toInstant()) ? " is not valid yet" : " expires soon";
     }
 
     static Instant expiry(X509Certificate certificate) {
