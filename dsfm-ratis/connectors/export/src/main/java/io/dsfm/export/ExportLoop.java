@@ -6,7 +6,6 @@ import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.stream.Lease;
 import io.dsfm.ratis.stream.StreamResult;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -198,11 +197,13 @@ final class ExportLoop {
 
     /** A takeover that fails halfway may itself change the revision, but only while the exporter is connecting. */
     private boolean isRenewedByAnother(Checkpoint read) {
-        return checkpoint != null
-                && !read.owner().equals(id)
-                && (role == Role.STANDBY
-                        ? !read.equals(checkpoint)
-                        : !read.owner().equals(checkpoint.owner()));
+        if (checkpoint == null || read.owner().equals(id)) {
+            return false;
+        }
+        if (role == Role.STANDBY) {
+            return !read.equals(checkpoint);
+        }
+        return !read.owner().equals(checkpoint.owner());
     }
 
     private void export(GroupView group) throws SinkException, ExportException, InterruptedException {
@@ -265,7 +266,12 @@ final class ExportLoop {
     private void onFailure(SinkException failure) throws ExportException {
         become(Role.CONNECTING);
         sink.disconnect();
-        deniedMillis = failure.isDenied() && !isNew ? Objects.requireNonNullElse(deniedMillis, feed.millis()) : null;
+        // A denial at the start is a wrong setting. A later one may be an expired token, or an outage of its issuer.
+        if (isNew || !failure.isDenied()) {
+            deniedMillis = null;
+        } else if (deniedMillis == null) {
+            deniedMillis = feed.millis();
+        }
         boolean mayPass = deniedMillis != null && feed.millis() - deniedMillis < DENIED_MILLIS;
         if (failure.kind() == SinkException.Kind.PERMANENT && !mayPass) {
             throw new ExportException(Reason.SINK, String.valueOf(failure.getMessage()), failure);

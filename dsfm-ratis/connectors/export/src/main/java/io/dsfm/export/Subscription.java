@@ -102,7 +102,8 @@ final class Subscription {
         long sinceMillis = tooOldMillis == null ? nowMillis : tooOldMillis;
         tooOldMillis = sinceMillis;
         // The first answer may predate a member's return, or come from a subscription that fell behind on one node.
-        if ((!isFirst && wasComplete && group.isComplete()) || nowMillis - sinceMillis >= MISSING_MEMBER_MILLIS) {
+        boolean isConfirmedByAll = !isFirst && wasComplete && group.isComplete();
+        if (isConfirmedByAll || nowMillis - sinceMillis >= MISSING_MEMBER_MILLIS) {
             throw new ExportException(
                     Reason.NOT_RETAINED,
                     "the next result to export is no longer retained: sequence=" + next + ", oldestSequence="

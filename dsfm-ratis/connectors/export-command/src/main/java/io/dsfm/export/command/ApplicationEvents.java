@@ -216,11 +216,11 @@ final class ApplicationEvents implements EventFormat, VersionCheck, AutoCloseabl
                     "an event has a type or fields that its schema does not declare, so their bytes are exported; this is logged once: sequence={}",
                     sequence);
         }
-        return partial != null
-                ? partial
-                : new Converted(
-                        isService ? words(event, formats.get(0))[0] : name(event, formats.get(0)),
-                        "{\"base64\":\"" + Base64.getEncoder().encodeToString(event.payload()) + "\"}");
+        if (partial != null) {
+            return partial;
+        }
+        String type = isService ? words(event, formats.get(0))[0] : name(event, formats.get(0));
+        return new Converted(type, "{\"base64\":\"" + Base64.getEncoder().encodeToString(event.payload()) + "\"}");
     }
 
     /** Returns null if the format has no fields for the event. */

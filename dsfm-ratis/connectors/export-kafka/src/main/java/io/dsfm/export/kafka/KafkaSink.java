@@ -172,9 +172,9 @@ public final class KafkaSink implements Sink {
                 record -> NewestEvent.of(record.value()).sequence() > 0
                         || (settings.hasInterceptors() && record.offset() == exportedEnd - 1);
         var last = readLast(found.events(), isEvent, first, topicEnd);
-        if (last == null
-                && first < exportedEnd
-                && found.events().offset(admin(), OffsetSpec.earliest()) < exportedEnd) {
+        // The last exported event must be there, unless the search stopped short of it, or retention has deleted it.
+        boolean isMissing = last == null && first < exportedEnd;
+        if (isMissing && found.events().offset(admin(), OffsetSpec.earliest()) < exportedEnd) {
             throw found.lostEvents(exportedEnd);
         }
         newest = last == null ? NewestEvent.NONE : NewestEvent.of(last.value());
@@ -201,27 +201,32 @@ public final class KafkaSink implements Sink {
         for (StreamResult result : results) {
             events.addAll(format.events(result));
         }
-        long found = newest.sequence();
-        if (!results.isEmpty() && results.get(0).sequence() <= found) {
-            if (!hadPosition) {
-                // This fails as fenced if another exporter wrote those events after the position was read.
-                commit(List.of(), Checkpoint.NONE);
-                throw new SinkException(
-                        Kind.PERMANENT,
-                        "the topic already has events, but no export position: topic=" + topic + ", newest=" + found
-                                + ", next=" + results.get(0).sequence()
-                                + "; if they are this group's, continue with --from " + (found + 1)
-                                + "; otherwise choose another --topic");
-            }
-            if (!newest.fits(results, events)) {
-                throw new SinkException(
-                        Kind.PERMANENT,
-                        "the topic's newest event is not this group's: topic=" + topic + ", sequence=" + found
-                                + "; choose another --topic");
-            }
-            events.removeIf(event -> event.sequence() <= found);
+        if (!results.isEmpty() && results.get(0).sequence() <= newest.sequence()) {
+            requireOwnEvents(results, events);
+            events.removeIf(event -> event.sequence() <= newest.sequence());
         }
         commit(events, checkpoint);
+    }
+
+    /** The topic has events beyond its position. They may be left out only if this export wrote them. */
+    private void requireOwnEvents(List<StreamResult> results, List<JsonEvent> events) throws SinkException {
+        long found = newest.sequence();
+        if (!hadPosition) {
+            // This fails as fenced if another exporter wrote those events after the position was read.
+            commit(List.of(), Checkpoint.NONE);
+            throw new SinkException(
+                    Kind.PERMANENT,
+                    "the topic already has events, but no export position: topic=" + topic + ", newest=" + found
+                            + ", next=" + results.get(0).sequence()
+                            + "; if they are this group's, continue with --from " + (found + 1)
+                            + "; otherwise choose another --topic");
+        }
+        if (!newest.fits(results, events)) {
+            throw new SinkException(
+                    Kind.PERMANENT,
+                    "the topic's newest event is not this group's: topic=" + topic + ", sequence=" + found
+                            + "; choose another --topic");
+        }
     }
 
     private void commit(List<JsonEvent> events, Checkpoint checkpoint) throws SinkException {

@@ -26,12 +26,11 @@ record NewestEvent(long sequence, int ordinal, Instant time) {
     static NewestEvent of(byte @Nullable [] value) {
         Matcher start = START.matcher(value == null ? "" : new String(value, UTF_8));
         try {
-            return start.lookingAt()
-                    ? new NewestEvent(
-                            Long.parseLong(start.group(1)),
-                            Integer.parseInt(start.group(2)),
-                            Instant.parse(start.group(3)))
-                    : NONE;
+            if (!start.lookingAt()) {
+                return NONE;
+            }
+            return new NewestEvent(
+                    Long.parseLong(start.group(1)), Integer.parseInt(start.group(2)), Instant.parse(start.group(3)));
         } catch (DateTimeParseException e) {
             return NONE;
         }
@@ -45,6 +44,8 @@ record NewestEvent(long sequence, int ordinal, Instant time) {
                 last = new NewestEvent(event.sequence(), event.ordinal(), event.time());
             }
         }
-        return results.get(results.size() - 1).sequence() < sequence ? !last.time.isAfter(time) : last.equals(this);
+        // Results that end before this event can only be checked by their time, which never goes backwards.
+        boolean endsEarlier = results.get(results.size() - 1).sequence() < sequence;
+        return endsEarlier ? !last.time.isAfter(time) : last.equals(this);
     }
 }

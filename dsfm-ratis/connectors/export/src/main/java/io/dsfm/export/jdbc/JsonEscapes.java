@@ -29,7 +29,8 @@ final class JsonEscapes {
         for (int at = json.indexOf('\\'); at >= 0; at = json.indexOf('\\', at + 2)) {
             if (json.charAt(at + 1) == 'u') {
                 char escaped = (char) HexFormat.fromHexDigits(json, at + 2, at + 6);
-                if (escaped == 0 || Character.isSurrogate(escaped) || (!isUnicode && escaped >= 0x80)) {
+                boolean mayNotFitEncoding = !isUnicode && escaped >= 0x80;
+                if (escaped == 0 || Character.isSurrogate(escaped) || mayNotFitEncoding) {
                     return "{\"@json\":\"" + json.replace("\\", "\\\\").replace("\"", "\\\"") + "\"}";
                 }
             }

@@ -24,6 +24,14 @@ final class SqlErrors {
     /** SQLite's busy, locked, I/O error and disk full. */
     private static final Set<Integer> SQLITE_TRANSIENT = Set.of(5, 6, 10, 13);
 
+    /** A prepared statement already exists, or does not exist. */
+    private static final Set<String> PREPARED_STATEMENT_MIX_UP = Set.of("42P05", "26000");
+
+    private static final String CONNECTION_CLASS = "08";
+    private static final String CONNECTION_REJECTED = "08004";
+    private static final String INVALID_AUTHORIZATION_CLASS = "28";
+    private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
     private static final Pattern POOL_DENIAL = Pattern.compile("authentication failed|no such (user|database)");
 
     private static final String REFUSED = "the database refused the export: ";
@@ -59,7 +67,7 @@ final class SqlErrors {
         if (!isPermanent(failure)) {
             return new SinkException(Kind.TRANSIENT, message + advice(state));
         }
-        return state.equals("42501")
+        return state.equals(INSUFFICIENT_PRIVILEGE)
                 ? SinkException.denied(REFUSED + message + advice(state), null)
                 : new SinkException(Kind.PERMANENT, REFUSED + message + advice(state));
     }
@@ -71,19 +79,24 @@ final class SqlErrors {
             }
         }
         String state = state(failure);
-        if (failure.getClass().getName().startsWith("org.postgresql.") && state.startsWith("08")) {
+        if (isPostgresConnectionFailure(failure)) {
             // The driver reports a missing password as a failed connection, and PgBouncer has one state for all errors.
-            return state.equals("08004")
+            return state.equals(CONNECTION_REJECTED)
                     || POOL_DENIAL.matcher(String.valueOf(failure.getMessage())).find();
         }
-        return state.startsWith("28") && isPermanent(failure);
+        return state.startsWith(INVALID_AUTHORIZATION_CLASS) && isPermanent(failure);
+    }
+
+    private static boolean isPostgresConnectionFailure(SQLException failure) {
+        return failure.getClass().getName().startsWith("org.postgresql.")
+                && state(failure).startsWith(CONNECTION_CLASS);
     }
 
     private static String advice(String state) {
-        if (state.equals("42P05") || state.equals("26000")) {
+        if (PREPARED_STATEMENT_MIX_UP.contains(state)) {
             return "; behind a pool in transaction mode, add prepareThreshold=0 to the URL";
         }
-        return state.equals("42501")
+        return state.equals(INSUFFICIENT_PRIVILEGE)
                 ? "; the user needs SELECT and INSERT on the events, SELECT, INSERT and UPDATE on the position, and CREATE for a missing table"
                 : "";
     }
@@ -96,7 +109,7 @@ final class SqlErrors {
         if (failure.getClass().getName().startsWith("org.sqlite.")) {
             return !SQLITE_TRANSIENT.contains(failure.getErrorCode());
         }
-        if (failure.getClass().getName().startsWith("org.postgresql.") && state.startsWith("08")) {
+        if (isPostgresConnectionFailure(failure)) {
             // The driver reports a bad setting in the URL as a failed connection.
             return String.valueOf(failure.getMessage()).startsWith("Invalid ");
         }

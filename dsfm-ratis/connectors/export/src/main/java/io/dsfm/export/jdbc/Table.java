@@ -62,9 +62,12 @@ final class Table {
     }
 
     private String quoted(String identifier) {
-        String folded = isUpperCase
-                ? identifier.toUpperCase(Locale.ROOT)
-                : isLowerCase ? identifier.toLowerCase(Locale.ROOT) : identifier;
+        String folded = identifier;
+        if (isUpperCase) {
+            folded = identifier.toUpperCase(Locale.ROOT);
+        } else if (isLowerCase) {
+            folded = identifier.toLowerCase(Locale.ROOT);
+        }
         return quote + folded + quote;
     }
 

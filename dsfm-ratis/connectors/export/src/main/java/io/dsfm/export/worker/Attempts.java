@@ -36,6 +36,11 @@ final class Attempts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
     private static final Set<Reason> FINAL_REFUSALS = Set.of(Reason.KEY_REUSED, Reason.TOO_LARGE, Reason.INVALID);
     private static final long BACKOFF_MILLIS_FIRST = 100;
+    /** Enough to exceed the longest backoff, which is below a day, and too few to overflow. */
+    private static final int DOUBLINGS_MAX = 20;
+    /** Jitter shortens a backoff by up to one part in this many. */
+    private static final int JITTER_DIVISOR = 4;
+
     /** Bounds the calls that ignore their interrupt. Any further one keeps its slot until it returns. */
     private static final int ABANDONED_MAX = 256;
 
@@ -74,7 +79,7 @@ final class Attempts implements AutoCloseable {
     private void attempt(Backlog.Task task) {
         try {
             byte[] answer = call(task);
-            task.call = () -> answer;
+            task.call = () -> answer; // if the submission fails, its retry does not repeat the call
             String rejection = answer == null ? null : submit(task, answer);
             if (rejection != null) {
                 LOG.warn("the answer was rejected, and is not retried: {}, cause={}", task, rejection);
@@ -82,14 +87,19 @@ final class Attempts implements AutoCloseable {
             backlog.onFinished(task, rejection == null);
         } catch (Exception | OutOfMemoryError e) { // the latter if no thread can be created
             backlog.onFailed(task, e instanceof ExecutionException ? e.getCause() : e);
-            if (Integer.bitCount(task.failures) == 1 && !threads.isShutdown()) {
+            boolean isWarningDue = Integer.bitCount(task.failures) == 1; // after 1, 2, 4, 8, ... failures
+            if (isWarningDue && !threads.isShutdown()) {
                 LOG.warn("the attempt failed, retrying: {}", task.problem);
             }
-            long millis = Math.min(backoff.toMillis(), BACKOFF_MILLIS_FIRST << Math.min(task.failures - 1, 20));
-            millis -= ThreadLocalRandom.current().nextLong(millis / 4 + 1);
-            CompletableFuture.delayedExecutor(millis, MILLISECONDS, Runnable::run)
+            CompletableFuture.delayedExecutor(backoffMillis(task.failures), MILLISECONDS, Runnable::run)
                     .execute(() -> backlog.retry(task));
         }
+    }
+
+    private long backoffMillis(int failures) {
+        int doublings = Math.min(failures - 1, DOUBLINGS_MAX);
+        long millis = Math.min(backoff.toMillis(), BACKOFF_MILLIS_FIRST << doublings);
+        return millis - ThreadLocalRandom.current().nextLong(millis / JITTER_DIVISOR + 1);
     }
 
     private byte @Nullable [] call(Backlog.Task task) throws Exception {
@@ -99,7 +109,11 @@ final class Attempts implements AutoCloseable {
             return call.get(timeout.toMillis(), MILLISECONDS);
         } catch (TimeoutException e) {
             call.cancel(true);
-            var unused = abandoned.tryAcquire() ? returned.thenRun(abandoned::release) : returned.get();
+            if (abandoned.tryAcquire()) {
+                var unused = returned.thenRun(abandoned::release);
+            } else {
+                returned.get();
+            }
             throw new TimeoutException("the call timed out: timeoutMillis=" + timeout.toMillis());
         }
     }

@@ -33,8 +33,11 @@ final class Backlog {
     private static final int EVENTS_MAX = 10_000;
     private static final long BYTES_MAX = 32 << 20;
 
+    /** All unfinished tasks, in the order of their events. */
     private final Set<Task> pending = new LinkedHashSet<>();
+    /** The tasks that are ready for their first attempt. */
     private final Queue<Task> fresh = new ArrayDeque<>();
+    /** The failed tasks whose backoff has ended. */
     private final Queue<Task> due = new ArrayDeque<>();
     /** Has the call key of each task that may be attempted, and the later tasks that wait for it to finish. */
     private final Map<String, Deque<Task>> waiting = new HashMap<>();
@@ -142,12 +145,17 @@ final class Backlog {
         notifyAll();
     }
 
+    /** Waits for a task that may start: a due retry while those have a slot left, or else the oldest new event. */
     synchronized Task take() throws InterruptedException {
         while (true) {
-            Queue<Task> next = retrying < retryingMax && !due.isEmpty() ? due : fresh;
-            if (!next.isEmpty() && !isDraining && leaseEndNanos - System.nanoTime() > 0) {
+            boolean isRetry = retrying < retryingMax && !due.isEmpty();
+            Queue<Task> next = isRetry ? due : fresh;
+            boolean mayStart = !isDraining && leaseEndNanos - System.nanoTime() > 0;
+            if (mayStart && !next.isEmpty()) {
                 running++;
-                retrying += next == due ? 1 : 0;
+                if (isRetry) {
+                    retrying++;
+                }
                 return next.remove();
             }
             wait();
@@ -161,7 +169,9 @@ final class Backlog {
             admitNext(task.callKey);
         }
         finished++;
-        rejected += isAccepted ? 0 : 1;
+        if (!isAccepted) {
+            rejected++;
+        }
     }
 
     private void admitNext(String callKey) {
@@ -190,7 +200,9 @@ final class Backlog {
 
     private void endAttempt(Task task) {
         running--;
-        retrying -= task.failures > 0 ? 1 : 0;
+        if (task.failures > 0) {
+            retrying--;
+        }
         if (isDraining) {
             notifyAll();
         }

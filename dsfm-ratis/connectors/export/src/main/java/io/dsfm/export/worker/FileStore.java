@@ -73,7 +73,8 @@ final class FileStore implements Sink {
             }
             DurableFile.force(Files.writeString(temporary, line));
             failure = Kind.TRANSIENT;
-            if (!last.equals(Checkpoint.NONE) && !read().equals(last)) {
+            boolean isOverwritten = !last.equals(Checkpoint.NONE) && !read().equals(last);
+            if (isOverwritten) {
                 Files.delete(temporary);
                 throw new SinkException(Kind.FENCED, "another worker has written the position: file=" + file);
             }

@@ -12,6 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Passes an exporter's results to a {@link Backlog}. The exporter sees how far the worker has read, whereas the store
@@ -31,6 +33,7 @@ final class WorkerSink implements Sink {
     private static final long SAVE_NANOS = 200_000_000;
 
     private final String prefix;
+    private final Pattern ownerFormat;
     private final Sink store;
     private final int ownerCharsMax;
     private final long skipped;
@@ -58,6 +61,8 @@ final class WorkerSink implements Sink {
             Backlog backlog,
             BiFunction<String, StreamResult, List<Task>> tasks) {
         this.prefix = "w1 " + Integer.toUnsignedString(name.hashCode(), RADIX) + " ";
+        this.ownerFormat = Pattern.compile(
+                prefix + "(?<writer>\\w+) (?<held>[01]) (?<logMillis>\\w+) (?<groupHash>-?\\w+)(?<runs>(?: \\w++)*+)");
         this.store = store;
         this.ownerCharsMax = ownerCharsMax;
         this.skipped = skipped;
@@ -78,13 +83,16 @@ final class WorkerSink implements Sink {
     /** Keeps the backlog unless another worker has written, so that an outage alone repeats no call. */
     private Checkpoint load(Checkpoint stored) throws SinkException {
         String owner = stored.owner();
-        if (owner.matches(prefix + "\\w+ [01] \\w+ -?\\w+(?: \\w++)*+")) {
-            String[] fields = owner.substring(prefix.length()).split(" ", -1);
-            boolean isOwn = id.startsWith(fields[0]);
+        Matcher fields = ownerFormat.matcher(owner);
+        if (fields.matches()) {
+            String writer = fields.group("writer");
+            boolean isOwn = id.startsWith(writer);
             if (!isOwn) {
                 inherit(Objects.requireNonNullElse(stored.position(), Backlog.START), fields);
             }
-            owner = fields[1].equals("0") ? "" : isOwn ? id : fields[0];
+            // The exporter expects its own full id, and an empty owner for a lease that was given up.
+            String holder = isOwn ? id : writer;
+            owner = fields.group("held").equals("1") ? holder : "";
         } else if (!owner.isEmpty() || stored.position() != null) {
             String problem = "the position belongs to an export, or to a worker of another name or version: store=";
             throw new SinkException(SinkException.Kind.PERMANENT, problem + store + "; use a separate store");
@@ -92,16 +100,18 @@ final class WorkerSink implements Sink {
         return checkpoint(backlog.head(), owner, stored.revision());
     }
 
-    private void inherit(Position position, String[] fields) {
+    /** Continues where another worker has stopped. */
+    private void inherit(Position position, Matcher fields) {
         boolean skips = position.sequence() < skipped;
         backlog.reset(skips ? new Position(position.groupId(), skipped, Position.UNKNOWN_DIGEST) : position);
-        logMillis = Long.parseLong(fields[2], RADIX);
-        groupHash = Integer.parseInt(fields[3], RADIX);
+        logMillis = Long.parseLong(fields.group("logMillis"), RADIX);
+        groupHash = Integer.parseInt(fields.group("groupHash"), RADIX);
         inherited.clear();
         long through = position.sequence();
-        for (int i = 4; i + 1 < fields.length; i += 2) {
-            long after = through + Long.parseLong(fields[i], RADIX);
-            through = after + Long.parseLong(fields[i + 1], RADIX);
+        String[] lengths = fields.group("runs").strip().split(" ", -1);
+        for (int i = 0; i + 1 < lengths.length; i += 2) {
+            long after = through + Long.parseLong(lengths[i], RADIX);
+            through = after + Long.parseLong(lengths[i + 1], RADIX);
             inherited.add(new Run(after, through, through - after));
         }
     }
@@ -121,7 +131,9 @@ final class WorkerSink implements Sink {
         results.forEach(result -> add(Objects.requireNonNull(next.position()).groupId(), result));
         if (results.isEmpty() || System.nanoTime() - savedNanos >= SAVE_NANOS) {
             boolean isHeld = !next.owner().isEmpty();
-            id = isHeld ? next.owner() : id;
+            if (isHeld) {
+                id = next.owner();
+            }
             savedNanos = System.nanoTime();
             List<Task> pending = backlog.pending();
             Position position = pending.isEmpty() ? backlog.head() : pending.get(0).before;
@@ -141,11 +153,15 @@ final class WorkerSink implements Sink {
         groupHash = groupId.hashCode();
         logMillis = Math.max(logMillis, millis);
         List<Task> found = tasks.apply(groupId, result);
-        found.forEach(task -> task.number = events++);
+        for (Task task : found) {
+            task.number = events;
+            events++;
+        }
         boolean isFinished = !inherited.isEmpty() && inherited.getFirst().after < result.sequence();
         backlog.add(new Position(groupId, result.sequence(), result.chainDigest()), isFinished ? List.of() : found);
     }
 
+    /** Returns the gaps between the unfinished events, and the inherited runs that lie ahead. */
     private List<Run> finishedRuns(List<Task> pending) {
         long head = backlog.head().sequence();
         List<Run> runs = new ArrayList<>();
