@@ -122,7 +122,8 @@ public class Arbiter {
             throw new IllegalStateException("an instance's outcomes have a gap: instance=" + instance + ", position="
                     + run.firstPosition() + ", expected=" + (offered[instance] + 1));
         }
-        if (isAlone && !run.isFallback() && offered[instance] == highest && discarded == highest) {
+        boolean hasNothingToCompare = isAlone && offered[instance] == highest && discarded == highest;
+        if (hasNothingToCompare && !run.isFallback()) {
             acceptUncontested(run);
             return;
         }
@@ -246,8 +247,12 @@ public class Arbiter {
         return outcome.logIndex() > truncations.limitOf(instance);
     }
 
+    private boolean isStillNeeded(OutcomeSet outcomes) {
+        return outcomes.position > decided || outcomes.isDisputed || isAwaited(outcomes);
+    }
+
     private void requireFree(OutcomeSet outcomes, int instance, long position) {
-        if (outcomes.position > 0 && (outcomes.position > decided || outcomes.isDisputed || isAwaited(outcomes))) {
+        if (outcomes.position > 0 && isStillNeeded(outcomes)) {
             throw new IllegalStateException("one instance is too far ahead of another: instance=" + instance
                     + ", position=" + position + ", waiting=" + outcomes.position);
         }
@@ -325,10 +330,8 @@ public class Arbiter {
         OutcomeRun outcome = outcomes.byInstance[right];
         for (int i = 0; i < offered.length; i++) {
             OutcomeRun other = outcomes.byInstance[i];
-            if (isTrusted[i]
-                    && outcome != null
-                    && other != null
-                    && !OutcomeRun.agree(outcome, other, outcomes.position)) {
+            boolean areComparable = isTrusted[i] && outcome != null && other != null;
+            if (areComparable && !OutcomeRun.agree(outcome, other, outcomes.position)) {
                 quarantine(i, QuarantineReason.DISAGREED);
             }
         }
@@ -407,7 +410,8 @@ public class Arbiter {
             OutcomeSet next = ring.at(due);
             long sinceNanos = isCatchingUp[i] ? Math.max(next.firstNanos, lastNanos[i]) : next.firstNanos;
             boolean isLate = next.position == due && nowNanos - sinceNanos > stallNanos;
-            if (isTrusted[i] && isLate && (!isReplaying || next.fallback(isTrusted) != null) && trustedCount() > 1) {
+            boolean holdsUpResults = isTrusted[i] && isLate && (!isReplaying || next.fallback(isTrusted) != null);
+            if (holdsUpResults && trustedCount() > 1) {
                 quarantine(i, QuarantineReason.STALLED);
             }
         }

@@ -43,7 +43,8 @@ final class ByteLog {
     }
 
     synchronized void onViewReleased() {
-        if (--views == 0) {
+        views--;
+        if (views == 0) {
             afterViews.forEach(Runnable::run);
             afterViews.clear();
         }
@@ -91,6 +92,7 @@ final class ByteLog {
         }
     }
 
+    /** Drops the bytes from an address on. The new tail is a copy, because a view may still read the old one. */
     void truncate(long address) {
         if (address < end) {
             byte[] kept = new byte[chunkBytes];
@@ -115,10 +117,11 @@ final class ByteLog {
         freeBelow(address);
         byte[] last = tail;
         KeyStorage.Chunk first = chunks.isEmpty() ? null : chunks.get(0);
-        runAfterViews(
-                first == null
-                        ? () -> Arrays.fill(last, 0, offsetOf(address), (byte) 0)
-                        : () -> first.erase(offsetOf(address)));
+        if (first == null) {
+            runAfterViews(() -> Arrays.fill(last, 0, offsetOf(address), (byte) 0));
+        } else {
+            runAfterViews(() -> first.erase(offsetOf(address)));
+        }
         runAfterViews(storage::eraseFreed);
     }
 

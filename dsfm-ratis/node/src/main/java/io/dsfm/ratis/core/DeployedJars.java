@@ -44,14 +44,15 @@ public record DeployedJars(Map<Integer, Use> versions, int active, int previous)
         return jar != CONFIGURED && versions.containsKey(version) && jarOf(version) != jar;
     }
 
+    /** Records the jars of an activation. Its new version counts as active only once {@link #running} confirms it. */
     public DeployedJars after(Input.Activate activate, long index) {
         if (versions.isEmpty() && activate.jar() == CONFIGURED) {
             return this;
         }
         Map<Integer, Use> next = new TreeMap<>(versions);
         next.put(activate.from(), new Use(jarOf(activate.from()), index));
-        next.put(
-                activate.to(), new Use(next.containsKey(activate.to()) ? jarOf(activate.to()) : activate.jar(), index));
+        long jar = next.containsKey(activate.to()) ? jarOf(activate.to()) : activate.jar();
+        next.put(activate.to(), new Use(jar, index));
         return new DeployedJars(next, active, previous).running(activate.from());
     }
 

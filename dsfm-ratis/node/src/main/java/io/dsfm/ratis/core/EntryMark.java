@@ -22,8 +22,8 @@ public record EntryMark(long index, long term, long timestampNanos, long digest)
             start += InputBatchCodec.SKIP_BYTES;
         }
         long digest = Digest64.append(Digest64.append(Digest64.append(Digest64.EMPTY, term), index), timestampNanos);
-        return new EntryMark(
-                index, term, timestampNanos, 1 | Digest64.append(digest, entry, start, entry.length - start));
+        digest = Digest64.append(digest, entry, start, entry.length - start);
+        return new EntryMark(index, term, timestampNanos, digest | 1); // never UNKNOWN
     }
 
     /** Marks a position about which nothing else is known. */

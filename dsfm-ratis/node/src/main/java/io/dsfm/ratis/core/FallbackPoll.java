@@ -188,10 +188,9 @@ public final class FallbackPoll {
     /** Returns null if there is no leader's decision to wait for. */
     private static @Nullable FallbackRuling followLeader(Undecided first, Group group) {
         String leader = group.leader();
-        if (leader == null
-                || leader.equals(group.self())
-                || !group.voters().contains(leader)
-                || first.isUnreachable(leader)) {
+        boolean isAnotherVoter =
+                leader != null && !leader.equals(group.self()) && group.voters().contains(leader);
+        if (!isAnotherVoter || first.isUnreachable(leader)) {
             return null;
         }
         return switch (Objects.requireNonNullElse(first.verdictOf(leader), FallbackVerdict.NOT_YET)) {

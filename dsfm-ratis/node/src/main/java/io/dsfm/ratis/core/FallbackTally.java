@@ -21,7 +21,8 @@ public final class FallbackTally {
     public void add(Outcome fallback, Throwable cause) {
         lastSequence = Objects.requireNonNull(fallback.response()).sequence();
         hasTimer |= fallback.kind() == OutcomeKind.TIMER_FIRED;
-        if (count++ == 0) {
+        count++;
+        if (count == 1) {
             first = "firstSequence=" + lastSequence + ", cause=" + cause;
         }
     }

@@ -23,7 +23,15 @@ public final class InputBatchCodec {
     /** The size of a submitted input, excluding its payload. */
     public static final int SUBMIT_BYTES = 38;
 
-    static final int SKIP_BYTES = 9;
+    // The sizes of the other inputs, including their kind.
+    static final int SKIP_BYTES = 1 + Long.BYTES;
+    private static final int FIRE_TIMERS_BYTES = 1 + Integer.BYTES;
+    private static final int CHANGE_SETTINGS_BYTES = 1 + Long.BYTES + 4 * Integer.BYTES;
+    private static final int EXPIRE_REPLIES_BYTES = 1 + Long.BYTES;
+    private static final int ACTIVATE_BYTES = 1 + 2 * Integer.BYTES;
+    private static final int ACTIVATE_JAR_BYTES = ACTIVATE_BYTES + Long.BYTES;
+    /** Every remaining kind has two 8-byte fields. */
+    private static final int TWO_LONGS_BYTES = 1 + 2 * Long.BYTES;
 
     static final byte FORMAT = 1;
     static final byte SUBMIT = 1;
@@ -63,14 +71,17 @@ public final class InputBatchCodec {
     public static @Nullable Input versionMarker(ByteBuffer entry) {
         int at = entry.position() + HEADER_BYTES;
         int left = entry.limit() - at;
-        if (left >= 9 && entry.get(at) == ACTIVATE) {
-            return new Input.Activate(entry.getInt(at + 1), entry.getInt(at + 5));
+        int first = at + 1; // after the kind
+        if (left >= ACTIVATE_BYTES && entry.get(at) == ACTIVATE) {
+            return new Input.Activate(entry.getInt(first), entry.getInt(first + Integer.BYTES));
         }
-        if (left >= 17 && entry.get(at) == ACTIVATE_JAR) {
-            return new Input.Activate(entry.getInt(at + 1), entry.getInt(at + 5), entry.getLong(at + 9));
+        if (left >= ACTIVATE_JAR_BYTES && entry.get(at) == ACTIVATE_JAR) {
+            return new Input.Activate(
+                    entry.getInt(first), entry.getInt(first + Integer.BYTES), entry.getLong(at + ACTIVATE_BYTES));
         }
-        boolean isRunning = left >= 17 && entry.get(at) == KEEP_ALIVE && entry.getLong(at + 1) == NO_CLIENT;
-        return isRunning ? new Input.Running((int) entry.getLong(at + 9)) : null;
+        // Running is encoded as a keep-alive of no client, with the version in place of the session id.
+        boolean isRunning = left >= TWO_LONGS_BYTES && entry.get(at) == KEEP_ALIVE && entry.getLong(first) == NO_CLIENT;
+        return isRunning ? new Input.Running((int) entry.getLong(first + Long.BYTES)) : null;
     }
 
     /** Reads an entry's time without validating the entry. */
@@ -96,17 +107,19 @@ public final class InputBatchCodec {
 
     private static int bodyBytes(Input input) {
         if (input instanceof Input.FireTimers) {
-            return 5;
+            return FIRE_TIMERS_BYTES;
         } else if (input instanceof Input.ChangeKeyLimits change) {
             return 1 + Long.BYTES * change.limits().fields().length;
         } else if (input instanceof Input.ChangeSettings) {
-            return 25;
-        } else if (input instanceof Input.Activate activate && activate.jar() == DeployedJars.CONFIGURED
-                || input instanceof Input.ExpireReplies
-                || input instanceof Input.Skip) {
-            return 9;
+            return CHANGE_SETTINGS_BYTES;
+        } else if (input instanceof Input.Activate activate) {
+            return activate.jar() == DeployedJars.CONFIGURED ? ACTIVATE_BYTES : ACTIVATE_JAR_BYTES;
+        } else if (input instanceof Input.ExpireReplies) {
+            return EXPIRE_REPLIES_BYTES;
+        } else if (input instanceof Input.Skip) {
+            return SKIP_BYTES;
         }
-        return 17; // every other kind has two 8-byte fields
+        return TWO_LONGS_BYTES;
     }
 
     /** Writes the entry header to an empty buffer. */
@@ -168,7 +181,11 @@ public final class InputBatchCodec {
     static byte[] prepend(Input input, byte[] entry) {
         ByteBuffer in = ByteBuffer.wrap(entry);
         ByteBuffer out = ByteBuffer.allocate(entry.length + sizeBytes(input));
-        write(out.put(in.get()).putLong(in.getLong()).putInt(in.getInt() + 1), input);
+        byte format = in.get();
+        long timestampNanos = in.getLong();
+        int inputs = in.getInt();
+        out.put(format).putLong(timestampNanos).putInt(inputs + 1);
+        write(out, input);
         return out.put(in).array();
     }
 

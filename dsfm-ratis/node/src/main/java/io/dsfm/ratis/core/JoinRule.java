@@ -173,7 +173,8 @@ public class JoinRule {
     private @Nullable Decision rejoinWithLeader() {
         Reply leader = null;
         for (Reply reply : current) {
-            if (reply != null && reply.isLeader && (leader == null || reply.term > leader.term)) {
+            boolean isLeader = reply != null && reply.isLeader;
+            if (isLeader && (leader == null || reply.term > leader.term)) {
                 leader = reply;
             }
         }

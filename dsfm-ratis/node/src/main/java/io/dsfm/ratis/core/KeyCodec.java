@@ -24,9 +24,16 @@ import java.util.zip.CRC32C;
  */
 final class KeyCodec {
 
-    private static final int PREFIX_BYTES_MAX = 14;
-    private static final int FIXED_BYTES = 32;
-    private static final int FIELDS_BYTES_MAX = FIXED_BYTES + 30;
+    private static final int VARINT_BYTES_MAX = 10;
+    private static final int PREFIX_BYTES_MAX = VARINT_BYTES_MAX + Integer.BYTES;
+    /** The key, the timestamp and the input's digest. */
+    private static final int FIXED_BYTES = RequestKey.BYTES + 2 * Long.BYTES;
+
+    private static final int FIELDS_BYTES_MAX = FIXED_BYTES + 3 * VARINT_BYTES_MAX;
+    private static final int LEADING_ZEROS_MAX = 3;
+    private static final int TRAILING_ZEROS_MAX = 8;
+    /** The output's length shares a varint with the number of its omitted leading zeros. */
+    private static final long LENGTH_FACTOR = LEADING_ZEROS_MAX + 1;
 
     private final ByteLog log;
     private final int readAheadBytes;
@@ -34,7 +41,7 @@ final class KeyCodec {
     private ByteBuffer window = ByteBuffer.allocate(0);
 
     private long windowAddress;
-    // The offsets of the loaded record in the window.
+    // The offsets of the loaded record in the window. An end of 0 means that none is loaded.
     private int start;
     private int body;
     private int end;
@@ -49,10 +56,10 @@ final class KeyCodec {
         byte[] output = first.output();
         int from = 0;
         int to = output.length;
-        while (from < Math.min(3, to) && output[from] == 0) {
+        while (from < Math.min(LEADING_ZEROS_MAX, to) && output[from] == 0) {
             from++;
         }
-        while (to > Math.max(from, output.length - 8) && output[to - 1] == 0) {
+        while (to > Math.max(from, output.length - TRAILING_ZEROS_MAX) && output[to - 1] == 0) {
             to--;
         }
         ByteBuffer body = ByteBuffer.allocate(FIELDS_BYTES_MAX + to - from);
@@ -60,7 +67,7 @@ final class KeyCodec {
         body.putLong(first.timestampNanos()).putLong(first.inputDigest());
         putVarint(body, first.index());
         putVarint(body, first.sequence());
-        putVarint(body, 4L * output.length + from);
+        putVarint(body, LENGTH_FACTOR * output.length + from);
         body.put(output, from, to - from);
         ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES_MAX);
         putVarint(prefix, body.position());
@@ -124,8 +131,8 @@ final class KeyCodec {
         long index = varint(window);
         long sequence = varint(window);
         long shape = varint(window);
-        byte[] output = new byte[(int) (shape / 4)];
-        window.get(output, (int) (shape % 4), end - window.position());
+        byte[] output = new byte[(int) (shape / LENGTH_FACTOR)];
+        window.get(output, (int) (shape % LENGTH_FACTOR), end - window.position());
         return new KeyRecord(
                 key(), new Response(0, index, sequence, timestampNanos(), inputDigest, Digest64.of(output), output));
     }

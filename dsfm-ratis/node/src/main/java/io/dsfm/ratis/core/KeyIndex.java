@@ -36,10 +36,18 @@ final class KeyIndex {
 
         Segment(int capacity, long address) {
             this.capacity = capacity;
-            slots = new int[capacity / 3 * 4];
+            slots = new int[capacity / 3 * 4]; // a load factor of 3/4
             bounds = new long[] {address, address};
         }
 
+        void startBlock() {
+            blocks++;
+            if (blocks == bounds.length) {
+                bounds = Arrays.copyOf(bounds, 2 * blocks);
+            }
+        }
+
+        /** Scales the high half of the hash to the table, without a division. The low half has the fingerprint. */
         int firstSlot(long hash) {
             return (int) (((hash >>> 32) * slots.length) >>> 32);
         }
@@ -65,7 +73,7 @@ final class KeyIndex {
         long hash = hash(key);
         for (Segment segment : segments) {
             for (int slot = segment.firstSlot(hash); segment.slots[slot] != 0; slot = segment.nextSlot(slot)) {
-                if (((segment.slots[slot] ^ (int) hash) & ~BLOCK_MASK) != 0) {
+                if (fingerprint(segment.slots[slot]) != fingerprint((int) hash)) {
                     continue;
                 }
                 int block = segment.slots[slot] & BLOCK_MASK;
@@ -95,16 +103,17 @@ final class KeyIndex {
                 segment.slots[filled] = 0;
                 segment.blocks = blocks;
                 segment.bounds[blocks] = address;
-                if (--segment.keys == 0) {
+                segment.keys--;
+                if (segment.keys == 0) {
                     segments.removeLast();
                 }
             });
         }
-        if (address - segment.bounds[segment.blocks - 1] >= BLOCK_BYTES && ++segment.blocks == segment.bounds.length) {
-            segment.bounds = Arrays.copyOf(segment.bounds, 2 * segment.blocks);
+        if (address - segment.bounds[segment.blocks - 1] >= BLOCK_BYTES) {
+            segment.startBlock();
         }
         segment.bounds[segment.blocks] = nextAddress;
-        segment.slots[slot] = ((int) hash & ~BLOCK_MASK) | segment.blocks;
+        segment.slots[slot] = fingerprint((int) hash) | segment.blocks;
         segment.keys++;
     }
 
@@ -125,6 +134,10 @@ final class KeyIndex {
         while (!segments.isEmpty() && segments.getFirst().bounds[segments.getFirst().blocks] <= address) {
             segments.removeFirst();
         }
+    }
+
+    private static int fingerprint(int slotOrHash) {
+        return slotOrHash & ~BLOCK_MASK;
     }
 
     private long hash(RequestKey key) {

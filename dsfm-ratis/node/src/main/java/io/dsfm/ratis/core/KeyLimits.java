@@ -20,11 +20,13 @@ public record KeyLimits(
     /** The largest limit that a member with keys on its heap can be configured with. */
     private static final long HEAP_BYTES_MAX = 4L << 30;
 
+    private static final int COMPACT_KEY_BYTES = 52;
+    private static final int FIXED_KEY_BYTES = 88;
+
     public KeyLimits {
-        if (minRetentionNanos < 1
-                || retentionNanos < minRetentionNanos
-                || softBytesMax < 1
-                || bytesMax < softBytesMax) {
+        boolean areTimesValid = minRetentionNanos >= 1 && retentionNanos >= minRetentionNanos;
+        boolean areSizesValid = softBytesMax >= 1 && bytesMax >= softBytesMax;
+        if (!areTimesValid || !areSizesValid) {
             throw new IllegalArgumentException("invalid limits for idempotency keys: minRetentionNanos="
                     + minRetentionNanos + ", retentionNanos=" + retentionNanos + ", bytesMax=" + bytesMax
                     + ", softBytesMax=" + softBytesMax);
@@ -43,7 +45,7 @@ public record KeyLimits(
 
     /** What a key counts towards the limits besides its output, which has 12 bytes of framing. Part of the log format. */
     int keyBytes() {
-        return isCompact ? 52 : 88;
+        return isCompact ? COMPACT_KEY_BYTES : FIXED_KEY_BYTES;
     }
 
     /** Returns the values that the log and snapshots store. */

@@ -127,9 +127,13 @@ final class KeyTable {
     /** Returns the first position up to {@code to} from which the records are both recent and small enough. */
     private Position skip(KeyCodec cursor, Position from, Position to, long sinceNanos, long bytesMax) {
         Position at = from;
-        while (at.keys < to.keys
-                && (cursor.load(at.address).timestampNanos() < sinceNanos || bytesFrom(at) > bytesMax)) {
+        while (at.keys < to.keys) {
+            cursor.load(at.address);
+            if (cursor.timestampNanos() >= sinceNanos && bytesFrom(at) <= bytesMax) {
+                break;
+            }
             at = at.after(cursor.decode(), cursor.nextAddress());
+            // Jump to the last milestone that must be skipped too, without reading the records before it.
             for (Milestone next : milestones.subMap(at.address, to.address).values()) {
                 if (next.timestampNanos >= sinceNanos && bytesFrom(next.position) <= bytesMax) {
                     break;

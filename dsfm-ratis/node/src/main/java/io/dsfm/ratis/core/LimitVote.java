@@ -101,7 +101,10 @@ public record LimitVote(String self, List<String> voters, List<String> members, 
         boolean mayYetFinish = !hasWaited && hasAny(voters, report -> report.standing == Standing.RUNNING);
         boolean isSure = isStuckOnQuorum(Set.of(Standing.OVER, Standing.FAR_OVER)) && isUnfinishedEverywhere();
         boolean hasMargin = isStuckOnQuorum(Set.of(Standing.FAR_OVER));
-        return isSure && !mayYetFinish || hasMargin && hasWaited ? Vote.FAIL : Vote.NONE;
+        // The two cases of the class comment.
+        boolean failsAtLimit = isSure && !mayYetFinish;
+        boolean failsWithMargin = hasMargin && hasWaited;
+        return failsAtLimit || failsWithMargin ? Vote.FAIL : Vote.NONE;
     }
 
     /** A voter that lacks the entry counts, because it may never get it: no node with the entry can be elected. */

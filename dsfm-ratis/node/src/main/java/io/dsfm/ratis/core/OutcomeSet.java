@@ -61,7 +61,7 @@ final class OutcomeSet {
     int first(boolean[] isTrusted) {
         int first = -1;
         for (int i = 0; i < arrival.length; i++) {
-            if (isTrusted[i] && arrival[i] > 0 && (first < 0 || arrival[i] < arrival[first])) {
+            if (isTrusted[i] && arrivedBefore(i, first)) {
                 first = i;
             }
         }
@@ -72,11 +72,16 @@ final class OutcomeSet {
     int firstExcept(int instance) {
         int first = -1;
         for (int i = 0; i < arrival.length; i++) {
-            if (i != instance && arrival[i] > 0 && (first < 0 || arrival[i] < arrival[first])) {
+            if (i != instance && arrivedBefore(i, first)) {
                 first = i;
             }
         }
         return first;
+    }
+
+    /** Whether an instance's outcome has arrived, and earlier than that of {@code other}, which is negative for none. */
+    private boolean arrivedBefore(int instance, int other) {
+        return arrival[instance] > 0 && (other < 0 || arrival[instance] < arrival[other]);
     }
 
     /** Returns the first trusted outcome if it is a fallback. The other trusted outcomes then are too. */
@@ -109,7 +114,8 @@ final class OutcomeSet {
         int agreeing = 0;
         for (int i = 0; i < byInstance.length; i++) {
             OutcomeRun other = byInstance[i];
-            if (isTrusted[i] && other != null && outcome != null && OutcomeRun.agree(outcome, other, position)) {
+            boolean areComparable = isTrusted[i] && other != null && outcome != null;
+            if (areComparable && OutcomeRun.agree(outcome, other, position)) {
                 agreeing++;
             }
         }

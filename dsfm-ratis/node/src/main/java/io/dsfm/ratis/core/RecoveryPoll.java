@@ -59,7 +59,8 @@ public class RecoveryPoll {
         }
         hasReplied[node] = true;
         newest = EntryId.newest(newest, last);
-        if (--missing > 0) {
+        missing--;
+        if (missing > 0) {
             return null;
         }
         if (!isSecondRound && mustAskTwice()) {

@@ -52,12 +52,19 @@ enum SnapshotFormat {
 
     static SnapshotFormat readFrom(DataInputStream in, Consumer<DeployedJars> onJars, Consumer<Boolean> onEra)
             throws IOException {
-        int first = in.readInt();
-        boolean hasJars = first == DeployedJars.SNAPSHOT_FORMAT;
-        onJars.accept(hasJars ? DeployedJars.readFrom(in) : DeployedJars.NONE);
-        int second = hasJars ? in.readInt() : first;
-        onEra.accept(second == NEW_ERA);
-        int number = second == NEW_ERA ? in.readInt() : second;
+        // Two optional parts precede the format number. Each starts with a number that no format has.
+        int number = in.readInt();
+        if (number == DeployedJars.SNAPSHOT_FORMAT) {
+            onJars.accept(DeployedJars.readFrom(in));
+            number = in.readInt();
+        } else {
+            onJars.accept(DeployedJars.NONE);
+        }
+        boolean isEraNew = number == NEW_ERA;
+        onEra.accept(isEraNew);
+        if (isEraNew) {
+            number = in.readInt();
+        }
         for (SnapshotFormat format : values()) {
             if (format.number == number) {
                 return format;
