@@ -34,10 +34,13 @@ final class CallGate {
 
     /** Why the instance waits. */
     enum Reason {
+        /** The previous process ended in the call. */
         CRASHED,
+        /** The call exceeded a limit, and was undone. */
         ABORTED,
         /** The call was aborted despite the wider limits of a replay. */
         ABORTED_IN_REPLAY,
+        /** The call has an outcome, which the node withholds until the vote. */
         FINISHED
     }
 
@@ -57,7 +60,7 @@ final class CallGate {
     /** The crashes of the previous process whose call this instance has yet to reach. */
     private final List<LastCalls.Crash> crashes;
 
-    private long lastCrashPosition;
+    private final long lastCrashPosition;
     private volatile @Nullable Wait waiting;
 
     CallGate(Instance instance, EntryFeed feed, SlowCallStore slowCalls, LastCalls lastCalls) {
@@ -68,8 +71,10 @@ final class CallGate {
         this.slot = lastCalls.slot(instance.ordinal());
         this.crashes = new ArrayList<>(lastCalls.crashes());
         crashes.removeIf(crash -> !crash.call().isSkippable());
-        crashes.forEach(crash ->
-                lastCrashPosition = Math.max(lastCrashPosition, crash.call().position()));
+        this.lastCrashPosition = crashes.stream()
+                .mapToLong(crash -> crash.call().position())
+                .max()
+                .orElse(0);
     }
 
     @Nullable
@@ -86,7 +91,8 @@ final class CallGate {
 
     /** Precedes the first attempt, and returns whether the group has failed the call. */
     boolean beforeCall(MachineCall call) {
-        if (skipOf(call) == null && takeCrash(call)) {
+        boolean isHeldBack = skipOf(call) == null && takeCrash(call);
+        if (isHeldBack) {
             Fault fault = Fault.crashed(call);
             instance.faults().set(fault);
             LOG.error(
@@ -103,7 +109,7 @@ final class CallGate {
     private boolean takeCrash(MachineCall call) {
         boolean isService = !instance.provider().callTimeLimit().isZero();
         return crashes.removeIf(
-                crash -> crash.call().equals(call) && (crash.isRepeated() || crash.isSuspect() && isService));
+                crash -> crash.call().equals(call) && (crash.isRepeated() || (crash.isSuspect() && isService)));
     }
 
     /** Returns whether the group has failed the call, or false if it is to be attempted again. */
@@ -156,6 +162,7 @@ final class CallGate {
                 if (skipOf(call) != null || isTruncated(call) || instance.isEnded()) {
                     throw new GivenUp();
                 }
+                // An operator's hold suspends the timeout, until the skip is final or cancelled.
                 boolean isHeld = feed.skips().find(call.term(), call.position()) != null;
                 boolean isOverdue = System.nanoTime() - startNanos > timeoutNanos && !isHeld;
                 if (slowCalls.stageOf(call) == SlowCallStore.Stage.KEPT || isOverdue || isQuarantinedIn(wait)) {

@@ -37,11 +37,14 @@ final class CallMarker implements MachineCall.Listener {
             @Nullable CompletableFuture<?> task,
             @Nullable RunningQuery query) {}
 
+    /** What another thread is doing with the current call. */
     private enum Claim {
         NONE,
         /** The call is being aborted, so the thread must not start another one. */
         ABORTING,
+        /** Another thread wants to abandon the call. Whichever of the two threads changes this state first wins. */
         ASKED,
+        /** The call is abandoned. This state is final. */
         TAKEN
     }
 
@@ -140,7 +143,8 @@ final class CallMarker implements MachineCall.Listener {
             while (claim.get() == Claim.ABORTING) {
                 Thread.onSpinWait();
             }
-            if (claim.compareAndExchange(Claim.ASKED, Claim.NONE) == Claim.TAKEN) {
+            Claim found = claim.compareAndExchange(Claim.ASKED, Claim.NONE); // declines a request that is still open
+            if (found == Claim.TAKEN) {
                 throw new Abandoned();
             }
         }
@@ -149,18 +153,22 @@ final class CallMarker implements MachineCall.Listener {
 
     /** Ends the call that an exception has cut short, if there is one, and returns its kind. */
     MachineCall.Kind unwind() {
-        if (edges.getPlain() % 2 == 0) {
+        if (!isInCall(edges.getPlain())) {
             return MachineCall.Kind.CALL;
         }
         leave();
         return kind;
     }
 
+    private static boolean isInCall(long edgeCount) {
+        return edgeCount % 2 != 0;
+    }
+
     /** Returns the call in progress, or null. */
     @Nullable
     Sample sample() {
         long number = edges.get();
-        if (number % 2 == 0) {
+        if (!isInCall(number)) {
             return null;
         }
         Sample sample = new Sample(this, number, replica().call(kind), task, query);
@@ -176,7 +184,9 @@ final class CallMarker implements MachineCall.Listener {
     boolean tryAbandon(Sample sample) {
         claim.set(Claim.ASKED);
         fence(); // afterwards, either the thread's exit is visible here, or the claim is visible to its exit
-        return claim.compareAndSet(Claim.ASKED, isIn(sample) ? Claim.TAKEN : Claim.NONE) && claim.get() == Claim.TAKEN;
+        boolean isStillInCall = isIn(sample);
+        boolean wasFirst = claim.compareAndSet(Claim.ASKED, isStillInCall ? Claim.TAKEN : Claim.NONE);
+        return isStillInCall && wasFirst;
     }
 
     /** Asks the state machine to abort this call, and never a later one. */

@@ -111,7 +111,7 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
         List<String> remote = String.valueOf(cause.getMessage())
                 .lines()
                 .filter(FRAME.asMatchPredicate())
-                .map(line -> line.substring(4))
+                .map(line -> line.substring("\tat ".length()))
                 .toList();
         Stream<String> frames =
                 remote.isEmpty() ? Arrays.stream(cause.getStackTrace()).map(String::valueOf) : remote.stream();
@@ -138,13 +138,15 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
                 .setTerm(call.term())
                 .setIndex(call.index())
                 .setPosition(call.position())
-                .setCause(
-                        kind == Kind.STALLED || kind == Kind.CRASHED
-                                ? ""
-                                : cause.getClass().getName())
+                .setCause(hasException() ? cause.getClass().getName() : "")
                 .addAllStack(stack())
                 .setDescription(toString())
                 .build();
+    }
+
+    /** Whether the cause was thrown, and is not just a carrier for a stack. */
+    private boolean hasException() {
+        return kind != Kind.STALLED && kind != Kind.CRASHED;
     }
 
     private static String lowerCase(Enum<?> constant) {

@@ -52,10 +52,9 @@ public final class Instance implements Runnable {
     /** How long shutdown waits for a restore, which normally ends at its next read and has nothing to save. */
     private static final long STOP_RESTORE_MILLIS = 500;
 
-    /** A task that uses the replica between two entries. */
+    /** A task that uses the replica between two entries, on the instance's thread. */
     @FunctionalInterface
     public interface Task<T> {
-        /** Runs on the instance's thread. */
         T run(Replica replica) throws Exception;
     }
 

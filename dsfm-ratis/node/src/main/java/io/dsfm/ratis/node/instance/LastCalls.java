@@ -34,13 +34,22 @@ public final class LastCalls {
     private static final int PID = COMPLETE_AFTER + 8;
     private static final int START_MILLIS = PID + 8;
 
-    // A slot. A call is its term, index, position and sequence. A query has its digest in place of the position.
+    // A call, after its term. A query has its digest in place of the position.
+    private static final int INDEX = 8;
+    private static final int POSITION = 16;
+    private static final int SEQUENCE = 24;
+
+    // A slot: its state, three calls and a flag.
     private static final int STATE = 0;
     private static final int CURRENT = 8;
     private static final int FINISHED = 40;
     private static final int CRASHED_BEFORE = 72;
     private static final int IS_SUSPECT = 104;
 
+    /** In place of the index after which the record is complete, from a reboot until the node has the leader's log. */
+    private static final long NOT_CAUGHT_UP = Long.MAX_VALUE;
+
+    // A slot's states.
     private static final long IDLE = 0;
     private static final long INPUT = 1;
     private static final long TIMER = 2;
@@ -85,10 +94,11 @@ public final class LastCalls {
         /** The call that was entered last has an output. A replay of an earlier call changes nothing. */
         void onFinished() {
             long term = bytes.getLong(CURRENT);
-            long position = bytes.getLong(CURRENT + 16);
+            long position = bytes.getLong(CURRENT + POSITION);
             long lastTerm = bytes.getLong(FINISHED);
-            if (term > lastTerm || term == lastTerm && position > bytes.getLong(FINISHED + 16)) {
-                put(FINISHED, term, bytes.getLong(CURRENT + 8), position, bytes.getLong(CURRENT + 24));
+            boolean isFurther = term > lastTerm || (term == lastTerm && position > bytes.getLong(FINISHED + POSITION));
+            if (isFurther) {
+                put(FINISHED, term, bytes.getLong(CURRENT + INDEX), position, bytes.getLong(CURRENT + SEQUENCE));
             }
         }
 
@@ -104,14 +114,18 @@ public final class LastCalls {
         /** Writes the term first, so that a crash in between overstates how far the instance came. */
         private void put(int at, long term, long index, long position, long sequence) {
             bytes.putLong(at, term);
-            bytes.putLong(at + 8, index);
-            bytes.putLong(at + 16, position);
-            bytes.putLong(at + 24, sequence);
+            bytes.putLong(at + INDEX, index);
+            bytes.putLong(at + POSITION, position);
+            bytes.putLong(at + SEQUENCE, sequence);
         }
 
         private MachineCall call(MachineCall.Kind kind, int at) {
             return new MachineCall(
-                    kind, bytes.getLong(at), bytes.getLong(at + 8), bytes.getLong(at + 16), bytes.getLong(at + 24));
+                    kind,
+                    bytes.getLong(at),
+                    bytes.getLong(at + INDEX),
+                    bytes.getLong(at + POSITION),
+                    bytes.getLong(at + SEQUENCE));
         }
 
         /** Returns the call in which the previous process ended, and remembers it for the next process. */
@@ -120,15 +134,20 @@ public final class LastCalls {
             if (state == IDLE) {
                 return null;
             }
-            MachineCall.Kind kind = state == INPUT
-                    ? MachineCall.Kind.INPUT
-                    : state == TIMER ? MachineCall.Kind.TIMER : MachineCall.Kind.QUERY;
+            MachineCall.Kind kind = kindOf(state);
             MachineCall call = call(kind, CURRENT);
-            Crash crash = new Crash(
-                    call, call.equals(call(kind, CRASHED_BEFORE)), hasReport || bytes.getLong(IS_SUSPECT) != 0);
+            boolean isRepeated = call.equals(call(kind, CRASHED_BEFORE));
+            boolean isSuspect = hasReport || bytes.getLong(IS_SUSPECT) != 0;
             put(CRASHED_BEFORE, call.term(), call.index(), call.position(), call.sequence());
             onIdle();
-            return crash;
+            return new Crash(call, isRepeated, isSuspect);
+        }
+
+        private static MachineCall.Kind kindOf(long state) {
+            if (state == INPUT) {
+                return MachineCall.Kind.INPUT;
+            }
+            return state == TIMER ? MachineCall.Kind.TIMER : MachineCall.Kind.QUERY;
         }
     }
 
@@ -166,7 +185,7 @@ public final class LastCalls {
     private void takeOver(byte[] bootId) {
         byte[] boot = Arrays.copyOf(bootId, BOOT_BYTES);
         if (bootId.length == 0 || !file.slice(0, BOOT_BYTES).equals(ByteBuffer.wrap(boot))) {
-            file.putLong(COMPLETE_AFTER, Long.MAX_VALUE);
+            file.putLong(COMPLETE_AFTER, NOT_CAUGHT_UP);
             file.put(0, boot);
         }
         boolean hasReport = new CrashReport(file.getLong(PID), file.getLong(START_MILLIS)).exists();
@@ -204,7 +223,7 @@ public final class LastCalls {
 
     /** The node has the leader's log up to this index. No later entry can date from before this record began. */
     public void onCaughtUp(long lastIndex) {
-        if (file.getLong(COMPLETE_AFTER) == Long.MAX_VALUE) {
+        if (file.getLong(COMPLETE_AFTER) == NOT_CAUGHT_UP) {
             file.putLong(COMPLETE_AFTER, lastIndex);
         }
     }

@@ -55,7 +55,9 @@ final class LimitWatch {
         }
 
         private void reach(Standing reached) {
-            standing = reached.compareTo(standing) > 0 ? reached : standing;
+            if (reached.compareTo(standing) > 0) {
+                standing = reached;
+            }
         }
     }
 
@@ -133,14 +135,24 @@ final class LimitWatch {
         }
     }
 
-    /** A failure of the storage is not the call's fault, unless the call has left it no memory or stack. */
     private static boolean hasStoppedInstance(Fault fault) {
-        boolean isOfStorage = fault.cause() instanceof IOError;
-        for (Throwable cause = fault.cause(); cause != null && isOfStorage; cause = cause.getCause()) {
-            isOfStorage = !(cause instanceof VirtualMachineError);
+        if (!fault.call().isSkippable()) {
+            return false;
         }
-        return fault.call().isSkippable()
-                && (fault.kind() == Fault.Kind.LOST || fault.kind() == Fault.Kind.THREW && !isOfStorage);
+        return fault.kind() == Fault.Kind.LOST || (fault.kind() == Fault.Kind.THREW && !isOfStorage(fault.cause()));
+    }
+
+    /** A failure of the storage is not the call's fault, unless the call has left it no memory or stack. */
+    private static boolean isOfStorage(Throwable failure) {
+        if (!(failure instanceof IOError)) {
+            return false;
+        }
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof VirtualMachineError) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** A host process that is lost once may just have been killed, and is replaced in any case. */
@@ -180,7 +192,7 @@ final class LimitWatch {
             failures.add(new Failure(watched.method, watched.inputDigest, nowNanos));
         }
         boolean isPassed = instance.progress().position() >= call.position()
-                || sample != null && sample.call().position() > call.position();
+                || (sample != null && sample.call().position() > call.position());
         if (skip != null || isPassed || gate.isTruncated(call)) {
             watched = null;
         }
@@ -201,6 +213,7 @@ final class LimitWatch {
         return instance.provider().callTimeLimit().toNanos();
     }
 
+    /** Returns the reduced limit if the same request has failed recently, or its method has done so repeatedly. */
     private long limitNanosOf(Watched call) {
         long recent = failures.stream()
                 .filter(failure -> failure.method.equals(call.method))

@@ -35,10 +35,13 @@ final class OutcomeWriter {
         return new OutcomeListener() {
             @Override
             public void onResult(ResultRun start, long position) {
-                if (!quarantine.isRebuilding()) {
-                    while (!queue.offer(start, position) && !instance.isEnded()) {
-                        awaitRoom();
-                    }
+                if (quarantine.isRebuilding()) {
+                    return;
+                }
+                boolean isQueued = queue.offer(start, position);
+                while (!isQueued && !instance.isEnded()) {
+                    awaitRoom();
+                    isQueued = queue.offer(start, position);
                 }
             }
 
@@ -67,15 +70,19 @@ final class OutcomeWriter {
         }
     }
 
+    /** Queues an outcome or a marker, unless the instance is rebuilding. */
     void pass(Object element) {
         if (!quarantine.isRebuilding()) {
             append(element);
         }
     }
 
+    /** Queues an outcome or a marker, even during a rebuild. */
     void append(Object element) {
-        while (!queue.offer(element) && !instance.isEnded()) {
+        boolean isQueued = queue.offer(element);
+        while (!isQueued && !instance.isEnded()) {
             awaitRoom();
+            isQueued = queue.offer(element);
         }
     }
 

@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
 public final class QueryWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
+    /** The share of {@code arbiter.stall} that a query may take. */
+    private static final int STALL_TENTHS = 7;
+
     /** A short {@code arbiter.stall} is meant for inputs, and must not fail a scan. */
     private static final long QUERY_NANOS_MIN = TimeUnit.SECONDS.toNanos(7);
 
@@ -70,7 +73,7 @@ public final class QueryWatch {
 
     /** A host process is killed after {@code arbiter.stall} in any case, so its query must be abandoned before that. */
     private long deadlineNanos(long limitNanos) {
-        long nanos = stallNanos / 10 * 7;
+        long nanos = stallNanos / 10 * STALL_TENTHS;
         return isInProcess() ? Math.max(Math.max(QUERY_NANOS_MIN, limitNanos), nanos) : nanos;
     }
 

@@ -76,7 +76,10 @@ public final class StallWatch {
             onFatal(sample);
             return; // a stack trace would block now
         }
-        if (sample != null && sample.marker().replica().machine().watchCall()) {
+        // This also makes a service check the call's memory, and abort the call if necessary.
+        boolean isAborting =
+                sample != null && sample.marker().replica().machine().watchCall();
+        if (isAborting) {
             onAborting(sample, nowNanos);
         }
         limits.tick(sample, watchedNanos, nowNanos);
@@ -136,7 +139,8 @@ public final class StallWatch {
         }
         boolean isOverdue = watchedNanos >= stallNanos || isOverLimit(call);
         boolean isLeftBehind = isOverdue && canAbort(call) && instance.state() == InstanceState.QUARANTINED;
-        if (gate.skipOf(call) != null || isOverdue && gate.isTruncated(call)) {
+        boolean isObsolete = gate.skipOf(call) != null || (isOverdue && gate.isTruncated(call));
+        if (isObsolete) {
             end(sample);
         } else if (isLeftBehind) {
             abort(sample);
@@ -155,7 +159,8 @@ public final class StallWatch {
         if (canAbort(sample.call())) {
             abort(sample);
             // A call that has had little time has little to undo.
-            if (watchedNanos - abortedNanos < Math.min(ABORT_NANOS, Math.max(RUNAWAY_NANOS, abortedNanos))) {
+            long undoNanosMax = Math.min(ABORT_NANOS, Math.max(RUNAWAY_NANOS, abortedNanos));
+            if (watchedNanos - abortedNanos < undoNanosMax) {
                 return;
             }
         }
@@ -188,9 +193,7 @@ public final class StallWatch {
             return;
         }
         MachineCall call = fault.call();
-        boolean isOver = fault.kind() == Fault.Kind.STALLED && !call.isSkippable()
-                ? sample == null || !isReported
-                : instance.progress().index() >= call.index() && instance.state() != InstanceState.STOPPED;
+        boolean isOver = isOver(fault, sample);
         if (gate.skipOf(call) != null || gate.isTruncated(call)) {
             instance.allowAnySnapshot();
             instance.faults().clear(fault);
@@ -198,6 +201,14 @@ public final class StallWatch {
             LOG.info("instance is no longer stuck: instance={}, it had {}", instance, fault);
             instance.faults().clear(fault);
         }
+    }
+
+    private boolean isOver(Fault fault, CallMarker.@Nullable Sample sample) {
+        if (fault.kind() == Fault.Kind.STALLED && !fault.call().isSkippable()) {
+            // A call such as a query leaves no progress behind. It is over when the reported call is no longer sampled.
+            return sample == null || !isReported;
+        }
+        return instance.progress().index() >= fault.call().index() && instance.state() != InstanceState.STOPPED;
     }
 
     private void report(CallMarker.Sample sample) {

@@ -78,7 +78,7 @@ public final class LimitAgent {
     /** Takes the next steps, if there are any. Only the tick thread calls this. */
     public void tick() {
         boolean hasWork = troubles().findAny().isPresent() || slowCalls.hasWithheld();
-        if (hasWork && feed.isOpen() && turn.isDone() && !executor.isShutdown()) {
+        if (hasWork && canTakeTurn()) {
             turn = CompletableFuture.runAsync(this::takeTurn, executor).exceptionally(failure -> {
                 warning.log(
                         LOG, Level.WARN, "turn", "cannot take part in the vote on a slow call, will retry: " + failure);
@@ -94,7 +94,8 @@ public final class LimitAgent {
                     if (!feed.isOpen() || !peers.canVote()) {
                         throw new IllegalStateException("this node cannot vote on a call yet");
                     }
-                    return join(call) ? report(call) : new Report(settledStanding(call), Vote.NONE, Set.of());
+                    boolean isWithheld = join(call);
+                    return isWithheld ? report(call) : new Report(settledStanding(call), Vote.NONE, Set.of());
                 },
                 executor);
     }
@@ -103,6 +104,10 @@ public final class LimitAgent {
     public void close() throws InterruptedException {
         executor.shutdown();
         executor.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private boolean canTakeTurn() {
+        return feed.isOpen() && turn.isDone() && !executor.isShutdown();
     }
 
     private Stream<Trouble> troubles() {
@@ -123,7 +128,13 @@ public final class LimitAgent {
     /** A low-level state machine gets no vote. It only must not wait at a call that has a result. */
     private void onTrouble(Instance instance, MachineCall call) {
         boolean hasVote = !instance.provider().callTimeLimit().isZero() && peers.canVote();
-        boolean isKept = hasVote ? !join(call) && settledStanding(call) == Standing.KEPT : hasResult(call);
+        boolean isKept;
+        if (hasVote) {
+            boolean isWithheld = join(call);
+            isKept = !isWithheld && settledStanding(call) == Standing.KEPT;
+        } else {
+            isKept = hasResult(call);
+        }
         if (isKept) {
             slowCalls.advance(call, Stage.KEPT);
         }
@@ -134,9 +145,10 @@ public final class LimitAgent {
         if (isSkipped(call) || isOverwritten(call)) {
             return false;
         }
-        return slowCalls.stageOf(call) == null
-                ? slowCalls.tryWithhold(call, this::hasResult)
-                : slowCalls.isWithheld(call);
+        if (slowCalls.stageOf(call) != null) {
+            return slowCalls.isWithheld(call);
+        }
+        return slowCalls.tryWithhold(call, this::hasResult);
     }
 
     private Standing settledStanding(MachineCall call) {
@@ -173,18 +185,22 @@ public final class LimitAgent {
         if (choice == Vote.NONE) {
             return;
         }
-        // A checkpoint may have arrived since this node joined, from a leader that is gone now.
-        if (choice == Vote.KEEP
-                || !hasOtherEntry(call) && !traces.findReleased(call).isEmpty()) {
+        if (choice == Vote.KEEP || isKnownReleased(call)) {
             slowCalls.advance(call, Stage.VOTED_KEEP);
         } else {
             skips.voteToFail(call);
         }
     }
 
+    /** A checkpoint may have arrived since this node joined, from a leader that is gone now. */
+    private boolean isKnownReleased(MachineCall call) {
+        return !hasOtherEntry(call) && !traces.findReleased(call).isEmpty();
+    }
+
     /** A report stays valid if its sender fails afterwards, because its promise and its vote are durable. */
     private void ask(String member, MachineCall call, Poll poll) {
-        if (!member.equals(peers.self()) && poll.asked.add(member)) {
+        if (!member.equals(peers.self()) && !poll.asked.contains(member)) {
+            poll.asked.add(member);
             CompletableFuture<?> unused = peers.ask(member, call).whenComplete((report, failure) -> {
                 if (failure == null) {
                     poll.reports.put(member, report);

@@ -43,6 +43,7 @@ record Queries(
 
     /** Queries the most advanced trusted instance through {@code reader}, and completes {@code reply} with its answer. */
     void ask(byte[] query, BiFunction<Instance, Replica, byte[]> reader, CompletableFuture<byte[]> reply) {
+        // If every instance bans the query, one is asked anyway, and gives the reason.
         Instance allowed = furthest(each -> bans.refusal(each, query) == null);
         Instance asked = allowed == null ? furthest(each -> true) : allowed;
         if (asked == null) {
@@ -68,6 +69,7 @@ record Queries(
                 .whenComplete((index, failure) -> {
                     if (failure instanceof AbandonedQueryException abandoned) {
                         bans.onAbandoned(asked, query, abandoned::isRunning);
+                        // BUSY makes the client retry, which helps only if a variant without the ban is left.
                         boolean hasOtherVariant = instances.stream()
                                 .anyMatch(each -> each.isTrusted() && bans.refusal(each, query) == null);
                         Throwable refused = new RefusedException(

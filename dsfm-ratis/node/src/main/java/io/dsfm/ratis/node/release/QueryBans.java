@@ -56,7 +56,8 @@ public final class QueryBans {
     /** Bans a query that has lost a host process twice in a row. Once, the process may just have been killed. */
     void onLost(Instance instance, byte[] query) {
         long digest = digestOf(instance, query);
-        if (lastLost.getAndSet(digest) == digest) {
+        long lostBefore = lastLost.getAndSet(digest);
+        if (lostBefore == digest) {
             onAbandoned(instance, query, () -> false);
         }
     }

@@ -32,9 +32,10 @@ public record ResultTraces(
     /** Like {@link #find}, but ignores an outcome of this node that may not have been released. */
     String findReleased(MachineCall call) {
         Watermark released = watermark.get();
-        if (snapshotIndex.getAsLong() >= call.index()
-                || execution.stream().newest() >= call.sequence()
-                || released.index() >= call.index() && released.sequence() >= call.sequence()) {
+        boolean isStored =
+                snapshotIndex.getAsLong() >= call.index() || execution.stream().newest() >= call.sequence();
+        boolean isBelowWatermark = released.index() >= call.index() && released.sequence() >= call.sequence();
+        if (isStored || isBelowWatermark) {
             return "it knows that a result with this sequence was released";
         }
         return hasCheckpoint(call) ? "its log records that a result with this sequence was released" : "";

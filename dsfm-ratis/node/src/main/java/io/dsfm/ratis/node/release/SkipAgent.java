@@ -191,15 +191,18 @@ public final class SkipAgent {
             return "it has voted to fail the input, so the group needs no operator";
         }
         // An instance that is replaying may have finished the input, and released its result, before a crash.
-        if (stored.find(input.term(), input.position()) == null
-                && feed.termAt(input.index()) == input.term()
-                && execution.instances().stream()
-                        .anyMatch(each -> each.isTrusted() && each.faults().current() == null)) {
+        boolean isHeld = stored.find(input.term(), input.position()) != null;
+        if (!isHeld && feed.termAt(input.index()) == input.term() && hasRunningInstance()) {
             throw new RefusedException(
                     RefusalReason.BUSY,
                     "an instance may still finish the input; repeat the command when 'dsfm status' shows it as stuck");
         }
         return "";
+    }
+
+    private boolean hasRunningInstance() {
+        return execution.instances().stream()
+                .anyMatch(each -> each.isTrusted() && each.faults().current() == null);
     }
 
     private static MachineCall callOf(Skip input) {

@@ -54,16 +54,17 @@ public final class FlushDelay {
         long startNanos = System.nanoTime();
         waiting = Thread.currentThread();
         long restNanos = pauseNanos;
-        while (restNanos > 0
-                && !isEnded
-                && awaitedTerm.get() == NONE_AWAITED
-                && urgentIndex <= flushedIndex
-                && !Thread.currentThread().isInterrupted()) {
+        while (restNanos > 0 && mayDelay() && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(this, restNanos);
             restNanos = pauseNanos - (System.nanoTime() - startNanos);
         }
         waiting = null;
         flushedIndex = writtenIndex;
+    }
+
+    /** Whether nothing waits for the next flush. */
+    private boolean mayDelay() {
+        return !isEnded && awaitedTerm.get() == NONE_AWAITED && urgentIndex <= flushedIndex;
     }
 
     /** Suspends the pause until an entry of the new leader's {@code term} is committed. */
