@@ -31,10 +31,11 @@ final class HostWatch {
 
     synchronized void check(Duration limit) {
         StateMachine running = machine;
-        if (running == null || running.watchCall()) {
+        if (running == null) {
             return;
         }
-        if (isInQuery && System.nanoTime() - queryStartNanos > limit.toNanos()) {
+        boolean isAborting = running.watchCall(); // aborts a call that is filling the heap
+        if (!isAborting && isInQuery && System.nanoTime() - queryStartNanos > limit.toNanos()) {
             running.abortCall();
         }
     }

@@ -24,12 +24,13 @@ final class MemoryLink implements Link {
     private static final long NODE_SPIN_NANOS = 50_000;
 
     private static final int FEW_CORES = 2;
+    private static final long FEW_CORES_SPIN_NANOS = 5_000;
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     /**
      * The host spins less on a small machine, since more work may not come and other threads need the core. With one
      * core, as for a shadow, it blocks immediately: on a busy machine, each yield would cost it a whole time slice.
      */
-    private static final long HOST_SPIN_NANOS = CORES > FEW_CORES ? NODE_SPIN_NANOS : CORES > 1 ? 5_000 : 0;
+    private static final long HOST_SPIN_NANOS = hostSpinNanos();
 
     private static final int SPINS_PER_CLOCK_READ = 32;
 
@@ -64,11 +65,18 @@ final class MemoryLink implements Link {
     /** Creates the node's end, which accepts messages of up to {@code lengthMax} bytes. */
     static MemoryLink ofNode(
             SharedMemory memory, InputStream wakes, OutputStream waker, int lengthMax, boolean shouldSpin) {
-        return new MemoryLink(memory, true, wakes, waker, shouldSpin ? NODE_SPIN_NANOS : 0, lengthMax);
+        return new MemoryLink(memory, /* isNode= */ true, wakes, waker, shouldSpin ? NODE_SPIN_NANOS : 0, lengthMax);
     }
 
     static MemoryLink ofProcess(SharedMemory memory, InputStream wakes, OutputStream waker) {
-        return new MemoryLink(memory, false, wakes, waker, HOST_SPIN_NANOS, Integer.MAX_VALUE);
+        return new MemoryLink(memory, /* isNode= */ false, wakes, waker, HOST_SPIN_NANOS, Integer.MAX_VALUE);
+    }
+
+    private static long hostSpinNanos() {
+        if (CORES > FEW_CORES) {
+            return NODE_SPIN_NANOS;
+        }
+        return CORES > 1 ? FEW_CORES_SPIN_NANOS : 0;
     }
 
     @Override

@@ -129,7 +129,7 @@ public final class Readiness implements Runnable {
                 && System.nanoTime() - releasingNanos > catchUp.tolerance().toNanos()) {
             return new Verdict(false, "inputs are pending but no results are released: " + leaderProblem());
         }
-        String role = log.isLeader() ? "leader" : leader == null ? "follower" : "follower of " + leader;
+        String role = role(leader);
         role += local.api == null ? "" : "; API port at " + local.api.address();
         boolean isLagging = leader == null || catchUp.lagNanos() > LocalHealth.PROBE_NANOS;
         return new Verdict(true, isLagging ? role + "; transient: " + lag(leader) : role);
@@ -150,6 +150,13 @@ public final class Readiness implements Runnable {
             case STOPPING, STOPPED -> "shutting down";
             default -> null;
         };
+    }
+
+    private String role(@Nullable String leader) {
+        if (log.isLeader()) {
+            return "leader";
+        }
+        return leader == null ? "follower" : "follower of " + leader;
     }
 
     private String lag(@Nullable String leader) {

@@ -36,10 +36,7 @@ public final class PermissionCheck {
 
     private static void require(NodeConfig config, Path path) throws ConfigException, IOException {
         boolean isDirectory = Files.isDirectory(path, NOFOLLOW_LINKS);
-        boolean isUsable = Files.isReadable(path)
-                && (isDirectory
-                        ? Files.isExecutable(path) && Files.isWritable(path)
-                        : !WRITTEN.matcher(path.getFileName().toString()).matches() || Files.isWritable(path));
+        boolean isUsable = hasPermission(path, isDirectory);
         // A file system's lost+found is readable only by root, and a file may have been deleted concurrently.
         if (!isUsable && !path.endsWith("lost+found") && Files.exists(path, NOFOLLOW_LINKS)) {
             throw refused(config, path);
@@ -49,6 +46,17 @@ public final class PermissionCheck {
                 require(config, entry);
             }
         }
+    }
+
+    private static boolean hasPermission(Path path, boolean isDirectory) {
+        if (!Files.isReadable(path)) {
+            return false;
+        }
+        if (isDirectory) {
+            return Files.isExecutable(path) && Files.isWritable(path);
+        }
+        boolean isWritten = WRITTEN.matcher(path.getFileName().toString()).matches();
+        return !isWritten || Files.isWritable(path);
     }
 
     private static ConfigException refused(NodeConfig config, Path path) {

@@ -56,6 +56,8 @@ public final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final String GROUP = "warm-up";
     private static final int NODES = 3;
+    private static final int ROUNDS_MAX = 2 * NODES;
+    private static final int TRANSFER_TRIES_MAX = 3 * NODES;
     /** Another process may take a port before the node binds it, for example another node that is warming up. */
     private static final int PORT_TRIES = 3;
 
@@ -252,10 +254,12 @@ public final class WarmUp {
                 GroupClient.connect(new ClientOptions(addresses, GROUP, 1, INPUTS_PER_ROUND, TIMEOUT).with(client()))) {
             client.ready().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             int rounds = 0;
-            int tries = 0;
-            while (rounds < NODES * 2 && tries++ < NODES * 3 && (rounds < NODES || isInTime())) {
+            for (int tries = 0; tries < TRANSFER_TRIES_MAX && needsRound(rounds); tries++) {
                 await(submit(client, INPUTS_PER_ROUND));
-                rounds += transferLeadership() ? 1 : 0;
+                boolean isTransferred = transferLeadership();
+                if (isTransferred) {
+                    rounds++;
+                }
             }
             sendLoad(client);
             LinkChurn churn = new LinkChurn(GROUP, addresses, client());
@@ -295,6 +299,11 @@ public final class WarmUp {
         for (int i = 0; i < inputs; i++) {
             await(submit(client, 1));
         }
+    }
+
+    /** Every node leads once, and a second time if the time limit allows. */
+    private boolean needsRound(int rounds) {
+        return rounds < NODES || (rounds < ROUNDS_MAX && isInTime());
     }
 
     private static List<CompletableFuture<Result>> submit(GroupClient client, int inputs) {

@@ -112,7 +112,8 @@ public final class KeyFile implements KeyStorage {
         RandomAccessFile file = open().writing;
         file.seek((long) slot * chunkBytes());
         file.write(content);
-        if (++written % CHUNKS_PER_FSYNC == 0) {
+        written++;
+        if (written % CHUNKS_PER_FSYNC == 0) {
             file.getFD().sync();
         }
     }
@@ -168,7 +169,8 @@ public final class KeyFile implements KeyStorage {
                 writeSlot(slot, bytes);
                 bytes = null;
             } catch (IOException e) {
-                if (++failedChunks == FAILED_CHUNKS_MAX) {
+                failedChunks++;
+                if (failedChunks == FAILED_CHUNKS_MAX) {
                     failure = e;
                 }
                 String text = "cannot write idempotency keys, keeping them on the heap: directory=" + directory;
@@ -207,7 +209,9 @@ public final class KeyFile implements KeyStorage {
             writer.execute(() -> {
                 usedSlots.clear(slot);
                 unerasedSlots.set(slot);
-                failedChunks -= bytes == null ? 0 : 1;
+                if (bytes != null) { // its write had failed
+                    failedChunks--;
+                }
             });
         }
     }

@@ -90,10 +90,10 @@ public final class StepwiseTruncation {
 
     /** A file without a name cannot be opened again, so the answer stays true. */
     private boolean isUnused() throws IOException {
-        if (FileTree.list(PROCESSES, "[0-9]*").stream()
-                        .mapToLong(this::unlinkedUsesBy)
-                        .sum()
-                != 1) {
+        long uses = FileTree.list(PROCESSES, "[0-9]*").stream()
+                .mapToLong(this::unlinkedUsesBy)
+                .sum();
+        if (uses != 1) { // the one is this object's channel
             return false;
         }
         try (FileLock lock = channel.tryLock()) {

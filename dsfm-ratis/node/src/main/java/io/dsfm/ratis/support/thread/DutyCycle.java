@@ -64,7 +64,8 @@ public final class DutyCycle {
         int seen = 1;
         do {
             while (work.getAsBoolean()) {
-                if (++steps == STEPS_MAX) {
+                steps++;
+                if (steps == STEPS_MAX) {
                     calls.set(0);
                     relief.run();
                     return;

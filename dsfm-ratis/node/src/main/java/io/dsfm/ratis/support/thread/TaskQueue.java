@@ -32,8 +32,11 @@ public final class TaskQueue {
             notDue.poll().task().run();
             done++;
         }
-        Waiting next;
-        while (done < TASKS_PER_TURN && (next = tasks.relaxedPoll()) != null) {
+        while (done < TASKS_PER_TURN) {
+            Waiting next = tasks.relaxedPoll();
+            if (next == null) {
+                break;
+            }
             if (next.index() > executedIndex) {
                 notDue.add(next);
             } else {

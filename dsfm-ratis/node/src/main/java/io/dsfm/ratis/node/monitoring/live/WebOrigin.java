@@ -30,11 +30,8 @@ record WebOrigin(String scheme, String host, String port) {
                 ? authority.lastIndexOf(':')
                 : authority.length();
         String host = authority.substring(0, hostEnd).toLowerCase(Locale.ROOT);
-        return new WebOrigin(
-                scheme,
-                LOOPBACK.contains(host) ? LOCALHOST : host,
-                hostEnd < authority.length()
-                        ? authority.substring(hostEnd + 1)
-                        : scheme.equals("https") ? "443" : "80");
+        String defaultPort = scheme.equals("https") ? "443" : "80";
+        String port = hostEnd < authority.length() ? authority.substring(hostEnd + 1) : defaultPort;
+        return new WebOrigin(scheme, LOOPBACK.contains(host) ? LOCALHOST : host, port);
     }
 }
