@@ -15,6 +15,11 @@ public final class Eras {
         return term / TERMS;
     }
 
+    /** Whether a restore or a forced recovery precedes this term. */
+    public static boolean followsLostHistory(long term) {
+        return of(term) > 0;
+    }
+
     /**
      * Returns a term in the next era. It grows with the time, so that two restores of one backup do not write different
      * entries with the same term and index.
