@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Upgrades the nodes of a ledger service from an earlier version to this build, under a {@link KeyedLoad}. In both mixed
- * groups, an old and a new node each lead, and the leader is killed.
+ * groups, an old and a new node each lead, and the leader is killed. Once the group is restored from a backup, it
+ * refuses the earlier version.
  *
  * <p>The earlier version is built from the Git history, so it has its own launcher and libraries. The service's jar keeps
  * that version's service library throughout, as a user's jar would.
@@ -68,10 +69,15 @@ final class ServiceRollingUpgradeIT {
                 project.stop(3);
                 restart(project, load, 3, current);
                 lead(project, load, 3);
+
+                project.stop(2);
+                restart(project, load, 2, earlier); // the group has used no new feature, so a node may go back
                 load.finish();
             }
             book.audit();
+            project.kill(2); // the backup must come from a new node
             assertIdsJumpAfterARestore(project, current);
+            assertRestoredGroupRefuses(project, earlier, current);
         }
     }
 
@@ -89,6 +95,28 @@ final class ServiceRollingUpgradeIT {
         assertThat(project.shell(dsfm + "submit --deadline 2m --config n1.yaml " + later)
                         .finish())
                 .containsPattern("timer\\D+\\d{16}");
+    }
+
+    /** The earlier version would execute the restored group's log without the jump of the ids. */
+    private static void assertRestoredGroupRefuses(LedgerProject project, Path earlier, Path current) throws Exception {
+        String dsfm = "DSFM_HOME='" + current + "' ./dsfm ";
+        String refusal = "feature level too low: node=n3, featureLevel=1, required=4; the group was restored";
+        project.start(3, earlier);
+
+        String status = dsfm + "status --config n1.yaml || true";
+        project.await(
+                "the status shows the refusal, as n3 sees it",
+                () -> project.shell(status).finish().contains("n1 rejects this node: " + refusal));
+        assertThat(project.shell(status).finish())
+                .containsPattern("n1 at \\S+ " + refusal)
+                .contains("node n3 has no data and does not vote");
+        assertThat(project.shell("grep -h WARN output*.log").finish()).containsPattern("(Accepted|Link).*" + refusal);
+
+        project.shell(dsfm + "member remove n3 --deadline 2m --config n1.yaml").finish();
+        String addresses = project.withFreePorts("--raft-address 127.0.0.1:7103 --client-address 127.0.0.1:8103");
+        assertThat(project.shell("! " + dsfm + "member add n3 " + addresses + " --deadline 2m --config n1.yaml")
+                        .finish())
+                .contains("the membership is unchanged", refusal);
     }
 
     private static void lead(LedgerProject project, KeyedLoad load, int node) throws Exception {

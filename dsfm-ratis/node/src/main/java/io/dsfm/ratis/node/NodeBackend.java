@@ -75,7 +75,7 @@ final class NodeBackend implements NodeService {
         directory = new MemberDirectory(
                 parts.config.network(), parts.members::all, parts.surroundings.network()::clientAddresses);
         sessions = new SessionRequests(
-                parts.log, parts.leadership, parts.inputPath, parts.execution, parts.keySupport, compatibility);
+                parts.log, parts.leadership, parts.inputPath, parts.execution, parts.features, compatibility);
         reads = new ReadRequests(
                 node, parts.log, parts.members, parts.leadership, parts.execution, peers.rivals, peers.staleness);
         tables = new TableViews(
@@ -123,15 +123,15 @@ final class NodeBackend implements NodeService {
 
     @Override
     public @Nullable String whyNoKeys() {
-        return parts.log.isLeaderReady() ? parts.keySupport.refusal() : null;
+        return parts.log.isLeaderReady() ? parts.features.refusalOfKeys() : null;
     }
 
     @Override
     public Refusal.@Nullable Builder refusalOfCallers() {
-        if (parts.jarAndCallerSupport.isSupported()) {
+        if (parts.features.supportsCallers()) {
             return null;
         }
-        String why = parts.log.isLeaderReady() ? parts.jarAndCallerSupport.refusal() : null;
+        String why = parts.log.isLeaderReady() ? parts.features.refusalOfCallers() : null;
         Refusal.Builder temporary = refusal().toBuilder();
         return why == null
                 ? temporary
@@ -322,7 +322,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<Activated> activate(int version, long jar) {
-        if (jar != DeployedJars.CONFIGURED && !parts.jarAndCallerSupport.isSupported()) {
+        if (jar != DeployedJars.CONFIGURED && !parts.features.supportsDeployedJars()) {
             return CompletableFuture.failedFuture(new RefusedException(
                     RefusalReason.FAILED,
                     "a member may run an earlier version of dsfm that cannot deploy: upgrade or remove it first"));

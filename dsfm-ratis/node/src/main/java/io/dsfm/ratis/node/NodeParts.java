@@ -38,7 +38,8 @@ import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.release.ResultPublisher;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
-import io.dsfm.ratis.node.request.KeySupport;
+import io.dsfm.ratis.node.request.GroupFeatures;
+import io.dsfm.ratis.node.request.UsedFeatures;
 import io.dsfm.ratis.node.request.input.ExecutionView;
 import io.dsfm.ratis.node.request.input.InputPath;
 import io.dsfm.ratis.node.request.input.LeaderInputs;
@@ -72,7 +73,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,7 +112,6 @@ final class NodeParts {
     final VersionChange versions;
     final JarProtocol jarPeers;
     final Deployment deployment;
-    final KeySupport jarAndCallerSupport;
     final LeaderLease lease;
     final PeerParts peers;
     final PeerEvents peerEvents;
@@ -120,7 +119,7 @@ final class NodeParts {
     final Leadership leadership;
     final InputPath inputPath;
     final Readiness readiness;
-    final KeySupport keySupport;
+    final GroupFeatures features;
     final CallerPolicy callers;
     final MethodWatch methods;
     final StopNotices stopNotices = new StopNotices();
@@ -130,11 +129,10 @@ final class NodeParts {
     private final Fatal fatal;
     private final SnapshotTransfers transfers;
     private final LogClock clock;
-    private final KeySupport compactKeySupport;
+    private final UsedFeatures usedFeatures;
     private final Housekeeping housekeeping;
     private final OldestData oldest;
     private final Eraser eraser;
-    private final KeySupport expirySupport;
 
     /** Set by {@link #start}. */
     volatile Shadows shadows = Shadows.NONE;
@@ -210,8 +208,14 @@ final class NodeParts {
                 surroundings.epochNanos(),
                 System::nanoTime,
                 () -> view.progress().timestampNanos());
-        keySupport = keySupport(1, () -> view.progress().keys().isUsed());
-        compactKeySupport = keySupport(2, () -> view.progress().keys().limits().isCompact());
+        usedFeatures = new UsedFeatures(
+                log::term,
+                calls.skips::stored,
+                () -> view.progress().keys(),
+                () -> builds.jars().lastIndex() > 0 || view.progress().hasSeenCaller(),
+                join::excludesLegacyNodes,
+                () -> view.progress().hasOwners());
+        features = new GroupFeatures(directory, surroundings.network(), peers.changes::othersAndNewcomer, usedFeatures);
         LeaderInputs leaderInputs = new LeaderInputs(
                 settings(), () -> keyLimits(view.progress().keys()), view, clock::now, System::nanoTime);
         inputPath = new InputPath(
@@ -222,7 +226,6 @@ final class NodeParts {
         housekeeping = new Housekeeping(execution, store, snapshots, leadership, peers.snapshotPolls::executedIndex);
         oldest = new OldestData(store, execution, clock::now);
         eraser = new Eraser(oldest, snapshots, log, this::expireReplies);
-        expirySupport = keySupport(4, () -> false);
         methods = new MethodWatch(this, builds, fatal);
         LocalHealth health =
                 new LocalHealth(execution, directory.toFile(), tls, config.api(), ports::isApiOpen, methods.guard);
@@ -232,8 +235,6 @@ final class NodeParts {
         jarPeers = new JarProtocol(builds.stored(), surroundings.network(), peers.changes::othersAndNewcomer);
         JarKeeper keeper = new JarKeeper(builds, execution, store, archive, jarPeers, log.reader());
         deployment = new Deployment(config, keeper, snapshots, peers.catchUp::isCaughtUp);
-        jarAndCallerSupport = keySupport(
-                3, () -> builds.jars().lastIndex() > 0 || view.progress().hasSeenCaller());
     }
 
     private ReleaseRules releaseRules(ReleaseLevel level) {
@@ -280,22 +281,12 @@ final class NodeParts {
         return new Execution(instances, feed, release, alarm, stream, leadLimit, flushes, isCommitted);
     }
 
-    private KeySupport keySupport(int version, BooleanSupplier isUsed) {
-        return new KeySupport(
-                stored.directory(),
-                version,
-                peers.changes::othersAndNewcomer,
-                surroundings.network()::keysVersion,
-                surroundings.network()::isConnected,
-                isUsed);
-    }
-
     /** A key may be repeated until its retention ends, and that response must then last as long as a session. */
     private void expireReplies() {
         Duration age =
                 config.sessions().timeout().plus(config.sessions().idempotency().retention());
         Input noOp = new Input.KeepAlive(0, 0, Owner.NONE);
-        inputPath.offer(expirySupport.isSupported() ? new Input.ExpireReplies(age.toNanos()) : noOp, null);
+        inputPath.offer(features.supportsReplyExpiry() ? new Input.ExpireReplies(age.toNanos()) : noOp, null);
         inputPath.signal();
     }
 
@@ -305,7 +296,7 @@ final class NodeParts {
                 keys.minRetention().toNanos(), keys.retention().toNanos(), keys.maxBytes(), keys.softMaxBytes(), true);
         KeyLimits older = limits.forOlderMembers();
         // An upgraded group keeps the older format while it suffices, so that the upgrade can be rolled back.
-        return usage.hasRoomUnder(older) || !compactKeySupport.isSupported() ? older : limits;
+        return usage.hasRoomUnder(older) || !features.supportsCompactKeys() ? older : limits;
     }
 
     private Settings settings() {
@@ -331,7 +322,8 @@ final class NodeParts {
                         config.application(),
                         () -> builds.handshakeVersion(join.identity(), versions.version()),
                         join::identity,
-                        peers.rivals));
+                        peers.rivals,
+                        usedFeatures::requirement));
         recovery.learn(stored.missing());
         var erasure = Optional.ofNullable(config.snapshots().erasure());
         erasure.ifPresent(limits -> execution.stream().limitAge(limits.results().toNanos()));
@@ -356,10 +348,7 @@ final class NodeParts {
 
         Runnable slowTasks = () -> {
             readiness.run();
-            keySupport.remember();
-            compactKeySupport.remember();
-            jarAndCallerSupport.remember();
-            erasure.ifPresent(limits -> expirySupport.remember());
+            features.remember(erasure.isPresent());
             if (!execution.isRestoring()) { // until then, the snapshot is unverified and no instance is trusted
                 versions.run();
                 Optional.ofNullable(surroundings.tls()).ifPresent(NodeTls::poll);

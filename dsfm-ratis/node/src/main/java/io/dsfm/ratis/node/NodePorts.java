@@ -177,7 +177,7 @@ final class NodePorts {
         return new LogCompatibility(
                 parts.join::excludesLegacyNodes,
                 () -> parts.members.others(parts.config.node()),
-                parts.surroundings.network()::isIntroduced,
+                parts.surroundings.network()::featureLevel,
                 () -> parts.execution.mostAdvanced().progress().hasOwners(),
                 // A node that has a snapshot never applies the first entry.
                 () -> parts.join.identity() == JoinState.NO_IDENTITY && parts.store.latest() == null);

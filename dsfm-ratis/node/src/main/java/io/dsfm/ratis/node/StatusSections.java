@@ -32,7 +32,8 @@ record StatusSections(NodeParts parts, LogCompatibility compatibility) {
                 .addAllWarnings(parts.join.warnings())
                 .addAllWarnings(tls == null ? List.of() : tls.warnings())
                 .addAllWarnings(parts.tokens.warnings())
-                .addAllWarnings(parts.peers.rivals.warnings());
+                .addAllWarnings(parts.peers.rivals.warnings())
+                .addAllWarnings(parts.peers.changes.featureWarnings());
     }
 
     private void clients(Status.Builder status) {

@@ -18,15 +18,6 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public interface PeerNetwork extends AutoCloseable {
 
-    /** The {@link #KEYS_VERSION} from which a node votes on slow calls, and knows every kind of skip. */
-    int LIMIT_VOTES = 5;
-
-    /**
-     * What this build reads: 1 is idempotency keys, 2 their compact form, 3 deployed jars and callers, 4 reply expiry, and 5
-     * {@link #LIMIT_VOTES}.
-     */
-    int KEYS_VERSION = LIMIT_VOTES;
-
     /** The random secret that this node tells only its peers, to prove itself on their client ports; empty for none. */
     default String secret() {
         return "";
@@ -40,25 +31,9 @@ public interface PeerNetwork extends AutoCloseable {
     /** Sets what this node declares in the handshake, if the network has one. Called before {@link #start}. */
     default void introduce(Introduction node) {}
 
-    /**
-     * Whether the node has sent an {@link Introduction} since this node started. Nodes of version 0.1 send none, and
-     * cannot read everything that later versions write to the log.
-     */
-    default boolean isIntroduced(String node) {
-        return true;
-    }
-
-    /**
-     * Whether the node supports membership changes, according to its last handshake. Empty if there has been no
-     * handshake since this node started.
-     */
-    default Optional<Boolean> knowsChanges(String node) {
-        return Optional.of(true);
-    }
-
-    /** Like {@link #knowsChanges}, for the node's {@link #KEYS_VERSION}. */
-    default Optional<Integer> keysVersion(String node) {
-        return Optional.of(KEYS_VERSION);
+    /** The feature level in the node's last accepted handshake; empty if there has been none since this node started. */
+    default Optional<FeatureLevel> featureLevel(String node) {
+        return Optional.of(FeatureLevel.LATEST);
     }
 
     /**
@@ -76,6 +51,11 @@ public interface PeerNetwork extends AutoCloseable {
 
     /** Why the node rejected this node's handshake; empty if it accepted it or is unreachable. */
     default String refusal(String node) {
+        return "";
+    }
+
+    /** Why this node refuses the node's feature level, and what to do about it; empty if it does not. */
+    default String featureRefusal(String node) {
         return "";
     }
 

@@ -1,8 +1,10 @@
 package io.dsfm.ratis.node.request;
 
+import io.dsfm.ratis.network.peer.FeatureLevel;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -13,19 +15,23 @@ import java.util.function.Supplier;
  *
  * @param excludesLegacyNodes whether the group was created without nodes of version 0.1
  * @param others the other members
- * @param isIntroduced whether a node is known to run a later version
+ * @param declared the feature level in a node's last handshake; empty if there was none since this node started
  * @param hasOwners whether the log already records the senders of inputs
  * @param awaitsGroupId whether the group is new, and its first entry with inputs is not applied yet
  */
 public record LogCompatibility(
         BooleanSupplier excludesLegacyNodes,
         Supplier<List<String>> others,
-        Predicate<String> isIntroduced,
+        Function<String, Optional<FeatureLevel>> declared,
         BooleanSupplier hasOwners,
         BooleanSupplier awaitsGroupId) {
 
     boolean supportsSessionClose() {
-        return excludesLegacyNodes.getAsBoolean() || others.get().stream().allMatch(isIntroduced);
+        return excludesLegacyNodes.getAsBoolean() || others.get().stream().allMatch(this::isKnownToSupportOwners);
+    }
+
+    private boolean isKnownToSupportOwners(String node) {
+        return declared.apply(node).filter(FeatureLevel::supportsOwners).isPresent();
     }
 
     /** Whether all members can read inputs that name the owner of their client id. */

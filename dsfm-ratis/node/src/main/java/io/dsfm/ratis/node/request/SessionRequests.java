@@ -26,7 +26,7 @@ public final class SessionRequests {
     private final Leadership leadership;
     private final InputPath inputPath;
     private final Execution execution;
-    private final KeySupport keySupport;
+    private final GroupFeatures features;
     private final LogCompatibility compatibility;
     private final OwnerCache owners = new OwnerCache();
 
@@ -35,13 +35,13 @@ public final class SessionRequests {
             Leadership leadership,
             InputPath inputPath,
             Execution execution,
-            KeySupport keySupport,
+            GroupFeatures features,
             LogCompatibility compatibility) {
         this.log = log;
         this.leadership = leadership;
         this.inputPath = inputPath;
         this.execution = execution;
-        this.keySupport = keySupport;
+        this.features = features;
         this.compatibility = compatibility;
     }
 
@@ -56,7 +56,7 @@ public final class SessionRequests {
 
     /** Returns the number of requests before the first that this leader cannot serve at the moment. */
     private int acceptable(Requests requests) {
-        boolean acceptsKeys = !requests.hasKeys() || keySupport.isSupported();
+        boolean acceptsKeys = !requests.hasKeys() || features.supportsKeys();
         if (acceptsKeys && leadership.accepts(ReleaseLevel.LOCAL)) { // then it accepts every level
             return requests.size();
         }

@@ -2,8 +2,12 @@ package io.dsfm.ratis.node.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.network.peer.FeatureLevel;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,7 +29,7 @@ final class LogCompatibilityTest {
         LogCompatibility readers = new LogCompatibility(
                 () -> excludesLegacyNodes,
                 () -> List.of("n2", "n3"),
-                Set.of(introduced.split(" "))::contains,
+                declaredBy(introduced),
                 () -> hasOwners,
                 () -> false);
 
@@ -38,13 +42,16 @@ final class LogCompatibilityTest {
     @CsvSource({"'n2', true", "'n2 n3', false"})
     void aNewGroupWaitsForItsIdOnlyIfAMemberIsUnknown(String introduced, boolean isPending) {
         LogCompatibility readers = new LogCompatibility(
-                () -> false,
-                () -> List.of("n2", "n3"),
-                Set.of(introduced.split(" "))::contains,
-                () -> false,
-                () -> true);
+                () -> false, () -> List.of("n2", "n3"), declaredBy(introduced), () -> false, () -> true);
 
         assertThat(readers.isOwnerSupportPending()).isEqualTo(isPending);
         assertThat(readers.supportsOwners()).isEqualTo(!isPending);
+    }
+
+    /** Of the nodes that are not listed, n2 runs version 0.1, and n3 has not connected. */
+    private static Function<String, Optional<FeatureLevel>> declaredBy(String introduced) {
+        Map<String, FeatureLevel> levels = new HashMap<>(Map.of("n2", FeatureLevel.LEGACY));
+        List.of(introduced.split(" ")).forEach(node -> levels.put(node, FeatureLevel.MEMBER_CHANGES));
+        return node -> Optional.ofNullable(levels.get(node));
     }
 }

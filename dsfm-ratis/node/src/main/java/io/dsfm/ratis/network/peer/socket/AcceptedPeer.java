@@ -1,5 +1,6 @@
 package io.dsfm.ratis.network.peer.socket;
 
+import io.dsfm.ratis.network.peer.FeatureLevel;
 import io.dsfm.ratis.network.peer.Introduction;
 import io.dsfm.ratis.network.peer.PeerException;
 import io.dsfm.ratis.network.peer.PeerMessage;
@@ -29,13 +30,14 @@ import org.slf4j.event.Level;
  * <p>Threading: the channel's event loop; replies may come from any thread.
  *
  * <p>Failure: a peer that fails the handshake is sent the reason and disconnected before any of its messages is
- * processed.
+ * processed. So is a peer whose feature level becomes too low later.
  */
 final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
 
     private static final Logger LOG = LoggerFactory.getLogger(AcceptedPeer.class);
 
     private final HelloCheck check;
+    private final FeatureGate features;
     private final PeerReceiver receiver;
     private final @Nullable NodeTls tls;
     private final RateLimitedWarning warning;
@@ -45,16 +47,20 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** The peer's node id; null until the handshake succeeds. */
     private @Nullable String from;
+    /** The feature level in the peer's hello. */
+    private volatile FeatureLevel level = FeatureLevel.LEGACY;
     /** Sent with a rejection if the group name matches, so that an empty node does not bootstrap the group again. */
     private long groupId = Introduction.NONE;
 
     AcceptedPeer(
             HelloCheck check,
+            FeatureGate features,
             PeerReceiver receiver,
             @Nullable NodeTls tls,
             RateLimitedWarning warning,
             BiConsumer<Hello, SendQueue> onWelcome) {
         this.check = check;
+        this.features = features;
         this.receiver = receiver;
         this.tls = tls;
         this.warning = warning;
@@ -76,6 +82,7 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
             welcome(context.channel(), kind, Frame.readBody(frame));
             return;
         }
+        features.require(node, level);
         switch (kind) {
             case Frame.ASK -> answer(node, PeerMessage.of(code), correlationId, frame.nioBuffer());
             case Frame.TELL -> receiver.onTell(node, PeerMessage.of(code), Frame.readBody(frame));
@@ -94,19 +101,26 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
         groupId = check.groupIdFor(hello);
         check.reportData(hello, receiver);
         check.require(hello);
+        level = hello.featureLevel();
+        features.onHello(hello.from(), level, channel::isOpen);
+        features.require(hello.from(), level);
         from = hello.from();
         // The peer sends nothing before WELCOME, so the old decoder has no buffered bytes.
         channel.pipeline().replace(HelloDecoder.class, "frames", Frame.decoder(Frame.LENGTH_MAX));
         channel.pipeline().addBefore("frames", "keepalive", new KeepAliveHandler());
         out = new SendQueue(channel);
         onWelcome.accept(hello, out);
-        Frame.send(channel, Frame.WELCOME, 0, 0, new byte[0]); // precedes any message queued by other threads
+        // Precedes any message queued by other threads.
+        Frame.send(channel, Frame.WELCOME, 0, 0, FeatureGate.welcome());
     }
 
     private void answer(String node, PeerMessage message, long correlationId, ByteBuffer body) {
         SendQueue back = Objects.requireNonNull(out, "handshake not complete");
         receiver.onAsk(node, message, body).whenComplete((reply, failure) -> {
-            if (failure == null) {
+            if (!features.suffices(level)) {
+                // The request itself can raise the requirement, as a vote request in a new era does.
+                back.channel().close();
+            } else if (failure == null) {
                 back.send(Frame.REPLY, message.code(), correlationId, reply);
             } else {
                 boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;

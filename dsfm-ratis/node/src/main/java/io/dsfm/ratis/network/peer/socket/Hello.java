@@ -2,6 +2,7 @@ package io.dsfm.ratis.network.peer.socket;
 
 import io.dsfm.ratis.network.peer.Claim;
 import io.dsfm.ratis.network.peer.ClientAddresses;
+import io.dsfm.ratis.network.peer.FeatureLevel;
 import io.dsfm.ratis.network.peer.Introduction;
 import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.wire.ProtocolRange;
@@ -25,8 +26,8 @@ import java.io.UncheckedIOException;
  * @param knowsChanges whether it supports membership changes
  * @param addresses its addresses for clients
  * @param claim how firmly its group claims the receiver
- * @param keysVersion see {@link PeerNetwork#KEYS_VERSION}; a node of version 1 reads this byte as a boolean
- * @param secret see {@link PeerNetwork#secret}; sent from {@code keysVersion} 3 on
+ * @param featureNumber the number of its {@link FeatureLevel}; {@link FeatureLevel#KEYS} reads this byte as a boolean
+ * @param secret see {@link PeerNetwork#secret}; sent by nodes that support callers
  */
 record Hello(
         String group,
@@ -39,11 +40,14 @@ record Hello(
         boolean knowsChanges,
         ClientAddresses addresses,
         Claim claim,
-        int keysVersion,
+        int featureNumber,
         String secret) {
 
     /** An omitted value, which matches any other. */
     static final String UNKNOWN = "";
+
+    /** Stands for the number that versions before idempotency keys omit. {@link #knowsChanges} tells them apart. */
+    private static final int NO_FEATURE_NUMBER = 0;
 
     private static final int MAGIC = 0x44534650; // "DSFP"
     private static final ProtocolRange VERSIONS = new ProtocolRange(1, 1);
@@ -61,7 +65,7 @@ record Hello(
                 false,
                 ClientAddresses.UNKNOWN,
                 Claim.IMPLIED,
-                0,
+                NO_FEATURE_NUMBER,
                 UNKNOWN);
     }
 
@@ -78,7 +82,7 @@ record Hello(
                 true,
                 own,
                 self.claims().claimOn(to),
-                PeerNetwork.KEYS_VERSION,
+                FeatureLevel.LATEST.number(),
                 ownSecret);
     }
 
@@ -102,8 +106,8 @@ record Hello(
             out.writeUTF(addresses.external());
             out.writeLong(claim.sinceMillis());
             out.writeBoolean(claim.hasLeader());
-            out.writeByte(keysVersion);
-            if (keysVersion >= 3) {
+            out.writeByte(featureNumber);
+            if (hasSecret(featureNumber)) {
                 out.writeUTF(secret);
             }
         } catch (IOException e) {
@@ -138,7 +142,7 @@ record Hello(
         ClientAddresses addresses =
                 in.available() > 0 ? new ClientAddresses(in.readUTF(), in.readUTF()) : ClientAddresses.UNKNOWN;
         Claim claim = in.available() > 0 ? new Claim(in.readLong(), in.readBoolean()) : Claim.IMPLIED;
-        int keysVersion = in.available() > 0 ? in.readUnsignedByte() : 0;
+        int featureNumber = in.available() > 0 ? in.readUnsignedByte() : NO_FEATURE_NUMBER;
         return new Hello(
                 group,
                 from,
@@ -150,8 +154,16 @@ record Hello(
                 knowsChanges,
                 addresses,
                 claim,
-                keysVersion,
-                keysVersion >= 3 ? in.readUTF() : UNKNOWN);
+                featureNumber,
+                hasSecret(featureNumber) ? in.readUTF() : UNKNOWN);
+    }
+
+    private static boolean hasSecret(int featureNumber) {
+        return FeatureLevel.of(featureNumber).supportsCallers();
+    }
+
+    FeatureLevel featureLevel() {
+        return knowsChanges ? FeatureLevel.of(featureNumber) : FeatureLevel.LEGACY;
     }
 
     private static IOException unknown(int magic, ProtocolRange spoken) {
@@ -174,9 +186,8 @@ record Hello(
         boolean isOneGroup = identity != Introduction.NONE && identity == other.identity;
         boolean isAnyVersion = specificationVersion == Introduction.ANY_VERSION
                 || other.specificationVersion == Introduction.ANY_VERSION;
-        return !isKnown
-                || application.equals(other.application)
-                        && (isOneGroup || isAnyVersion || specificationVersion == other.specificationVersion);
+        boolean hasVersion = isOneGroup || isAnyVersion || specificationVersion == other.specificationVersion;
+        return !isKnown || (application.equals(other.application) && hasVersion);
     }
 
     /** Whether the group ids match or either is unknown. */

@@ -61,6 +61,8 @@ final class PeerLink {
     /** Evaluated for each connection, because its content may change. */
     private final Supplier<Hello> hello;
 
+    private final FeatureGate features;
+
     /** The peer's addresses, tried round-robin. */
     private volatile List<InetSocketAddress> addresses;
     /** The connected address, or the one tried last. */
@@ -95,6 +97,7 @@ final class PeerLink {
     PeerLink(
             String node,
             Supplier<Hello> hello,
+            FeatureGate features,
             List<InetSocketAddress> addresses,
             EventLoopGroup eventLoops,
             long answerTimeoutNanos,
@@ -104,6 +107,7 @@ final class PeerLink {
         this.warning = warning;
         this.node = node;
         this.hello = hello;
+        this.features = features;
         this.addresses = addresses;
         this.address = addresses.get(addresses.size() - 1); // so that the first address is tried next
         this.eventLoop = eventLoops.next();
@@ -153,6 +157,10 @@ final class PeerLink {
         SendQueue up = out;
         if (up == null) {
             return CompletableFuture.failedFuture(PeerException.withoutLink("not connected: node=" + node));
+        }
+        if (!features.permits(node)) {
+            up.channel().close();
+            return CompletableFuture.failedFuture(PeerException.withoutLink("feature level refused: node=" + node));
         }
         PendingRequests.Request request = requests.begin(message, up.channel());
         up.send(Frame.ASK, message.code(), request.id(), body);
@@ -273,6 +281,9 @@ final class PeerLink {
 
     private final class Handler extends SimpleChannelInboundHandler<ByteBuf> {
 
+        /** Whether the {@link FeatureGate} has closed this connection. Frames that were already read are dropped. */
+        private boolean isRefused;
+
         @Override
         public void channelActive(ChannelHandlerContext context) {
             if (tls == null) {
@@ -319,6 +330,10 @@ final class PeerLink {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
+            if (isRefused || (isUp(context.channel()) && !features.permits(node))) {
+                refuse(context);
+                return;
+            }
             int kind = frame.readUnsignedByte();
             if (kind != Frame.TELL) { // a one-way message does not show that this node's requests arrive
                 requests.onHeard();
@@ -327,35 +342,57 @@ final class PeerLink {
             long correlationId = frame.readLong();
             byte[] body = Frame.readBody(frame);
             switch (kind) {
-                case Frame.WELCOME -> {
-                    reachedAt = context.channel().remoteAddress();
-                    out = new SendQueue(context.channel());
-                    refusal = "";
-                    wasUp = true;
-                    retryMillis = RETRY_MILLIS_MIN;
-                    receiver().onLinkUp(node);
-                    awaiting.forEach(reconnected -> reconnected.complete(null));
-                    awaiting.clear();
-                }
+                case Frame.WELCOME -> onWelcome(context, body);
                 case Frame.TELL -> receiver().onTell(node, PeerMessage.of(code), body);
                 case Frame.REPLY -> requests.onAnswer(correlationId, body, null);
                 case Frame.FAILURE -> {
                     String reason = new String(body, StandardCharsets.UTF_8);
                     if (out == null) {
-                        if (correlationId != Introduction.NONE) {
-                            receiver().onData(node);
-                        }
-                        refusal = reason;
-                        String text = "handshake rejected by a node: node=" + node + ", address="
-                                + toSocketAddressString(address) + ", " + reason;
-                        warning.log(LOG, Level.WARN, reason, text);
-                        context.close();
+                        onRejected(context, correlationId, reason);
                     } else {
                         requests.onAnswer(correlationId, body, reason);
                     }
                 }
                 default -> context.close();
             }
+        }
+
+        private void onWelcome(ChannelHandlerContext context, byte[] body) {
+            refusal = "";
+            boolean isAdmitted = features.tryAdmit(node, body);
+            if (!isAdmitted) {
+                refuse(context);
+                return;
+            }
+            reachedAt = context.channel().remoteAddress();
+            out = new SendQueue(context.channel());
+            wasUp = true;
+            retryMillis = RETRY_MILLIS_MIN;
+            receiver().onLinkUp(node);
+            awaiting.forEach(reconnected -> reconnected.complete(null));
+            awaiting.clear();
+        }
+
+        /** The peer has rejected the hello. It sends its group id if it has data for a group of this name. */
+        private void onRejected(ChannelHandlerContext context, long groupId, String reason) {
+            if (groupId != Introduction.NONE) {
+                receiver().onData(node);
+            }
+            refusal = reason;
+            String text = "handshake rejected by a node: node=" + node + ", address=" + toSocketAddressString(address)
+                    + ", " + reason;
+            warning.log(LOG, Level.WARN, reason, text);
+            context.close();
+        }
+
+        private void refuse(ChannelHandlerContext context) {
+            isRefused = true;
+            String reason = features.refusal(node);
+            if (!reason.isEmpty()) {
+                // The same key as for the peer's inbound connection, so that the reason is logged once.
+                warning.log(LOG, Level.WARN, reason, "not connecting to a node: " + reason);
+            }
+            context.close();
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.dsfm.ratis.network.peer.socket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.network.peer.ClientAddresses;
+import io.dsfm.ratis.network.peer.FeatureLevel;
 import io.dsfm.ratis.network.peer.Introduction;
 import io.dsfm.ratis.network.peer.PeerBody;
 import io.dsfm.ratis.network.peer.PeerException;
@@ -70,6 +71,8 @@ public final class PeerSockets implements PeerNetwork {
     private @Nullable PeerReceiver startedFor;
 
     private volatile Introduction introduction = Introduction.UNKNOWN;
+    private final FeatureGate features =
+            new FeatureGate(() -> introduction.requirement().get(), System::nanoTime);
     private volatile ClientAddresses own = ClientAddresses.UNKNOWN;
     /**
      * Each peer's newest inbound connection, if the peer accepts messages on it. Includes peers not yet known as
@@ -116,7 +119,7 @@ public final class PeerSockets implements PeerNetwork {
 
     private PeerLink link(String node, List<InetSocketAddress> addresses) {
         Supplier<Hello> hello = () -> new Hello(group, self, node, membersDigest).with(introduction, own, secret);
-        return new PeerLink(node, hello, addresses, eventLoops, answerTimeoutNanos, tls, warning);
+        return new PeerLink(node, hello, features, addresses, eventLoops, answerTimeoutNanos, tls, warning);
     }
 
     /** Also stops comparing member digests: the log now defines the members, so configuration files may differ. */
@@ -175,19 +178,8 @@ public final class PeerSockets implements PeerNetwork {
     }
 
     @Override
-    public boolean isIntroduced(String node) {
-        Hello hello = hellos.get(node);
-        return hello != null && !hello.application().equals(Hello.UNKNOWN);
-    }
-
-    @Override
-    public Optional<Boolean> knowsChanges(String node) {
-        return helloOf(node).map(Hello::knowsChanges);
-    }
-
-    @Override
-    public Optional<Integer> keysVersion(String node) {
-        return helloOf(node).map(Hello::keysVersion);
+    public Optional<FeatureLevel> featureLevel(String node) {
+        return helloOf(node).map(Hello::featureLevel);
     }
 
     @Override
@@ -198,8 +190,11 @@ public final class PeerSockets implements PeerNetwork {
     @Override
     public boolean isSecret(String text) {
         byte[] bytes = text.getBytes(UTF_8);
+        if (bytes.length == 0) {
+            return false; // the "secret" of a peer that supports no callers
+        }
         return MessageDigest.isEqual(bytes, secret.getBytes(UTF_8))
-                || bytes.length > 0 && secrets.values().stream().anyMatch(known -> MessageDigest.isEqual(bytes, known));
+                || secrets.values().stream().anyMatch(known -> MessageDigest.isEqual(bytes, known));
     }
 
     @Override
@@ -211,6 +206,11 @@ public final class PeerSockets implements PeerNetwork {
     public String refusal(String node) {
         PeerLink link = links.get(node);
         return link == null ? "" : link.refusal();
+    }
+
+    @Override
+    public String featureRefusal(String node) {
+        return features.refusal(node);
     }
 
     @Override
@@ -233,7 +233,8 @@ public final class PeerSockets implements PeerNetwork {
                                 new HelloCheck(group, self, membersDigest, () -> introduction, links.keySet());
                         channel.pipeline()
                                 .addLast(new HelloDecoder())
-                                .addLast(new AcceptedPeer(check, receiver, tls, warning, PeerSockets.this::onWelcome));
+                                .addLast(new AcceptedPeer(
+                                        check, features, receiver, tls, warning, PeerSockets.this::onWelcome));
                     }
                 })
                 .bind(bind)
@@ -272,6 +273,9 @@ public final class PeerSockets implements PeerNetwork {
 
     @Override
     public void tell(String node, PeerMessage message, byte[] body) {
+        if (!features.permits(node)) {
+            return;
+        }
         PeerLink link = links.get(node);
         if (link != null && link.isUp()) {
             link.tell(message, body);
@@ -289,7 +293,7 @@ public final class PeerSockets implements PeerNetwork {
         SendQueue back = connected.get(node);
         if (back == null) {
             tell(node, message, body);
-        } else {
+        } else if (features.permits(node)) {
             back.send(Frame.TELL, message.code(), 0, body);
         }
     }

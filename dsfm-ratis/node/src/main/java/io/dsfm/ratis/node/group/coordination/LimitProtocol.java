@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.LimitVote.Report;
 import io.dsfm.ratis.core.LimitVote.Standing;
 import io.dsfm.ratis.core.LimitVote.Vote;
 import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.network.peer.FeatureLevel;
 import io.dsfm.ratis.network.peer.PeerMessage;
 import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.group.membership.Members;
@@ -110,8 +111,8 @@ public final class LimitProtocol implements LimitPeers {
     /** A member that has not connected since this node started cannot be waited for, since it may never return. */
     private boolean areOthersUpgraded() {
         return others().stream()
-                .allMatch(member ->
-                        network.keysVersion(member).orElse(PeerNetwork.LIMIT_VOTES) >= PeerNetwork.LIMIT_VOTES);
+                .flatMap(member -> network.featureLevel(member).stream())
+                .allMatch(FeatureLevel::supportsLimitVotes);
     }
 
     @Override

@@ -217,9 +217,9 @@ public final class JoinCoordinator {
         return state.identity();
     }
 
-    /** Whether the group was created without nodes of version 0.1. */
+    /** Whether the group was created without nodes of version 0.1. Takes no lock, because the network asks too. */
     public boolean excludesLegacyNodes() {
-        long identity = identity();
+        long identity = state.identity();
         return identity != JoinState.NO_IDENTITY && identity != JoinState.FIRST_FORMAT;
     }
 

@@ -6,6 +6,7 @@ import io.dsfm.ratis.config.NodeConfig.Role;
 import io.dsfm.ratis.core.MemberRule;
 import io.dsfm.ratis.core.MemberRule.Voter;
 import io.dsfm.ratis.network.gateway.RefusedException;
+import io.dsfm.ratis.network.peer.FeatureLevel;
 import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.raft.MemberList;
@@ -153,13 +154,29 @@ public final class MemberChanges {
             return CompletableFuture.completedFuture(null);
         }
         if (System.nanoTime() - deadlineNanos > 0) {
-            String refusal = network.refusal(node.node());
-            return refused("there is no node " + node.node() + " at raft-address " + node.raftAddress() + ": "
-                    + (refusal.isEmpty()
-                            ? "no answer; start it first, with 'dsfm node --join'"
-                            : "it rejects the leader: " + refusal));
+            return refused(whyNoLink(node));
         }
         return pause(PAUSE_MILLIS).thenCompose(passed -> awaitLink(node, deadlineNanos));
+    }
+
+    private String whyNoLink(Member node) {
+        String tooOld = network.featureRefusal(node.node());
+        if (!tooOld.isEmpty()) {
+            return tooOld;
+        }
+        String absent = "there is no node " + node.node() + " at raft-address " + node.raftAddress() + ": ";
+        String refusal = network.refusal(node.node());
+        return refusal.isEmpty()
+                ? absent + "no answer; start it first, with 'dsfm node --join'"
+                : absent + "it rejects the leader: " + refusal;
+    }
+
+    /** Returns a warning for each member, or node that is being added, whose feature level this node refuses. */
+    public List<String> featureWarnings() {
+        return othersAndNewcomer().stream()
+                .map(network::featureRefusal)
+                .filter(refusal -> !refusal.isEmpty())
+                .toList();
     }
 
     private CompletableFuture<Void> addNonVoter(Current now, List<Member> observers, Member node, long deadlineNanos) {
@@ -219,16 +236,19 @@ public final class MemberChanges {
 
     private CompletableFuture<Void> awaitReached(Member moved, @Nullable InetSocketAddress found, long deadlineNanos) {
         if (System.nanoTime() - deadlineNanos > 0) {
-            String refusal = network.refusal(moved.node());
             return refused(moved.node() + " is not at raft-address " + moved.raftAddress() + ": "
-                    + (found != null
-                            ? "it is at " + found.getHostString() + ":" + found.getPort()
-                            : refusal.isEmpty()
-                                    ? "no answer"
-                                    : "the node at that address rejects the leader: " + refusal)
+                    + whyNotReached(moved.node(), found)
                     + "; set the new address in its configuration, restart it, then repeat this command");
         }
         return pause(PAUSE_MILLIS).thenCompose(passed -> awaitReached(moved, deadlineNanos));
+    }
+
+    private String whyNotReached(String node, @Nullable InetSocketAddress found) {
+        if (found != null) {
+            return "it is at " + found.getHostString() + ":" + found.getPort();
+        }
+        String refusal = network.refusal(node);
+        return refusal.isEmpty() ? "no answer" : "the node at that address rejects the leader: " + refusal;
     }
 
     /** Whether two addresses refer to the same endpoint, possibly under different names. */
@@ -347,7 +367,7 @@ public final class MemberChanges {
     private @Nullable String whyNotSupported(MemberList list, String changed) {
         for (Member member : list.all().toList()) {
             String node = member.node();
-            Optional<Boolean> knows = network.knowsChanges(node);
+            Optional<Boolean> knows = network.featureLevel(node).map(FeatureLevel::supportsMemberChanges);
             if (node.equals(self) || knows.orElse(excludesLegacyNodes.getAsBoolean() || node.equals(changed))) {
                 continue;
             }

@@ -2,9 +2,12 @@ package io.dsfm.ratis.network.peer.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.dsfm.ratis.network.peer.Claim;
 import io.dsfm.ratis.network.peer.ClientAddresses;
+import io.dsfm.ratis.network.peer.FeatureLevel;
+import io.dsfm.ratis.network.peer.FeatureRequirement;
 import io.dsfm.ratis.network.peer.Introduction;
 import io.dsfm.ratis.network.peer.PeerMessage;
 import io.dsfm.ratis.network.peer.PeerReceiver;
@@ -22,6 +25,8 @@ final class AcceptedPeerTest {
 
     /** Two empty addresses, the claim and the flag for idempotency keys. */
     private static final int LATEST_FIELDS_BYTES = 4 + 9 + 1;
+
+    private FeatureRequirement requirement = FeatureRequirement.NONE;
 
     @Test
     void welcomesANodeWithTheSameMembers() {
@@ -81,8 +86,8 @@ final class AcceptedPeerTest {
                         "g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED, 2, "")
                 .encode();
 
-        assertThat(Hello.decode(today).keysVersion()).isEqualTo(2);
-        assertThat(Hello.decode(cut(today, 1)).keysVersion()).isZero();
+        assertThat(Hello.decode(today).featureLevel()).isEqualTo(FeatureLevel.COMPACT_KEYS);
+        assertThat(Hello.decode(cut(today, 1)).featureLevel()).isEqualTo(FeatureLevel.MEMBER_CHANGES);
     }
 
     /** Which speaks today's protocol too, and has more to say. */
@@ -135,26 +140,84 @@ final class AcceptedPeerTest {
                 .isEqualTo("welcome");
     }
 
+    @Test
+    void turnsAwayANodeBelowTheRequiredFeatureLevel() {
+        requirement = FeatureRequirement.LOST_HISTORY;
+
+        assertThat(answer(helloAt(FeatureLevel.KEYS), "n1", "n2")).startsWith("feature level too low: node=n2");
+        assertThat(answer(helloAt(FeatureLevel.REPLY_EXPIRY), "n1", "n2")).isEqualTo("welcome");
+    }
+
+    @Test
+    void disconnectsANodeAtItsNextMessageOnceTheRequirementHasRisen() {
+        EmbeddedChannel channel = connectOldNode(() -> fail("the request was processed"));
+        requirement = FeatureRequirement.SKIP;
+
+        requestVote(channel);
+
+        assertThat(read(channel)).startsWith("feature level too low: node=n2");
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void withholdsTheReplyToARequestThatRaisesTheRequirement() {
+        EmbeddedChannel channel = connectOldNode(() -> requirement = FeatureRequirement.LOST_HISTORY);
+
+        requestVote(channel);
+
+        assertThat(channel.outboundMessages()).isEmpty();
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    private EmbeddedChannel connectOldNode(Runnable onAsked) {
+        EmbeddedChannel channel = connect(helloAt(FeatureLevel.KEYS), "n1", "n2", Introduction.UNKNOWN, onAsked);
+        assertThat(read(channel)).isEqualTo("welcome");
+        return channel;
+    }
+
+    private static void requestVote(EmbeddedChannel channel) {
+        int code = PeerMessage.REQUEST_VOTE.code();
+        channel.writeInbound(Frame.encode(ByteBufAllocator.DEFAULT, Frame.ASK, code, 1, new byte[0]));
+    }
+
+    private static Hello helloAt(FeatureLevel level) {
+        return new Hello(
+                "g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED, level.number(), "");
+    }
+
     private static byte[] cut(byte[] hello, int bytes) {
         return Arrays.copyOf(hello, hello.length - bytes);
     }
 
-    private static String answer(Hello hello, String self, String other) {
+    private String answer(Hello hello, String self, String other) {
         return answer(hello, self, other, "kv", 1, 7);
     }
 
-    private static String answer(
-            Hello hello, String self, String other, String application, int version, long identity) {
+    private String answer(Hello hello, String self, String other, String application, int version, long identity) {
         Introduction own = new Introduction(application, () -> version, () -> identity);
+        EmbeddedChannel channel = connect(hello, self, other, own, () -> {});
+        try {
+            return read(channel);
+        } finally {
+            channel.finishAndReleaseAll();
+        }
+    }
+
+    private EmbeddedChannel connect(Hello hello, String self, String other, Introduction own, Runnable onAsked) {
         EmbeddedChannel channel = new EmbeddedChannel(
                 new HelloDecoder(),
                 new AcceptedPeer(
                         new HelloCheck("g", self, "same", () -> own, Set.of(other)),
-                        new Silent(),
+                        new FeatureGate(() -> requirement, () -> 0),
+                        new Silent(onAsked),
                         null,
                         new RateLimitedWarning(),
                         (ignored, connection) -> {}));
         channel.writeInbound(Frame.encode(ByteBufAllocator.DEFAULT, Frame.HELLO, 0, 0, hello.encode()));
+        return channel;
+    }
+
+    private static String read(EmbeddedChannel channel) {
         ByteBuf frame = channel.readOutbound();
         try {
             frame.skipBytes(4);
@@ -164,14 +227,14 @@ final class AcceptedPeerTest {
             return kind == Frame.WELCOME ? "welcome" : text;
         } finally {
             frame.release();
-            channel.finishAndReleaseAll();
         }
     }
 
-    /** Nobody says anything to it here. */
-    private static final class Silent implements PeerReceiver {
+    /** Gives an empty reply to every request. */
+    private record Silent(Runnable onAsked) implements PeerReceiver {
         @Override
         public CompletableFuture<byte[]> onAsk(String from, PeerMessage message, byte[] body) {
+            onAsked.run();
             return CompletableFuture.completedFuture(new byte[0]);
         }
 

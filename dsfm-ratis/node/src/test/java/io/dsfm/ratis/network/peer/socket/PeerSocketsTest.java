@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.TestPorts;
+import io.dsfm.ratis.network.peer.FeatureLevel;
 import io.dsfm.ratis.network.peer.Introduction;
 import io.dsfm.ratis.network.peer.PeerMessage;
 import io.dsfm.ratis.network.peer.PeerReceiver;
@@ -147,9 +148,8 @@ final class PeerSocketsTest {
             out.writeByte(Frame.HELLO);
             out.write(new byte[9]);
             out.write(hello);
-            assertThat(in.readInt()).isEqualTo(10);
-            assertThat(in.readByte()).isEqualTo((byte) Frame.WELCOME);
-            in.readFully(new byte[9]);
+            byte[] welcome = in.readNBytes(in.readInt());
+            assertThat(welcome[0]).isEqualTo((byte) Frame.WELCOME);
 
             out.writeInt(1 << 20); // never comes to its end
             long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
@@ -168,14 +168,13 @@ final class PeerSocketsTest {
     }
 
     @Test
-    void aNodeTellsWhetherItKnowsChangesOfMembers() throws Exception {
+    void aNodeDeclaresItsFeatureLevel() throws Exception {
         Events events = new Events();
         try (PeerSockets first = start("n1", 0, "n2", 1, new Events())) {
-            assertThat(first.knowsChanges("n2")).isEmpty();
+            assertThat(first.featureLevel("n2")).isEmpty();
             try (PeerSockets second = start("n2", 1, "n1", 0, events)) {
                 assertThat(events.next()).isEqualTo("up n1");
-                assertThat(first.knowsChanges("n2")).contains(true);
-                assertThat(first.keysVersion("n2")).contains(5);
+                assertThat(first.featureLevel("n2")).contains(FeatureLevel.LATEST);
                 assertThat(second.isConnected("n1")).isTrue();
             }
             try (Socket earlier = new Socket(InetAddress.getLoopbackAddress(), ports.get(0))) {
@@ -186,9 +185,8 @@ final class PeerSocketsTest {
                 out.write(new byte[9]);
                 out.write(hello, 0, hello.length);
                 assertThat(new DataInputStream(earlier.getInputStream()).readInt())
-                        .isEqualTo(10);
-                assertThat(first.knowsChanges("n2")).contains(false);
-                assertThat(first.keysVersion("n2")).contains(0);
+                        .isEqualTo(10 + FeatureGate.welcome().length);
+                assertThat(first.featureLevel("n2")).contains(FeatureLevel.LEGACY);
             }
         }
     }

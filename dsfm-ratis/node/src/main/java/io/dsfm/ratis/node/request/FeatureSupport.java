@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.request;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.network.peer.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,26 +20,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines whether every member can read a version of idempotency keys or, as versions 3 and 4, callers and the
- * expiry of replies. An older member would stop at it in the log.
+ * Determines whether every member supports one {@link FeatureLevel}. An older member would stop at the feature's first
+ * entry in the log.
  *
  * <p>A member declares its support in the handshake. A file remembers that across restarts of this node, so that a member
- * that is merely down does not block the first key. Once the log has a key, the members no longer matter.
+ * that is merely down does not block the first use. Once the log has the feature, the members no longer matter.
  *
  * <p>Threading: {@link #remember} on the tick thread; the rest on any thread.
  */
-public final class KeySupport {
+final class FeatureSupport {
 
-    static final String FILE = "peers-with-keys";
+    /** Named after the first feature that had such a file. Earlier versions read and write these files too. */
+    private static final String FILE = "peers-with-keys";
 
-    private static final Logger LOG = LoggerFactory.getLogger(KeySupport.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FeatureSupport.class);
     private static final String COMMENT = "# The members that supported idempotency keys when they last connected.\n";
 
     private final Path directory;
-    private final int version;
+    private final FeatureLevel level;
     private final String file;
     private final Supplier<List<String>> others;
-    private final Function<String, Optional<Integer>> declared;
+    private final Function<String, Optional<FeatureLevel>> declared;
     private final Predicate<String> isConnected;
     private final BooleanSupplier isUsed;
     private volatile Set<String> remembered;
@@ -47,20 +49,20 @@ public final class KeySupport {
      * Reads the file, if there is one.
      *
      * @param others the other members, including one that is being added
-     * @param declared the version in a node's last handshake; empty if there was none since this node started
+     * @param declared the feature level in a node's last handshake; empty if there was none since this node started
      * @param isConnected whether the link to a node is up
-     * @param isUsed whether the log already has this version
+     * @param isUsed whether the log already has the feature
      */
-    public KeySupport(
+    FeatureSupport(
             Path directory,
-            int version,
+            FeatureLevel level,
             Supplier<List<String>> others,
-            Function<String, Optional<Integer>> declared,
+            Function<String, Optional<FeatureLevel>> declared,
             Predicate<String> isConnected,
             BooleanSupplier isUsed) {
         this.directory = directory;
-        this.version = version;
-        this.file = version == 1 ? FILE : FILE + "-" + version;
+        this.level = level;
+        this.file = level == FeatureLevel.KEYS ? FILE : FILE + "-" + level.number();
         this.others = others;
         this.declared = declared;
         this.isConnected = isConnected;
@@ -78,13 +80,14 @@ public final class KeySupport {
         }
     }
 
-    /** Whether the leader may write this version to the log. */
-    public boolean isSupported() {
+    /** Whether the leader may write the feature to the log. */
+    boolean isSupported() {
         return isUsed.getAsBoolean() || others.get().stream().allMatch(this::supports);
     }
 
-    /** Returns why keys must be refused; null if they are supported or only a handshake in progress is missing. */
-    public @Nullable String refusal() {
+    /** Returns why the feature must be refused; null if it is supported or only a handshake in progress is missing. */
+    @Nullable
+    String refusal() {
         if (isUsed.getAsBoolean()) {
             return null;
         }
@@ -92,7 +95,7 @@ public final class KeySupport {
             if (supports(node)) {
                 continue;
             }
-            if (declared.apply(node).orElse(version) < version) {
+            if (declared.apply(node).isPresent()) {
                 return node + " runs an earlier version of dsfm that does not support " + feature()
                         + ": upgrade it first";
             }
@@ -105,15 +108,15 @@ public final class KeySupport {
     }
 
     private String feature() {
-        return version < 3 ? "idempotency keys" : "callers";
+        return level.supportsCallers() ? "callers" : "idempotency keys";
     }
 
     private boolean supports(String node) {
-        return declared.apply(node).map(known -> known >= version).orElse(remembered.contains(node));
+        return declared.apply(node).map(known -> known.isAtLeast(level)).orElse(remembered.contains(node));
     }
 
     /** Rewrites the file if a handshake or a membership change has outdated it. */
-    public void remember() {
+    void remember() {
         Set<String> supporting = others.get().stream().filter(this::supports).collect(Collectors.toUnmodifiableSet());
         if (supporting.equals(remembered)) {
             return;

@@ -1,0 +1,90 @@
+package io.dsfm.ratis.node.request;
+
+import io.dsfm.ratis.network.peer.FeatureLevel;
+import io.dsfm.ratis.network.peer.PeerNetwork;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which features the leader may write to the log: those that every member supports, and those that the log
+ * already has.
+ *
+ * <p>Threading: {@link #remember} on the tick thread; the rest on any thread.
+ */
+public final class GroupFeatures {
+
+    private final Path directory;
+    private final PeerNetwork network;
+    private final Supplier<List<String>> others;
+    private final FeatureSupport keys;
+    private final FeatureSupport compactKeys;
+    private final FeatureSupport jarsAndCallers;
+    private final FeatureSupport replyExpiry;
+
+    /**
+     * Reads what the members supported when they last connected.
+     *
+     * @param others the other members, including one that is being added
+     */
+    public GroupFeatures(Path directory, PeerNetwork network, Supplier<List<String>> others, UsedFeatures used) {
+        this.directory = directory;
+        this.network = network;
+        this.others = others;
+        keys = support(FeatureLevel.KEYS, used::hasKeys);
+        compactKeys = support(FeatureLevel.COMPACT_KEYS, used::hasCompactKeys);
+        jarsAndCallers = support(FeatureLevel.JARS_AND_CALLERS, used::hasJarsOrCallers);
+        // An expiry leaves no mark in the state, so the members are checked each time.
+        replyExpiry = support(FeatureLevel.REPLY_EXPIRY, () -> false);
+    }
+
+    private FeatureSupport support(FeatureLevel level, BooleanSupplier isUsed) {
+        return new FeatureSupport(directory, level, others, network::featureLevel, network::isConnected, isUsed);
+    }
+
+    boolean supportsKeys() {
+        return keys.isSupported();
+    }
+
+    /** Returns why keys must be refused; null if they are supported or only a handshake in progress is missing. */
+    public @Nullable String refusalOfKeys() {
+        return keys.refusal();
+    }
+
+    public boolean supportsCompactKeys() {
+        return compactKeys.isSupported();
+    }
+
+    public boolean supportsDeployedJars() {
+        return jarsAndCallers.isSupported();
+    }
+
+    public boolean supportsCallers() {
+        return jarsAndCallers.isSupported();
+    }
+
+    /** Like {@link #refusalOfKeys}, for callers. */
+    public @Nullable String refusalOfCallers() {
+        return jarsAndCallers.refusal();
+    }
+
+    public boolean supportsReplyExpiry() {
+        return replyExpiry.isSupported();
+    }
+
+    /**
+     * Stores what the members support, if that has changed.
+     *
+     * @param expiresReplies whether erasure is configured; other nodes need no file for it
+     */
+    public void remember(boolean expiresReplies) {
+        keys.remember();
+        compactKeys.remember();
+        jarsAndCallers.remember();
+        if (expiresReplies) {
+            replyExpiry.remember();
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.dsfm.ratis.node.request;
+
+import io.dsfm.ratis.core.Eras;
+import io.dsfm.ratis.core.KeyUsage;
+import io.dsfm.ratis.core.SkipKind;
+import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.network.peer.FeatureRequirement;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Tells which features this node's data has used, and so which {@link FeatureLevel} another node needs to share it. The
+ * answer is derived from the data each time, and nothing is stored for it.
+ *
+ * <p>Threading: any thread. The suppliers must take no lock, because the network asks while Ratis holds its own.
+ *
+ * @param term the current Raft term
+ * @param skips the stored skips
+ * @param keys the idempotency keys of the most advanced instance
+ * @param jarsOrCallers whether a deployed jar was activated, or an input had a caller
+ * @param excludesLegacyNodes whether the group was created without nodes of version 0.1
+ * @param owners whether the log records the senders of inputs
+ */
+public record UsedFeatures(
+        LongSupplier term,
+        Supplier<Skips> skips,
+        Supplier<KeyUsage> keys,
+        BooleanSupplier jarsOrCallers,
+        BooleanSupplier excludesLegacyNodes,
+        BooleanSupplier owners) {
+
+    boolean hasKeys() {
+        return keys.get().isUsed();
+    }
+
+    boolean hasCompactKeys() {
+        return keys.get().limits().isCompact();
+    }
+
+    boolean hasJarsOrCallers() {
+        return jarsOrCallers.getAsBoolean();
+    }
+
+    /** Returns the requirement with the highest feature level. */
+    public FeatureRequirement requirement() {
+        if (hasSkip(SkipKind.FAIL)) {
+            return FeatureRequirement.FAILED_CALL;
+        }
+        if (hasSkip(SkipKind.SKIP_WITH_KEY)) {
+            return FeatureRequirement.SKIP_WITH_KEY;
+        }
+        if (Eras.followsLostHistory(term.getAsLong())) {
+            return FeatureRequirement.LOST_HISTORY;
+        }
+        if (hasSkip(SkipKind.SKIP)) {
+            return FeatureRequirement.SKIP;
+        }
+        if (hasJarsOrCallers()) {
+            return FeatureRequirement.JARS_OR_CALLERS;
+        }
+        if (hasCompactKeys()) {
+            return FeatureRequirement.COMPACT_KEYS;
+        }
+        if (hasKeys()) {
+            return FeatureRequirement.KEYS;
+        }
+        // The leader of a group without legacy nodes closes sessions and names owners without asking its members.
+        if (excludesLegacyNodes.getAsBoolean() || owners.getAsBoolean()) {
+            return FeatureRequirement.OWNERS;
+        }
+        return FeatureRequirement.NONE;
+    }
+
+    private boolean hasSkip(SkipKind kind) {
+        for (Skips.Skip skip : skips.get().all()) {
+            if (skip.kind() == kind) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

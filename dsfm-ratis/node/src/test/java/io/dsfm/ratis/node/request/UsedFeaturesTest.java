@@ -1,0 +1,67 @@
+package io.dsfm.ratis.node.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.core.Eras;
+import io.dsfm.ratis.core.KeyLimits;
+import io.dsfm.ratis.core.KeyUsage;
+import io.dsfm.ratis.core.SkipKind;
+import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.network.peer.FeatureRequirement;
+import org.junit.jupiter.api.Test;
+
+/** Which feature level a node's data needs of its peers. */
+final class UsedFeaturesTest {
+
+    private static final long NOW_SECONDS = 1_900_000_000L;
+    private static final Skips.Skip HELD = new Skips.Skip(1, 1, 1, 1, null);
+
+    private long term = 7;
+    private Skips skips = Skips.NONE;
+    private KeyUsage keys = KeyUsage.NONE;
+    private boolean hasCallers;
+    private boolean excludesLegacyNodes;
+    private boolean hasOwners;
+    private final UsedFeatures used = new UsedFeatures(
+            () -> term, () -> skips, () -> keys, () -> hasCallers, () -> excludesLegacyNodes, () -> hasOwners);
+
+    @Test
+    void anUpgradeAloneRequiresNothing() {
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.NONE);
+    }
+
+    @Test
+    void neitherDoesAHeldInputOrARestoreByAnEarlierVersion() {
+        skips = skips.with(HELD);
+        term = NOW_SECONDS;
+
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.NONE);
+    }
+
+    @Test
+    void aGroupThatWasCreatedWithoutLegacyNodesAdmitsNoneLater() {
+        excludesLegacyNodes = true;
+
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.OWNERS);
+    }
+
+    @Test
+    void theHighestFeatureLevelInUseIsRequired() {
+        hasOwners = true;
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.OWNERS);
+        keys = new KeyUsage(true, KeyLimits.INITIAL, 0, 0, 0, 0);
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.KEYS);
+        keys = new KeyUsage(true, new KeyLimits(1, 2, 1 << 20, 1 << 20, true), 0, 0, 0, 0);
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.COMPACT_KEYS);
+        hasCallers = true;
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.JARS_OR_CALLERS);
+        skips = skips.with(HELD.as(SkipKind.SKIP));
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.SKIP);
+        term = Eras.nextTerm(term, NOW_SECONDS);
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.LOST_HISTORY);
+        skips = skips.with(new Skips.Skip(1, 2, 2, 2, SkipKind.SKIP_WITH_KEY));
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.SKIP_WITH_KEY);
+        skips = skips.with(new Skips.Skip(1, 3, 3, 3, SkipKind.FAIL));
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.FAILED_CALL);
+    }
+}
