@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.network.peer.FeatureLevel;
 import io.dsfm.ratis.network.peer.Introduction;
 import io.dsfm.ratis.network.peer.PeerException;
 import io.dsfm.ratis.network.peer.PeerMessage;
@@ -250,15 +251,11 @@ final class Partition {
             }
 
             @Override
-            public Optional<Boolean> knowsChanges(String node) {
-                return earlier.contains(node) ? Optional.of(false) : network.knowsChanges(node);
-            }
-
-            @Override
-            public Optional<Integer> keysVersion(String node) {
-                return earlier.contains(node)
-                        ? Optional.of(0)
-                        : network.keysVersion(node).map(version -> withHeapKeys.contains(node) ? 1 : version);
+            public Optional<FeatureLevel> featureLevel(String node) {
+                if (earlier.contains(node)) {
+                    return Optional.of(FeatureLevel.LEGACY);
+                }
+                return network.featureLevel(node).map(level -> withHeapKeys.contains(node) ? FeatureLevel.KEYS : level);
             }
 
             @Override
