@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.group.coordination.LimitProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.instance.LastCalls;
@@ -9,6 +10,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.LimitAgent;
 import io.dsfm.ratis.node.release.ResultTraces;
 import io.dsfm.ratis.node.release.SkipAgent;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -22,10 +24,9 @@ import java.util.function.Supplier;
  */
 final class CallWatch {
 
-    final SkipAgent skips;
-    final PoisonProtocol poison;
-    final LimitProtocol votes;
-
+    private final SkipAgent skips;
+    private final PoisonProtocol poison;
+    private final LimitProtocol votes;
     private final Execution execution;
     private final LastCalls lastCalls;
     private final List<StallWatch> stallWatches;
@@ -33,36 +34,33 @@ final class CallWatch {
     private final BooleanSupplier isCaughtUp;
     private final Supplier<List<String>> others;
 
-    CallWatch(NodeParts parts, PeerParts peers, StoredState stored) {
-        execution = parts.execution;
+    CallWatch(StoredState stored, PeerNetwork network, SnapshotStore store, Execution execution, PeerParts peers) {
+        this.execution = execution;
         lastCalls = stored.lastCalls();
         isCaughtUp = peers.catchUp::isCaughtUp;
         others = peers.changes::othersAndNewcomer;
         stallWatches = execution.instances().stream()
-                .map(instance -> new StallWatch(instance, parts.config.arbiter().stall()))
+                .map(instance ->
+                        new StallWatch(instance, stored.config().arbiter().stall()))
                 .toList();
-        ResultTraces traces =
-                new ResultTraces(execution, lastCalls, parts.store::latestIndex, parts.recovery::watermark);
+        ResultTraces traces = new ResultTraces(execution, lastCalls, store::latestIndex, stored.recovery()::watermark);
         skips = new SkipAgent(execution, stored.raft().path(), stored.skips(), traces, stored.slowCalls());
         poison = new PoisonProtocol(
-                parts.surroundings.network(),
+                network,
                 execution,
                 skips,
-                parts.join::isParticipating,
-                () -> parts.members.list().isObserver(parts.config.node()));
+                stored.join()::isParticipating,
+                () -> stored.members().list().isObserver(stored.config().node()));
         votes = new LimitProtocol(
-                peers.sender,
-                parts.members,
-                parts.surroundings.network(),
-                execution.feed(),
-                parts.join::isParticipating);
+                peers.sender, stored.members(), network, execution.feed(), stored.join()::isParticipating);
         limits = new LimitAgent(stallWatches, stored.slowCalls(), traces, skips, votes);
         banFatalQueries();
     }
 
     private void banFatalQueries() {
         for (LastCalls.Crash crash : lastCalls.crashes()) {
-            if (crash.call().kind() == MachineCall.Kind.QUERY && (crash.isSuspect() || crash.isRepeated())) {
+            boolean isToBlame = crash.isSuspect() || crash.isRepeated();
+            if (crash.call().kind() == MachineCall.Kind.QUERY && isToBlame) {
                 execution.release().queryBans().onCrashed(crash.call().position());
             }
         }
@@ -88,9 +86,32 @@ final class CallWatch {
                 && execution.executedOfLog() < Math.min(index, execution.feed().lastIndex());
     }
 
+    SkipAgent skips() {
+        return skips;
+    }
+
     /** Answers another node's question about a slow call. */
     CompletableFuture<byte[]> onQuestion(byte[] body) {
         return LimitProtocol.onRequest(body, limits);
+    }
+
+    /** Takes another node's notice of the calls that must not be executed. */
+    CompletableFuture<byte[]> onNotice(String from, byte[] body) {
+        return poison.onRequest(from, body);
+    }
+
+    /** Stores the group's skips. Call it before the first entry is accepted. */
+    void onJoined() {
+        poison.onJoined();
+    }
+
+    void onLinkUp(String node) {
+        votes.onLinkUp(node);
+        poison.send(node);
+    }
+
+    void onLinkDown(String node) {
+        poison.onLinkDown(node);
     }
 
     /** Call before the leadership is transferred, so that a query which has caused the shutdown does not follow it. */

@@ -183,7 +183,7 @@ public final class DsfmNode implements AutoCloseable {
             StoredState stored = StoredState.load(full, directory.path(), isJoining, surroundings.network());
             parts = new NodeParts(lifecycle, stored, builds, archive, surroundings, removed, fatal);
             gateway = parts.start();
-            parts.ports.openApi(parts, builds, gateway); // the node already votes and stores entries
+            parts.openApi(gateway); // the node already votes and stores entries
             LOG.info(
                     "node started: node={}, group={}, application={}, variants={}, release={}, clients={}, ratisGroup={}",
                     config.node(),
@@ -217,7 +217,8 @@ public final class DsfmNode implements AutoCloseable {
      * @throws NodeStartException if the stored state cannot be restored, in which case the node has been closed
      */
     public boolean awaitRestored() throws NodeStartException {
-        Throwable failure = CompletableFuture.anyOf(parts.restore.outcome(), lifecycle.termination())
+        Throwable failure = CompletableFuture.anyOf(
+                        parts.snapshotParts().loader().outcome(), lifecycle.termination())
                 .handle((done, thrown) -> thrown)
                 .join();
         if (lifecycle.state().isEnding()) {
@@ -263,22 +264,22 @@ public final class DsfmNode implements AutoCloseable {
 
     /** Whether this node is the leader and serves clients. */
     public boolean isLeaderReady() {
-        return parts.log.isLeaderReady();
+        return parts.log().isLeaderReady();
     }
 
     /** Whether this node passes its readiness check. */
     public boolean isReady() {
-        return parts.readiness.ready().isHealthy();
+        return parts.readiness().ready().isHealthy();
     }
 
     /** Describes the node's role if it is ready, and otherwise why it is not. */
     public String readiness() {
-        return parts.readiness.ready().reason();
+        return parts.readiness().ready().reason();
     }
 
     /** Whether this node has nothing to do: it knows no leader, and has executed its whole log. */
     public boolean isWaitingForLeader() {
-        return parts.log.leaderId() == null && parts.execution.executedAll() != null;
+        return parts.log().leaderId() == null && parts.execution().executedAll() != null;
     }
 
     /**
@@ -286,12 +287,15 @@ public final class DsfmNode implements AutoCloseable {
      * log again holds every entry that the node acknowledged before it restarted. Other nodes may still reject it.
      */
     public boolean isFitToLead() {
-        return parts.peers.isFitToLead();
+        return parts.group().peers().isFitToLead();
     }
 
     /** Takes a snapshot, as {@code dsfm snapshot} does. Completes with its index. */
     public CompletableFuture<Long> snapshot() {
-        return parts.snapshots.take().thenApply(taken -> taken.stored().index());
+        return parts.snapshotParts()
+                .snapshots()
+                .take()
+                .thenApply(taken -> taken.stored().index());
     }
 
     /**
@@ -317,10 +321,10 @@ public final class DsfmNode implements AutoCloseable {
         boolean hasFailed = previous == NodeState.FAILED;
         long deadlineNanos = System.nanoTime() + config.timeouts().shutdown().toNanos();
         if (!hasFailed) {
-            parts.calls.onShutdown();
+            parts.group().calls().onShutdown();
             transferLeadership(deadlineNanos);
         }
-        parts.ports.closeApi(Duration.ofNanos(hasFailed ? 0 : Math.max(0, deadlineNanos - System.nanoTime())));
+        parts.closeApi(Duration.ofNanos(hasFailed ? 0 : Math.max(0, deadlineNanos - System.nanoTime())));
         gateway.close();
         if (hasFailed) {
             parts.abort();
@@ -335,12 +339,16 @@ public final class DsfmNode implements AutoCloseable {
 
     private void transferLeadership(long deadlineNanos) {
         long silentMillisMax = config.timeouts().electionMin().toMillis();
-        List<String> successors = parts.leadership.successors(silentMillisMax);
+        List<String> successors = parts.group().leadership().successors(silentMillisMax);
         for (int i = 0; i < successors.size(); i++) {
             long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+            if (leftMillis <= 0) {
+                return;
+            }
             // Split the remaining time between the successors, so that an unresponsive one cannot use it all.
-            if (leftMillis <= 0
-                    || transferLeadership(successors.get(i), Math.max(1, leftMillis / (successors.size() - i)))) {
+            long timeoutMillis = Math.max(1, leftMillis / (successors.size() - i));
+            boolean isSettled = transferLeadership(successors.get(i), timeoutMillis);
+            if (isSettled) {
                 return;
             }
         }
@@ -349,7 +357,8 @@ public final class DsfmNode implements AutoCloseable {
     /** Returns false if the next successor should be tried. */
     private boolean transferLeadership(String successor, long timeoutMillis) {
         try {
-            parts.leadership
+            parts.group()
+                    .leadership()
                     .transfer(successor, timeoutMillis)
                     .get(timeoutMillis + GRACE_MILLIS, TimeUnit.MILLISECONDS);
             return true;
@@ -362,7 +371,7 @@ public final class DsfmNode implements AutoCloseable {
                             + " otherwise the other nodes will hold an election: to={}",
                     successor);
             LOG.debug("leadership transfer failed", e);
-            return !parts.log.isLeader();
+            return !parts.log().isLeader();
         }
     }
 

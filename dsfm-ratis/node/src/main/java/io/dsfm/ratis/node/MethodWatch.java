@@ -1,9 +1,12 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.network.access.CallerPolicy;
 import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.network.access.MethodSet;
 import io.dsfm.ratis.node.preflight.MethodCheck;
+import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.InstalledMethods;
 import io.dsfm.ratis.support.thread.Fatal;
@@ -27,9 +30,12 @@ final class MethodWatch implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MethodWatch.class);
 
-    final MethodGuard guard;
-
-    private final NodeParts parts;
+    private final NodeConfig config;
+    private final CallerPolicy callers;
+    private final NodeVersions versions;
+    private final Execution execution;
+    private final GroupParts group;
+    private final MethodGuard guard;
     private final InstalledBuilds builds;
     private final InstalledMethods installed;
     private final MethodCheck check;
@@ -38,25 +44,39 @@ final class MethodWatch implements Runnable {
     /** The version whose warnings have been logged. */
     private int loggedVersion;
 
-    MethodWatch(NodeParts parts, InstalledBuilds builds, Fatal fatal) {
-        this.parts = parts;
-        this.builds = builds;
+    MethodWatch(
+            NodeConfig config,
+            CallerPolicy callers,
+            NodeVersions versions,
+            Execution execution,
+            GroupParts group,
+            Fatal fatal) {
+        this.config = config;
+        this.callers = callers;
+        this.versions = versions;
+        this.execution = execution;
+        this.group = group;
+        this.builds = versions.builds();
         this.fatal = fatal;
-        installed = new InstalledMethods(builds, parts.archive);
-        check = new MethodCheck(parts.callers.reserved(), parts.config.dataDirectory());
+        installed = new InstalledMethods(builds, versions.archive());
+        check = new MethodCheck(callers.reserved(), config.dataDirectory());
         guard = new MethodGuard(this::known, check::pending);
     }
 
+    MethodGuard guard() {
+        return guard;
+    }
+
     private MethodSet known() {
-        return installed.all(parts.versions.version());
+        return installed.all(versions.active());
     }
 
     void checkAtStartup() throws ConfigException {
         if (check.pending() == null) {
             return;
         }
-        boolean mayFetchJars = parts.config.network().deploy()
-                && !parts.members.others(parts.config.node()).isEmpty();
+        boolean mayFetchJars = config.network().deploy()
+                && !group.members().others(config.node()).isEmpty();
         if (mayFetchJars) {
             check.accept(known().names());
             Optional.ofNullable(check.pending()).ifPresent(LOG::warn);
@@ -67,10 +87,10 @@ final class MethodWatch implements Runnable {
 
     @Override
     public void run() {
-        if (parts.callers.reserved().isEmpty() || !knowsActiveVersion()) {
+        if (callers.reserved().isEmpty() || !knowsActiveVersion()) {
             return;
         }
-        int version = parts.versions.version();
+        int version = versions.active();
         if (check.pending() != null) {
             checkAfterCatchUp(version);
         } else if (loggedVersion != version) {
@@ -94,23 +114,23 @@ final class MethodWatch implements Runnable {
 
     /** Only the restored state names a deployed jar, and a replay passes through old versions. */
     private boolean knowsActiveVersion() {
-        return parts.peers.catchUp.isCaughtUp()
-                && parts.execution.isFit()
-                && !builds.providers(parts.versions.version()).isEmpty();
+        return group.catchUp().isCaughtUp()
+                && execution.isFit()
+                && !builds.providers(versions.active()).isEmpty();
     }
 
     /** Describes the methods that permissions name and the active version lacks. */
     List<String> warnings() {
-        if (parts.callers.reserved().isEmpty() || !knowsActiveVersion()) {
+        if (callers.reserved().isEmpty() || !knowsActiveVersion()) {
             return List.of();
         }
-        int version = parts.versions.version();
+        int version = versions.active();
         return check.warnings(version, MethodSet.of(builds.schema(version)).names());
     }
 
     /** Like {@link #warnings()}, for a version that is about to be activated. */
     List<String> warnings(int version) {
-        MethodSet methods = parts.callers.reserved().isEmpty() ? MethodSet.EMPTY : installed.ofVersion(version);
+        MethodSet methods = callers.reserved().isEmpty() ? MethodSet.EMPTY : installed.ofVersion(version);
         return methods.names().isEmpty() ? List.of() : check.warnings(version, methods.names());
     }
 }

@@ -14,6 +14,8 @@ import io.dsfm.ratis.network.access.TokenVerifier;
 import io.dsfm.ratis.network.api.ApiHost;
 import io.dsfm.ratis.network.api.ApiPorts;
 import io.dsfm.ratis.network.gateway.Denials;
+import io.dsfm.ratis.node.group.membership.Members;
+import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.VersionSpans;
 import io.dsfm.ratis.proto.VersionSchema;
@@ -37,43 +39,64 @@ final class NodeApiHost implements ApiHost {
 
     private static final long KEY_LOOKUP_SECONDS = 5;
 
-    private final NodeParts parts;
-    private final InstalledBuilds builds;
+    private final NodeConfig config;
+    private final @Nullable NodeTls tls;
+    private final AccessParts access;
+    private final Members members;
+    private final NodeVersions versions;
+    private final Execution execution;
     private final Denials denials;
+    private final MonitoringParts monitoring;
+    private final InstalledBuilds builds;
     private final @Nullable ClientTls clientTls;
     private final Map<Map.Entry<Integer, Long>, byte[]> schemas = new ConcurrentHashMap<>();
     private final Map<ByteString, byte[]> earlierSchemas = new ConcurrentHashMap<>();
 
-    NodeApiHost(NodeParts parts, InstalledBuilds builds, Denials denials) throws ConfigException {
-        this.parts = parts;
-        this.builds = builds;
+    NodeApiHost(
+            NodeConfig config,
+            @Nullable NodeTls tls,
+            AccessParts access,
+            Members members,
+            NodeVersions versions,
+            Execution execution,
+            Denials denials,
+            MonitoringParts monitoring)
+            throws ConfigException {
+        this.config = config;
+        this.tls = tls;
+        this.access = access;
+        this.members = members;
+        this.versions = versions;
+        this.execution = execution;
         this.denials = denials;
-        this.clientTls = ClientTls.of(parts.config, "configuration");
+        this.monitoring = monitoring;
+        this.builds = versions.builds();
+        this.clientTls = ClientTls.of(config, "configuration");
     }
 
     @Override
     public NodeConfig config() {
-        return parts.config;
+        return config;
     }
 
     @Override
     public @Nullable NodeTls tls() {
-        return ApiPorts.usesTls(parts.config) ? parts.surroundings.tls() : null;
+        return ApiPorts.usesTls(config) ? tls : null;
     }
 
     @Override
     public @Nullable TokenVerifier tokens() {
-        return parts.tokens.verifier();
+        return access.tokens().verifier();
     }
 
     @Override
     public CallerPolicy callers() {
-        return parts.callers;
+        return access.callers();
     }
 
     @Override
     public MethodGuard methodGuard() {
-        return parts.methods.guard;
+        return access.methods().guard();
     }
 
     @Override
@@ -84,16 +107,16 @@ final class NodeApiHost implements ApiHost {
     @Override
     public ClientOptions.Builder clientOptions() {
         List<HostPort> addresses = Stream.concat(
-                        Stream.of(parts.config.self()), parts.members.list().all())
+                        Stream.of(config.self()), members.list().all())
                 .map(NodeConfig.Member::clientAddress)
                 .distinct()
                 .toList();
-        return ClientOptions.builder(addresses).group(parts.config.group()).tls(clientTls);
+        return ClientOptions.builder(addresses).group(config.group()).tls(clientTls);
     }
 
     @Override
     public byte[] schema() {
-        int version = parts.versions.version();
+        int version = versions.active();
         byte[] schema = schemas.computeIfAbsent(
                 Map.entry(version, builds.jars().jarOf(version)),
                 key -> builds.providers(version).isEmpty() ? null : builds.schema(version));
@@ -103,28 +126,31 @@ final class NodeApiHost implements ApiHost {
 
     @Override
     public boolean isSchemaInDoubt() {
-        return !parts.versions.missing().isEmpty() || builds.hasSeveralVersions() && !isReady();
+        if (!versions.change().missing().isEmpty()) {
+            return true;
+        }
+        return builds.hasSeveralVersions() && !isReady(); // the node may not have reached an activation yet
     }
 
     @Override
     public byte @Nullable [] earlierSchemaAt(long index) {
-        int active = parts.versions.version();
-        int version = parts.archive.spans().at(index);
+        int active = versions.active();
+        int version = versions.archive().spans().at(index);
         if (version == active || version == VersionSpans.UNKNOWN) {
             return null;
         }
-        VersionSchema schema = parts.archive.schemaOf(version, active);
+        VersionSchema schema = versions.archive().schemaOf(version, active);
         return schema == null ? null : earlierSchemas.computeIfAbsent(schema.getSchema(), ByteString::toByteArray);
     }
 
     @Override
     public CompletableFuture<Long> indexOfKey(String caller, String key) {
-        if (!isSchemaInDoubt() && !parts.archive.spans().hasOtherThan(parts.versions.version())) {
+        if (!isSchemaInDoubt() && !versions.archive().spans().hasOtherThan(versions.active())) {
             return CompletableFuture.completedFuture(0L);
         }
         // A node that has executed an activation has all keys from before it, so it need not ask the leader.
         RequestKey hashed = RequestKey.of(caller, key);
-        return parts.execution
+        return execution
                 .mostAdvanced()
                 .execute(replica -> replica.indexOf(hashed))
                 .orTimeout(KEY_LOOKUP_SECONDS, TimeUnit.SECONDS)
@@ -133,7 +159,7 @@ final class NodeApiHost implements ApiHost {
                             if (index == 0 && !isReady()) {
                                 throw new IllegalStateException("the node has not caught up");
                             }
-                            if (index != 0 && parts.archive.spans().at(index) == VersionSpans.UNKNOWN) {
+                            if (index != 0 && versions.archive().spans().at(index) == VersionSpans.UNKNOWN) {
                                 throw new IllegalStateException(
                                         "the node does not know which version executed the key");
                             }
@@ -143,7 +169,7 @@ final class NodeApiHost implements ApiHost {
 
     @Override
     public boolean isReady() {
-        return parts.readiness.ready().isHealthy();
+        return monitoring.readiness().ready().isHealthy();
     }
 
     @Override
@@ -153,6 +179,6 @@ final class NodeApiHost implements ApiHost {
 
     @Override
     public MetricRegistry metrics() {
-        return parts.metrics;
+        return monitoring.metrics();
     }
 }

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.client.DatedAnswer;
 import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.DeployedJars;
 import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.network.access.TokenVerifier;
@@ -10,14 +11,18 @@ import io.dsfm.ratis.network.gateway.OutcomeSink;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.network.gateway.Requests;
 import io.dsfm.ratis.network.gateway.StreamSink;
+import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.monitoring.StatusReader;
+import io.dsfm.ratis.node.monitoring.StopNotices;
+import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.request.InputRequests;
-import io.dsfm.ratis.node.request.LogCompatibility;
 import io.dsfm.ratis.node.request.MemberDirectory;
 import io.dsfm.ratis.node.request.MemberRequests;
 import io.dsfm.ratis.node.request.ReadRequests;
 import io.dsfm.ratis.node.request.SessionRequests;
 import io.dsfm.ratis.node.request.TableViews;
+import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.node.upgrade.VersionChange;
 import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
@@ -44,6 +49,7 @@ import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
+import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.stored.backup.BackupSender;
 import io.dsfm.ratis.tls.Caller;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +62,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeBackend implements NodeService {
 
-    private final NodeParts parts;
+    private final NodeConfig config;
+    private final RatisReplica log;
+    private final Execution execution;
+    private final Snapshots snapshots;
+    private final GroupParts group;
+    private final RequestParts requestParts;
+    private final AccessParts access;
+    private final UpgradeParts upgrade;
+    private final VersionChange versions;
+    private final StopNotices stopNotices;
     private final StatusReader statusReader;
     private final BackupSender backups;
     private final MemberDirectory directory;
@@ -66,35 +81,60 @@ final class NodeBackend implements NodeService {
     private final InputRequests inputs = new InputRequests();
     private final MemberRequests members;
 
-    NodeBackend(NodeParts parts, StatusReader statusReader, BackupSender backups, LogCompatibility compatibility) {
-        this.parts = parts;
-        this.statusReader = statusReader;
-        this.backups = backups;
-        String node = parts.config.node();
-        PeerParts peers = parts.peers;
-        directory = new MemberDirectory(
-                parts.config.network(), parts.members::all, parts.surroundings.network()::clientAddresses);
+    /** The components behind the operator's requests for status, backups and snapshots, and behind the notice of a stop. */
+    record Operations(StatusReader status, BackupSender backups, Snapshots snapshots, StopNotices stopNotices) {}
+
+    NodeBackend(
+            NodeConfig config,
+            PeerNetwork network,
+            StorageParts storage,
+            Execution execution,
+            GroupParts group,
+            RequestParts requestParts,
+            AccessParts access,
+            UpgradeParts upgrade,
+            Operations operations) {
+        this.config = config;
+        this.log = storage.log();
+        this.execution = execution;
+        this.group = group;
+        this.requestParts = requestParts;
+        this.access = access;
+        this.upgrade = upgrade;
+        this.versions = upgrade.versions().change();
+        this.statusReader = operations.status();
+        this.backups = operations.backups();
+        this.snapshots = operations.snapshots();
+        this.stopNotices = operations.stopNotices();
+        String node = config.node();
+        PeerParts peers = group.peers();
+        directory = new MemberDirectory(config.network(), group.members()::all, network::clientAddresses);
         sessions = new SessionRequests(
-                parts.log, parts.leadership, parts.inputPath, parts.execution, parts.features, compatibility);
+                log,
+                group.leadership(),
+                requestParts.inputPath(),
+                execution,
+                requestParts.features(),
+                requestParts.compatibility());
         reads = new ReadRequests(
-                node, parts.log, parts.members, parts.leadership, parts.execution, peers.rivals, peers.staleness);
+                node, log, group.members(), group.leadership(), execution, peers.rivals, peers.staleness);
         tables = new TableViews(
-                parts.execution,
+                execution,
                 query -> reads.query("", query),
-                parts.join::groupIdText,
-                parts.store.directory().temporary(),
+                group.join()::groupIdText,
+                storage.store().directory().temporary(),
                 TableViews.IDLE);
-        members = new MemberRequests(parts.log, parts.leadership, peers.changes);
+        members = new MemberRequests(log, group.leadership(), group.changes());
     }
 
     @Override
     public Welcome welcome() {
         return Welcome.newBuilder()
-                .setGroup(parts.config.group())
-                .setGroupIdentity(parts.join.groupIdText())
-                .setNode(parts.config.node())
-                .setApplication(parts.config.application())
-                .setSpecificationVersion(parts.versions.version())
+                .setGroup(config.group())
+                .setGroupIdentity(group.join().groupIdText())
+                .setNode(config.node())
+                .setApplication(config.application())
+                .setSpecificationVersion(versions.version())
                 .setSupportsInputs(true)
                 .setSupportsKeys(true)
                 .setSupportsVouchers(true)
@@ -113,7 +153,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public Leader leader() {
-        return parts.leadership.leader();
+        return group.leadership().leader();
     }
 
     @Override
@@ -123,15 +163,15 @@ final class NodeBackend implements NodeService {
 
     @Override
     public @Nullable String whyNoKeys() {
-        return parts.log.isLeaderReady() ? parts.features.refusalOfKeys() : null;
+        return log.isLeaderReady() ? requestParts.features().refusalOfKeys() : null;
     }
 
     @Override
     public Refusal.@Nullable Builder refusalOfCallers() {
-        if (parts.features.supportsCallers()) {
+        if (requestParts.features().supportsCallers()) {
             return null;
         }
-        String why = parts.log.isLeaderReady() ? parts.features.refusalOfCallers() : null;
+        String why = log.isLeaderReady() ? requestParts.features().refusalOfCallers() : null;
         Refusal.Builder temporary = refusal().toBuilder();
         return why == null
                 ? temporary
@@ -140,32 +180,32 @@ final class NodeBackend implements NodeService {
 
     @Override
     public Caller identify(Caller client) {
-        return parts.callers.ofConnection(client);
+        return access.callers().ofConnection(client);
     }
 
     @Override
     public MethodGuard methodGuard() {
-        return parts.methods.guard;
+        return access.methods().guard();
     }
 
     @Override
     public @Nullable TokenVerifier tokens() {
-        return parts.tokens.verifier();
+        return access.tokens().verifier();
     }
 
     @Override
     public boolean hasCallers() {
-        return parts.callers.isOn();
+        return access.callers().isOn();
     }
 
     @Override
     public boolean isGenuine(String voucher) {
-        return parts.callers.isGenuine(voucher);
+        return access.callers().isGenuine(voucher);
     }
 
     @Override
     public Refusal refusal() {
-        return parts.leadership.refusal();
+        return group.leadership().refusal();
     }
 
     @Override
@@ -180,7 +220,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public void detach(long[] clientIds, OutcomeSink sink) {
-        parts.execution.release().detach(clientIds, sink);
+        execution.release().detach(clientIds, sink);
     }
 
     @Override
@@ -210,7 +250,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<LoggedInputs> inputs(long fromIndex) {
-        return inputs.read(parts.log.reader(), fromIndex);
+        return inputs.read(log.reader(), fromIndex);
     }
 
     @Override
@@ -220,17 +260,17 @@ final class NodeBackend implements NodeService {
 
     @Override
     public void credit(long subscriptionId, long bytes, long maxBytes, StreamSink sink) {
-        parts.execution.stream().credit(subscriptionId, bytes, maxBytes, sink);
+        execution.stream().credit(subscriptionId, bytes, maxBytes, sink);
     }
 
     @Override
     public void unsubscribe(long subscriptionId, StreamSink sink) {
-        parts.execution.stream().unsubscribe(subscriptionId, sink);
+        execution.stream().unsubscribe(subscriptionId, sink);
     }
 
     @Override
     public void unsubscribe(StreamSink sink) {
-        parts.execution.stream().unsubscribe(sink);
+        execution.stream().unsubscribe(sink);
     }
 
     @Override
@@ -246,25 +286,25 @@ final class NodeBackend implements NodeService {
     @Override
     public CommandProgress progress(ClientFrame command) {
         return switch (command.getKindCase()) {
-            case SNAPSHOT -> parts.snapshots.progress();
+            case SNAPSHOT -> snapshots.progress();
             case MEMBER ->
                 command.getMember().getAction() == MemberAction.ADD_MEMBER
-                        ? parts.learners.of(command.getMember().getNode())
+                        ? group.learners().of(command.getMember().getNode())
                         : CommandProgress.newBuilder()
                                 .setActivity("waiting for the membership change to commit")
                                 .setRemaining(0)
                                 .build();
             case DEPLOY ->
                 CommandProgress.newBuilder().setActivity("checking the jar").build();
-            case TRY_VERSION -> parts.versions.trialProgress();
-            case ACTIVATE -> parts.versions.activationProgress();
+            case TRY_VERSION -> versions.trialProgress();
+            case ACTIVATE -> versions.activationProgress();
             default -> CommandProgress.newBuilder().setActivity("running").build();
         };
     }
 
     @Override
     public CompletableFuture<SnapshotTaken> snapshot() {
-        return parts.snapshots.take().handle((taken, failure) -> {
+        return snapshots.take().handle((taken, failure) -> {
             if (failure != null) {
                 throw new RefusedException(RefusalReason.FAILED, "snapshot failed: " + failure.getMessage());
             }
@@ -292,21 +332,21 @@ final class NodeBackend implements NodeService {
     @Override
     public CompletableFuture<Differences> differences() {
         // Asynchronous, because it blocks until the shadows have reported.
-        return CompletableFuture.supplyAsync(() -> parts.shadows.differences(parts.config.node()));
+        return CompletableFuture.supplyAsync(() -> upgrade.shadows().differences(config.node()));
     }
 
     @Override
     public CompletableFuture<VersionHistory> history(HistoryRequest request) {
-        return CompletableFuture.completedFuture(parts.versions.history(request));
+        return CompletableFuture.completedFuture(versions.history(request));
     }
 
     @Override
     public CompletableFuture<VersionTried> tryVersion(int version, boolean keepStandby) {
-        boolean isPending = parts.deployment.isShadowPending(version);
-        return parts.versions
-                .tryOut(version, parts.deployment.jarFor(version, keepStandby), keepStandby, parts.shadows)
+        boolean isPending = upgrade.deployment().isShadowPending(version);
+        return versions.tryOut(
+                        version, upgrade.deployment().jarFor(version, keepStandby), keepStandby, upgrade.shadows())
                 .thenApply(tried -> tried.toBuilder()
-                        .addAllWarnings(parts.methods.warnings(version))
+                        .addAllWarnings(access.methods().warnings(version))
                         .build())
                 .thenApply(tried -> isPending
                         ? tried.toBuilder()
@@ -317,42 +357,43 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<DeployReply> deploy(DeployRequest request, String sender) {
-        return parts.deployment.onRequest(request, sender);
+        return upgrade.deployment().onRequest(request, sender);
     }
 
     @Override
     public CompletableFuture<Activated> activate(int version, long jar) {
-        if (jar != DeployedJars.CONFIGURED && !parts.features.supportsDeployedJars()) {
+        if (jar != DeployedJars.CONFIGURED && !requestParts.features().supportsDeployedJars()) {
             return CompletableFuture.failedFuture(new RefusedException(
                     RefusalReason.FAILED,
                     "a member may run an earlier version of dsfm that cannot deploy: upgrade or remove it first"));
         }
-        return parts.log.isLeaderReady()
-                ? parts.peers.changes.withMembersFixed(
-                        "version " + version, () -> parts.versions.activate(version, jar, parts.inputPath))
+        return log.isLeaderReady()
+                ? group.changes()
+                        .withMembersFixed(
+                                "version " + version, () -> versions.activate(version, jar, requestParts.inputPath()))
                 : CompletableFuture.failedFuture(new RefusedException(refusal()));
     }
 
     @Override
     public CompletableFuture<Void> transfer(String node) {
-        return parts.leadership.transfer(node);
+        return group.leadership().transfer(node);
     }
 
     @Override
     public CompletableFuture<String> skip(SkipRequest request) {
-        return parts.join.isParticipating()
-                ? parts.calls.skips.onRequest(request)
+        return group.join().isParticipating()
+                ? group.calls().skips().onRequest(request)
                 : CompletableFuture.failedFuture(new RefusedException(
                         RefusalReason.FAILED, "this node has no data, so it does not know what it has released"));
     }
 
     @Override
     public void onStopNotice(StopNotice notice) {
-        parts.stopNotices.onNotice(notice, System.nanoTime());
+        stopNotices.onNotice(notice, System.nanoTime());
     }
 
     @Override
     public void permitBootstrap() {
-        parts.join.permitBootstrap();
+        group.join().permitBootstrap();
     }
 }

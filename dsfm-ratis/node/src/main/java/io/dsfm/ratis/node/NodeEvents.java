@@ -7,8 +7,10 @@ import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.instance.Progress;
+import io.dsfm.ratis.node.monitoring.NodeMetrics;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.node.request.input.InputPath;
 import io.dsfm.ratis.node.upgrade.VersionSpans;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.raft.RaftListener;
@@ -33,7 +35,14 @@ final class NodeEvents implements RaftListener, Execution.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
     private static final long NOT_LEADING = 0;
 
-    private final NodeParts parts;
+    private final NodeConfig config;
+    private final StorageParts storage;
+    private final Execution execution;
+    private final SnapshotParts snapshotParts;
+    private final GroupParts group;
+    private final InputPath inputPath;
+    private final VersionSpans spans;
+    private final NodePorts ports;
     private final boolean isLocal;
     private final Counter leaderChanges;
     private final Counter electionsWon;
@@ -41,39 +50,55 @@ final class NodeEvents implements RaftListener, Execution.Listener {
     /** The term in which this node leads, or {@link #NOT_LEADING}. */
     private final AtomicLong ledTerm = new AtomicLong(NOT_LEADING);
 
-    NodeEvents(NodeParts parts) {
-        this.parts = parts;
-        this.isLocal = ReleaseRules.level(parts.config) == ReleaseLevel.LOCAL;
-        this.leaderChanges = parts.metrics.counter("election.changes");
-        this.electionsWon = parts.metrics.counter("election.takeovers");
+    NodeEvents(
+            NodeConfig config,
+            StorageParts storage,
+            Execution execution,
+            SnapshotParts snapshotParts,
+            GroupParts group,
+            InputPath inputPath,
+            VersionSpans spans,
+            NodePorts ports,
+            NodeMetrics metrics) {
+        this.config = config;
+        this.storage = storage;
+        this.execution = execution;
+        this.snapshotParts = snapshotParts;
+        this.group = group;
+        this.inputPath = inputPath;
+        this.spans = spans;
+        this.ports = ports;
+        this.isLocal = ReleaseRules.level(config) == ReleaseLevel.LOCAL;
+        this.leaderChanges = metrics.counter("election.changes");
+        this.electionsWon = metrics.counter("election.takeovers");
     }
 
     @Override
     public void onExecuted(Progress progress) {
-        parts.inputPath.onProgress(progress);
-        parts.peerEvents.onExecuted();
+        inputPath.onProgress(progress);
+        group.events().onExecuted();
     }
 
     @Override
     public void onReleased() {
-        parts.replicationDelay.flush();
-        if (!parts.inputPath.mayAppend()) {
+        storage.replicationDelay().flush();
+        if (!inputPath.mayAppend()) {
             return;
         }
         // The caller is usually the event loop that delivered an acknowledgement, and can append inline.
         // At local, it is a busy instance. A Ratis thread must not append: it could deadlock on the append lock.
         if (isLocal || RatisReplica.owns(Thread.currentThread())) {
-            parts.inputPath.signal();
+            inputPath.signal();
         } else {
-            parts.inputPath.drain();
+            inputPath.drain();
         }
     }
 
     @Override
     public @Nullable EntryId onOpening() throws IOException {
-        parts.store.open();
-        parts.execution.start(this);
-        SnapshotName newest = parts.restore.prepare();
+        storage.store().open();
+        execution.start(this);
+        SnapshotName newest = snapshotParts.loader().prepare();
         if (newest == null) {
             return null;
         }
@@ -83,71 +108,71 @@ final class NodeEvents implements RaftListener, Execution.Listener {
 
     @Override
     public @Nullable SnapshotHandle latestSnapshot() {
-        return parts.store.latest();
+        return storage.store().latest();
     }
 
     @Override
     public void onInstalling() throws IOException {
-        parts.restore.onInstalling();
+        snapshotParts.loader().onInstalling();
     }
 
     @Override
     public EntryId onInstalled() throws IOException {
-        return parts.restore.loadInstalled(this::onSnapshot).entry();
+        return snapshotParts.loader().loadInstalled(this::onSnapshot).entry();
     }
 
     @Override
     public boolean holds(long term, long index) {
-        return parts.execution.feed().holds(new EntryId(term, index));
+        return execution.feed().holds(new EntryId(term, index));
     }
 
     @Override
     public void onAppended(long term, long index, byte[] inputs) throws IOException {
-        if (!parts.execution.feed().isOpen()) { // opening wakes every instance
-            parts.execution.open();
+        if (!execution.feed().isOpen()) { // opening wakes every instance
+            execution.open();
         }
-        parts.execution.onAppended(InputBatchCodec.decode(term, index, inputs));
+        execution.onAppended(InputBatchCodec.decode(term, index, inputs));
     }
 
     @Override
     public void onFlushing(long writtenIndex) {
-        parts.execution.flushes().await(writtenIndex);
+        execution.flushes().await(writtenIndex);
     }
 
     @Override
     public void onCommitted(long term, long index, ByteBuffer inputs) throws IOException {
         int sizeBytes = inputs.remaining();
-        parts.archive.spans().onApplied(index, InputBatchCodec.versionMarker(inputs));
-        parts.execution.onCommitted(new EntryId(term, index));
-        parts.execution.flushes().onCommitted(term);
-        parts.snapshots.onCommitted(sizeBytes);
+        spans.onApplied(index, InputBatchCodec.versionMarker(inputs));
+        execution.onCommitted(new EntryId(term, index));
+        execution.flushes().onCommitted(term);
+        snapshotParts.snapshots().onCommitted(sizeBytes);
     }
 
     @Override
     public void onCommittedEmpty(long term) {
-        parts.execution.flushes().onCommitted(term);
-        parts.execution.release().drain();
+        execution.flushes().onCommitted(term);
+        execution.release().drain();
     }
 
     @Override
     public void onClosing() throws InterruptedException {
-        parts.execution.stop();
+        execution.stop();
     }
 
     @Override
     public void onLeaderChanged(long term, String leader) {
-        parts.execution.flushes().onLeaderChanged(term); // no flush delay until the first entry is committed
-        if (!leader.equals(parts.config.node())) {
+        execution.flushes().onLeaderChanged(term); // no flush delay until the first entry is committed
+        if (!leader.equals(config.node())) {
             onLeader(term, false);
         }
-        announce(parts.members.leader(leader));
+        announce(group.members().leader(leader));
     }
 
     @Override
     public void onLeaderReady(long term, boolean leads) {
         onLeader(term, leads);
         if (leads) {
-            announce(parts.members.leader(parts.config.node()));
+            announce(group.members().leader(config.node()));
         }
     }
 
@@ -159,18 +184,17 @@ final class NodeEvents implements RaftListener, Execution.Listener {
 
     private void announce(Leader leader) {
         if (!leader.getNode().isEmpty()) {
-            parts.peers.failover.onLeader();
+            group.peers().failover.onLeader();
             leaderChanges.inc(leader.getNode().equals(lastLeader) ? 0 : 1);
             lastLeader = leader.getNode();
         }
-        parts.execution.release().announce(leader);
-        parts.ports.ifOpen(gateway -> gateway.onLeaderChanged(leader));
-        parts.inputPath.signal();
+        execution.release().announce(leader);
+        ports.ifOpen(gateway -> gateway.onLeaderChanged(leader));
+        inputPath.signal();
     }
 
     private void onLeader(long term, boolean leads) {
-        parts.peerEvents.onLeader(term, leads);
-        NodeConfig config = parts.config;
+        group.events().onLeader(term, leads);
         long before = ledTerm.getAndSet(leads ? term : NOT_LEADING);
         if (leads) {
             electionsWon.inc();
@@ -179,7 +203,7 @@ final class NodeEvents implements RaftListener, Execution.Listener {
                     config.node(),
                     config.group(),
                     term,
-                    parts.log.firstIndexOf(term));
+                    storage.log().firstIndexOf(term));
         } else if (before != NOT_LEADING) {
             LOG.info(
                     "this node does not lead any more: node={}, group={}, term={}",
@@ -191,23 +215,23 @@ final class NodeEvents implements RaftListener, Execution.Listener {
 
     /** The results in a snapshot are final, even if it has not been restored yet. */
     private void onSnapshot(SnapshotName snapshot) {
-        parts.recovery.learn(new Watermark(snapshot.term(), snapshot.index(), 0));
+        group.recovery().learn(new Watermark(snapshot.term(), snapshot.index(), 0));
         int version;
         try {
             version = SnapshotFile.versionOf(snapshot.file());
         } catch (IOException e) {
             version = VersionSpans.UNKNOWN; // the restore reports an unreadable file
         }
-        parts.archive.spans().onSnapshot(snapshot.index(), version);
+        spans.onSnapshot(snapshot.index(), version);
     }
 
     @Override
     public void onMember(EntryId entry) {
-        parts.join.onMember(entry);
+        group.join().onMember(entry);
     }
 
     @Override
     public void onGroupId(long groupId) {
-        parts.join.onGroupId(groupId);
+        group.join().onGroupId(groupId);
     }
 }

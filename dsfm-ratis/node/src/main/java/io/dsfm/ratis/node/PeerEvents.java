@@ -2,16 +2,22 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.group.coordination.FallbackMessages;
 import io.dsfm.ratis.node.group.coordination.LimitProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.group.coordination.Ticker;
+import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.lifecycle.NodeState;
+import io.dsfm.ratis.node.group.membership.Members;
+import io.dsfm.ratis.node.group.recovery.RecoveryState;
+import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.upgrade.JarProtocol;
+import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.PeerListener;
-import io.dsfm.ratis.support.thread.Fatal;
+import io.dsfm.ratis.raft.server.RatisReplica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
@@ -24,34 +30,58 @@ import java.util.concurrent.CompletableFuture;
  */
 final class PeerEvents implements PeerListener {
 
-    private final NodeParts parts;
+    private final NodeConfig config;
+    private final Members members;
+    private final JoinCoordinator join;
+    private final RecoveryState recovery;
+    private final PeerNetwork network;
+    private final RatisReplica log;
+    private final Execution execution;
+    private final LeaderLease lease;
     private final PeerParts peers;
+    private final CallWatch calls;
     private final NodeLifecycle lifecycle;
-    private final Fatal fatal;
+    private final GroupParts.Callbacks callbacks;
     /** The group id that clients have been told. */
     private long announcedIdentity;
 
     /** Whether this node is the only voter, and has yet to start its first election. */
     private boolean isElectionDeferred;
 
-    PeerEvents(NodeParts parts, PeerParts peers, NodeLifecycle lifecycle, Fatal fatal) {
-        this.parts = parts;
+    PeerEvents(
+            StoredState stored,
+            PeerNetwork network,
+            RatisReplica log,
+            ExecutionParts executing,
+            PeerParts peers,
+            CallWatch calls,
+            NodeLifecycle lifecycle,
+            GroupParts.Callbacks callbacks) {
+        this.config = stored.config();
+        this.members = stored.members();
+        this.join = stored.join();
+        this.recovery = stored.recovery();
+        this.network = network;
+        this.log = log;
+        this.execution = executing.execution();
+        this.lease = executing.lease();
         this.peers = peers;
+        this.calls = calls;
         this.lifecycle = lifecycle;
-        this.fatal = fatal;
-        this.announcedIdentity = parts.join.identity();
+        this.callbacks = callbacks;
+        this.announcedIdentity = join.identity();
     }
 
     /** Called once Ratis has started and may campaign. */
     void onLogOpen() {
         peers.membership.onLogOpen();
-        isElectionDeferred = parts.join.isAlone() && !canLeadAlone();
+        isElectionDeferred = join.isAlone() && !canLeadAlone();
     }
 
     /** Called when this node is ready to serve as the leader of {@code term}, or is not the leader. */
     void onLeader(long term, boolean leads) {
         if (leads != peers.sender.isLeader()) {
-            parts.lease.reset();
+            lease.reset();
         }
         peers.sender.onLeader(term, leads);
         peers.membership.follow(); // before any release: the previous leader may have been changing the voters
@@ -59,7 +89,7 @@ final class PeerEvents implements PeerListener {
             peers.failover.onLeader();
             peers.followers.onLeader();
         }
-        parts.execution.onLeader(term, leads);
+        execution.onLeader(term, leads);
     }
 
     void onExecuted() {
@@ -77,13 +107,13 @@ final class PeerEvents implements PeerListener {
             peers.membership.followIfChanged();
         }
         lifecycle.observe(sampleState());
-        Watermark released = parts.execution.release().released().watermark();
-        parts.recovery.learn(released);
-        parts.recovery.onLog(parts.log.lastFlushedEntry()); // only fsynced entries end recovery
+        Watermark released = execution.release().released().watermark();
+        recovery.learn(released);
+        recovery.onLog(log.lastFlushedEntry()); // only fsynced entries end recovery
         peers.progress.announceWatermark(released, isSlowTick);
 
         tickJoin(isSlowTick);
-        if (parts.join.isParticipating()) {
+        if (join.isParticipating()) {
             peers.catchUp.tick(isSlowTick);
             peers.recoveryPolls.tick(peers.catchUp.isLeaderOverdue());
             if (isSlowTick) {
@@ -91,42 +121,42 @@ final class PeerEvents implements PeerListener {
             }
         }
 
-        peers.followers.onTick(parts.execution.release().released().index());
+        peers.followers.onTick(execution.release().released().index());
         // First, since a turn changes the successor.
-        peers.snapshotPolls.tick(peers.sender.leaderTerm(), peers.changes.othersAndNewcomer(), parts.members.voters());
-        peers.progress.announceSuccessor(parts.members.voters(), isSlowTick);
+        peers.snapshotPolls.tick(peers.sender.leaderTerm(), peers.changes.othersAndNewcomer(), members.voters());
+        peers.progress.announceSuccessor(members.voters(), isSlowTick);
         if (!peers.progress.isAcknowledging()) { // no result waits for these reports, so ticks suffice
             peers.progress.reportExecuted(tick / Ticker.SLOW_TICKS);
         }
         if (isSlowTick) {
-            if (parts.members.list().isObserver(parts.config.node())) {
+            if (members.list().isObserver(config.node())) {
                 peers.staleness.request();
             }
             onExecuted();
             // A new leader may have truncated the log without appending anything to execute.
-            parts.execution.onEntriesOf(parts.log.term());
+            execution.onEntriesOf(log.term());
             housekeeping.run();
         }
-        parts.calls.tick();
+        calls.tick();
     }
 
     private NodeState sampleState() {
-        if (!parts.join.isParticipating()) {
+        if (!join.isParticipating()) {
             return NodeState.JOINING;
         }
-        if (parts.execution.isRestoring()) {
+        if (execution.isRestoring()) {
             return NodeState.RESTORING;
         }
-        if (parts.recovery.isRecovering()) {
+        if (recovery.isRecovering()) {
             return NodeState.RECOVERING;
         }
-        NodeConfig.Member self = parts.config.self();
-        MemberList list = parts.members.list();
-        if (parts.join.isNew() || list.isObserver(self.node())) {
+        NodeConfig.Member self = config.self();
+        MemberList list = members.list();
+        if (join.isNew() || list.isObserver(self.node())) {
             NodeConfig.Member listed = list.find(self.node()).orElse(self);
             return listed.role() == NodeConfig.Role.OBSERVER ? NodeState.OBSERVER : NodeState.LEARNER;
         }
-        return switch (parts.log.role()) {
+        return switch (log.role()) {
             case LEADER -> NodeState.LEADER;
             case CANDIDATE -> NodeState.CANDIDATE;
             default -> NodeState.FOLLOWER;
@@ -137,41 +167,41 @@ final class PeerEvents implements PeerListener {
         try {
             tryJoin();
         } catch (IOException | UncheckedIOException e) {
-            fatal.onFatal("this node cannot join its group: " + e.getMessage(), e);
+            callbacks.fatal().onFatal("this node cannot join its group: " + e.getMessage(), e);
         }
         peers.joinPolls.tick(isSlowTick);
-        long identity = parts.join.identity();
+        long identity = join.identity();
         peers.rivals.tick(identity, System.nanoTime());
         if (identity != announcedIdentity) {
             announcedIdentity = identity;
-            parts.ports.onMembersChanged(); // sends each client a new welcome
+            callbacks.onMembersChanged().run(); // sends each client a new welcome
         }
     }
 
     private void tryJoin() throws IOException {
-        boolean hasJoined = parts.join.tryParticipate(
+        boolean hasJoined = join.tryParticipate(
                 term -> {
-                    parts.log.elections().advanceTerm(term);
-                    peers.guard.onVoted(term, parts.config.node());
+                    log.elections().advanceTerm(term);
+                    peers.guard.onVoted(term, config.node());
                 },
-                parts.surroundings.network().hasHeardCallers());
+                network.hasHeardCallers());
         if (hasJoined) {
             peers.membership.follow(); // enables or disables elections, before any entry can change the members
-            parts.calls.poison.onJoined();
+            calls.onJoined();
             peers.appendGate.open();
         }
-        if (isElectionDeferred && canLeadAlone() && parts.log.isStarted()) {
+        if (isElectionDeferred && canLeadAlone() && log.isStarted()) {
             isElectionDeferred = false;
-            parts.log.elections().startFirstElection();
+            log.elections().startFirstElection();
         }
-        parts.join.onProgress();
-        if (hasJoined && parts.join.isFounder()) {
+        join.onProgress();
+        if (hasJoined && join.isFounder()) {
             peers.rivals.onFounded(System.currentTimeMillis());
         }
     }
 
     private boolean canLeadAlone() {
-        return parts.join.isParticipating() && !parts.execution.isRestoring();
+        return join.isParticipating() && !execution.isRestoring();
     }
 
     @Override
@@ -182,13 +212,13 @@ final class PeerEvents implements PeerListener {
     @Override
     public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
         if (JarProtocol.isRequest(body)) {
-            return parts.jarPeers.onRequest(body);
+            return callbacks.onJarRequest().apply(body);
         }
         if (LimitProtocol.isRequest(body)) {
-            return parts.calls.onQuestion(body);
+            return calls.onQuestion(body);
         }
         if (PoisonProtocol.isRequest(body)) {
-            return parts.calls.poison.onRequest(from, body);
+            return calls.onNotice(from, body);
         }
         return FallbackMessages.isRequest(body)
                 ? peers.fallbacks.onRequest(from, body)
@@ -199,22 +229,22 @@ final class PeerEvents implements PeerListener {
     public void onEntriesFrom(String leader, long term) {
         peers.removal.onHeard(peers.ticker.ticks());
         peers.catchUp.onHeard(term);
-        parts.execution.onEntriesOf(term);
+        execution.onEntriesOf(term);
     }
 
     @Override
     public void onDurable(long term, long index) {
-        parts.execution.release().onDurable(term, index);
+        execution.release().onDurable(term, index);
     }
 
     @Override
     public void onFailed(String what, Throwable cause) {
-        fatal.onFatal(what, cause);
+        callbacks.fatal().onFatal(what, cause);
     }
 
     @Override
     public void onGone(String node) {
-        if (node.equals(parts.log.leaderId())) {
+        if (node.equals(log.leaderId())) {
             peers.snapshotPolls.onLeaderLost();
         }
         peers.failover.onGone(node);
@@ -222,20 +252,19 @@ final class PeerEvents implements PeerListener {
 
     @Override
     public void onData(String node) {
-        parts.join.onData(node);
+        join.onData(node);
     }
 
     @Override
     public void onLinkUp(String node) {
         peers.followers.onLinkUp(node);
         peers.rivals.onMet(node);
-        parts.calls.votes.onLinkUp(node);
-        parts.calls.poison.send(node);
+        calls.onLinkUp(node);
     }
 
     @Override
     public void onLinkDown(String node) {
         peers.followers.onLinkDown(node);
-        parts.calls.poison.onLinkDown(node);
+        calls.onLinkDown(node);
     }
 }

@@ -27,7 +27,9 @@ import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.snapshot.SnapshotProtocol;
+import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.raft.AppendGate;
+import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Fatal;
@@ -61,28 +63,34 @@ final class PeerParts {
     private final ScheduledExecutorService executor =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("peering"));
 
-    /** Creates the components, once {@code parts} has those for storage and execution. */
-    PeerParts(NodeParts parts, StoredState stored, BooleanSupplier hasLease, Runnable onRemoved, Fatal fatal) {
+    PeerParts(
+            StoredState stored,
+            PeerNetwork network,
+            Raft log,
+            ExecutionParts executing,
+            Snapshots snapshots,
+            GroupParts.Callbacks callbacks) {
         NodeConfig config = stored.config();
         String node = config.node();
         Path directory = stored.directory();
         Members members = stored.members();
         RecoveryState recovery = stored.recovery();
         JoinCoordinator join = stored.join();
-        PeerNetwork network = parts.surroundings.network();
-        Raft log = parts.log;
-        Execution execution = parts.execution;
+        Execution execution = executing.execution();
+        LeaderLease lease = executing.lease();
+        BooleanSupplier hasLease = executing.rules().lease();
+        Fatal fatal = callbacks.fatal();
 
         followers.expect(members.others(node));
         MembershipPublisher publisher = new MembershipPublisher(
-                node, members, network, recovery, parts.lease, followers, parts.ports::onMembersChanged);
+                node, members, network, recovery, lease, followers, callbacks.onMembersChanged());
         membership = new MembershipTracker(config, directory, members, log, publisher, execution.release(), join);
         changes = new MemberChanges(
                 config.self(), members, membership, followers, network, join::excludesLegacyNodes, log, executor);
 
         failover = new FastFailover(node, members::voters, log, network, this::isFitToLead, executor, fatal);
         DivisionMonitor division =
-                new DivisionMonitor(config, members, membership, log, Ticker.TICK_MILLIS, onRemoved, fatal);
+                new DivisionMonitor(config, members, membership, log, Ticker.TICK_MILLIS, callbacks.onRemoved(), fatal);
         guard = new VoteGuard(node, members, recovery, stored.votes(), log, execution, division, failover);
 
         sender = new ProgressSender(node, members, network, log, execution, recovery);
@@ -92,14 +100,14 @@ final class PeerParts {
         // Only a leader with a lease can be sure that no other leader has promoted the node.
         joinPolls = new JoinProtocol(
                 sender, join, recovery, members, log, other -> membership.isNew(other) && hasLease.getAsBoolean());
-        staleness = new StalenessProtocol(sender, log, execution, parts.lease);
+        staleness = new StalenessProtocol(sender, log, execution, lease);
         catchUp = new CatchUpProtocol(
-                sender, log, execution, parts.lease, config.timeouts().electionMax());
+                sender, log, execution, lease, config.timeouts().electionMax());
         removal = new RemovalProtocol(sender, members, membership, division, hasLease);
         adapter = new ProgressAdapter(progress, recoveryPolls, catchUp, removal, staleness, joinPolls, failover);
 
         rivals = new Rivals(config, directory, members::contains, () -> catchUp.leaderId() != null, fatal);
-        snapshotPolls = new SnapshotProtocol(network, log, execution, parts.snapshots, followers);
+        snapshotPolls = new SnapshotProtocol(network, log, execution, snapshots, followers);
         fallbacks = new FallbackProtocol(node, members, network, log, execution);
         execution.release().fallbacks().connect(fallbacks);
 

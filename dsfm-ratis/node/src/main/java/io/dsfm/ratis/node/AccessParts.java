@@ -1,0 +1,6 @@
+package io.dsfm.ratis.node;
+
+import io.dsfm.ratis.network.access.CallerPolicy;
+
+/** What the client port and the API port share to identify a caller, and to decide which methods it may call. */
+record AccessParts(CallerPolicy callers, NodeTokens tokens, MethodWatch methods) {}

@@ -1,0 +1,170 @@
+package io.dsfm.ratis.node;
+
+import io.dsfm.ratis.network.peer.FeatureRequirement;
+import io.dsfm.ratis.network.peer.Introduction;
+import io.dsfm.ratis.network.peer.PeerNetwork;
+import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
+import io.dsfm.ratis.node.group.election.Leadership;
+import io.dsfm.ratis.node.group.join.JoinCoordinator;
+import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
+import io.dsfm.ratis.node.group.membership.MemberChanges;
+import io.dsfm.ratis.node.group.membership.Members;
+import io.dsfm.ratis.node.group.recovery.RecoveryState;
+import io.dsfm.ratis.node.monitoring.LearnerProgress;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.request.input.LogClock;
+import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.raft.LeaderLease;
+import io.dsfm.ratis.raft.PeerWiring;
+import io.dsfm.ratis.raft.server.RatisReplica;
+import io.dsfm.ratis.support.thread.Fatal;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/**
+ * This node's part in its group: membership, joining, elections, leadership, and the protocols between the nodes.
+ *
+ * <p>Threading: one thread creates, starts and closes the components; any thread may use the accessors.
+ */
+final class GroupParts {
+
+    /** How long shutdown waits for the log to be flushed, after any leadership transfer. */
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
+
+    private final StoredState stored;
+    private final StorageParts storage;
+    private final LeaderLease lease;
+    private final PeerNetwork network;
+    private final PeerParts peers;
+    private final CallWatch calls;
+    private final PeerEvents events;
+    private final Leadership leadership;
+    private final LearnerProgress learners;
+
+    /**
+     * The group's calls to the rest of the node, some of which is created later.
+     *
+     * @param onRemoved the group has removed this node
+     * @param onMembersChanged the members or the group id have changed; must not block
+     * @param onJarRequest answers another node's request for a deployed jar
+     */
+    record Callbacks(
+            Runnable onRemoved,
+            Runnable onMembersChanged,
+            Function<byte[], CompletableFuture<byte[]>> onJarRequest,
+            Fatal fatal) {}
+
+    GroupParts(
+            StoredState stored,
+            PeerNetwork network,
+            StorageParts storage,
+            ExecutionParts executing,
+            Snapshots snapshots,
+            NodeLifecycle lifecycle,
+            Callbacks callbacks) {
+        this.stored = stored;
+        this.network = network;
+        this.storage = storage;
+        lease = executing.lease();
+        Execution execution = executing.execution();
+        RatisReplica log = storage.log();
+        peers = new PeerParts(stored, network, log, executing, snapshots, callbacks);
+        calls = new CallWatch(stored, network, storage.store(), execution, peers);
+        events = new PeerEvents(stored, network, log, executing, peers, calls, lifecycle, callbacks);
+        leadership = new Leadership(
+                log,
+                stored.members(),
+                execution,
+                executing.rules(),
+                peers.followers,
+                peers.catchUp::leaderId,
+                lifecycle);
+        learners = new LearnerProgress(peers.followers, peers.snapshotPolls, storage.transfers(), execution);
+    }
+
+    Members members() {
+        return stored.members();
+    }
+
+    JoinCoordinator join() {
+        return stored.join();
+    }
+
+    RecoveryState recovery() {
+        return stored.recovery();
+    }
+
+    MemberChanges changes() {
+        return peers.changes;
+    }
+
+    CatchUpProtocol catchUp() {
+        return peers.catchUp;
+    }
+
+    Leadership leadership() {
+        return leadership;
+    }
+
+    LearnerProgress learners() {
+        return learners;
+    }
+
+    CallWatch calls() {
+        return calls;
+    }
+
+    PeerEvents events() {
+        return events;
+    }
+
+    /** The individual protocols. Prefer the narrower accessors. */
+    PeerParts peers() {
+        return peers;
+    }
+
+    /** Sets what this node declares in its handshakes. Call it before the network starts. */
+    void introduce(IntSupplier specificationVersion, Supplier<FeatureRequirement> requirement) {
+        network.introduce(new Introduction(
+                stored.config().application(), specificationVersion, join()::identity, peers.rivals, requirement));
+    }
+
+    /** Connects Raft's transport to the group's components. {@code releasedIndex} is that of the newest stored result. */
+    PeerWiring wiring(LogClock clock, long releasedIndex) {
+        return new PeerWiring(
+                network,
+                peers.guard,
+                lease,
+                events,
+                storage.replicationDelay(),
+                peers.appendGate,
+                storage.transfers(),
+                clock,
+                releasedIndex);
+    }
+
+    void startTicking(Runnable slowTasks) {
+        peers.ticker.start(tick -> events.onTick(tick, slowTasks));
+    }
+
+    void stopTicking() {
+        peers.ticker.stop();
+    }
+
+    /** Stops accepting entries, and closes the log once it is flushed. */
+    void closeLog() throws IOException, InterruptedException {
+        Duration configured = stored.config().timeouts().shutdown();
+        Duration timeout = configured.compareTo(FLUSH_TIMEOUT) < 0 ? configured : FLUSH_TIMEOUT;
+        peers.appendGate.close(timeout);
+        storage.log().close(timeout);
+    }
+
+    /** Call it once the log is closed. */
+    void close() {
+        peers.close();
+    }
+}

@@ -1,0 +1,51 @@
+package io.dsfm.ratis.node;
+
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.node.monitoring.Housekeeping;
+import io.dsfm.ratis.node.monitoring.NodeMetrics;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.snapshot.Eraser;
+import io.dsfm.ratis.node.snapshot.OldestData;
+import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import java.util.Optional;
+
+/**
+ * The background work on stored data: housekeeping, and the erasure of old data.
+ *
+ * <p>Threading: one thread starts and stops the components; {@link #run} on the tick thread.
+ */
+final class MaintenanceParts {
+
+    private final StorageParts storage;
+    private final Housekeeping housekeeping;
+    private final OldestData oldest;
+    private final Eraser eraser;
+
+    MaintenanceParts(
+            StorageParts storage, Execution execution, Snapshots snapshots, GroupParts group, RequestParts requests) {
+        this.storage = storage;
+        SnapshotStore store = storage.store();
+        housekeeping = new Housekeeping(
+                execution, store, snapshots, group.leadership(), group.peers().snapshotPolls::executedIndex);
+        oldest = new OldestData(store, execution, requests.clock()::now);
+        eraser = new Eraser(oldest, snapshots, storage.log(), requests::expireReplies);
+    }
+
+    void registerMetrics(NodeMetrics metrics) {
+        oldest.register(metrics, storage.archives()::oldestNanos);
+    }
+
+    /** Starts the eraser, if erasure is configured. */
+    void start(NodeConfig config) {
+        Optional.ofNullable(config.snapshots().erasure()).ifPresent(eraser::start);
+    }
+
+    void run() {
+        housekeeping.run();
+    }
+
+    void stop() throws InterruptedException {
+        eraser.stop();
+    }
+}

@@ -1,0 +1,47 @@
+package io.dsfm.ratis.node;
+
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.network.http.HttpSite;
+import io.dsfm.ratis.node.group.membership.Members;
+import io.dsfm.ratis.node.monitoring.LatestResults;
+import io.dsfm.ratis.node.monitoring.NodeMetrics;
+import io.dsfm.ratis.node.monitoring.NodePages;
+import io.dsfm.ratis.node.monitoring.Readiness;
+import io.dsfm.ratis.node.monitoring.StatusReader;
+import io.dsfm.ratis.node.monitoring.StopNotices;
+import io.dsfm.ratis.node.monitoring.live.LivePage;
+import io.dsfm.ratis.node.preflight.ExposureCheck;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.raft.server.RatisReplica;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a node reports about itself, apart from its {@linkplain StatusSections status}.
+ *
+ * @param stopNotices whether an operator is about to stop this node
+ */
+record MonitoringParts(NodeMetrics metrics, Readiness readiness, StopNotices stopNotices) {
+
+    /** Builds the HTTP port's pages: the metrics, the health checks and the live page. */
+    HttpSite site(NodeConfig config, Members members, RatisReplica log, Execution execution, StatusReader status)
+            throws ConfigException {
+        LatestResults results = new LatestResults(execution, log.reader());
+        NodePages pages = new NodePages(config, members, log, execution, readiness, metrics);
+        LivePage page = new LivePage(
+                () -> withCurrentMembers(config, members),
+                status::glance,
+                ExposureCheck.mayShowResults(config) ? results::read : null);
+        return page.site(pages.pages());
+    }
+
+    /** The configuration, with the group's current members plus this node as its member list. */
+    private static NodeConfig withCurrentMembers(NodeConfig config, Members members) {
+        List<NodeConfig.Member> all = new ArrayList<>(members.list().all().toList());
+        if (all.stream().noneMatch(member -> member.node().equals(config.node()))) {
+            all.add(config.self());
+        }
+        return config.withMembers(all);
+    }
+}

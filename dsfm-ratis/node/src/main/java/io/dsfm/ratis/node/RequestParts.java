@@ -1,0 +1,131 @@
+package io.dsfm.ratis.node;
+
+import io.dsfm.ratis.config.Idempotency;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.JoinState;
+import io.dsfm.ratis.core.KeyLimits;
+import io.dsfm.ratis.core.KeyUsage;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.network.peer.FeatureRequirement;
+import io.dsfm.ratis.network.peer.PeerNetwork;
+import io.dsfm.ratis.node.group.join.JoinCoordinator;
+import io.dsfm.ratis.node.monitoring.NodeMetrics;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.node.request.GroupFeatures;
+import io.dsfm.ratis.node.request.LogCompatibility;
+import io.dsfm.ratis.node.request.UsedFeatures;
+import io.dsfm.ratis.node.request.input.ExecutionView;
+import io.dsfm.ratis.node.request.input.InputPath;
+import io.dsfm.ratis.node.request.input.LeaderInputs;
+import io.dsfm.ratis.node.request.input.LogClock;
+import io.dsfm.ratis.node.upgrade.InstalledBuilds;
+import io.dsfm.ratis.raft.server.RatisReplica;
+import io.dsfm.ratis.support.thread.Fatal;
+import java.time.Duration;
+
+/**
+ * The leader's way from a request to a log entry, and the checks of what the other members can read.
+ *
+ * <p>Threading: any thread.
+ */
+final class RequestParts {
+
+    private final NodeConfig config;
+    private final LogClock clock;
+    private final UsedFeatures usedFeatures;
+    private final GroupFeatures features;
+    private final InputPath inputPath;
+    private final LogCompatibility compatibility;
+
+    RequestParts(
+            StoredState stored,
+            Surroundings surroundings,
+            StorageParts storage,
+            Execution execution,
+            GroupParts group,
+            InstalledBuilds builds,
+            NodeMetrics metrics,
+            Fatal fatal) {
+        config = stored.config();
+        RatisReplica log = storage.log();
+        JoinCoordinator join = group.join();
+        PeerNetwork network = surroundings.network();
+        ExecutionView view = ExecutionView.of(execution, ReleaseRules.level(config));
+        clock = new LogClock(
+                surroundings.epochNanos(),
+                System::nanoTime,
+                () -> view.progress().timestampNanos());
+        usedFeatures = new UsedFeatures(
+                log::term,
+                group.calls().skips()::stored,
+                () -> view.progress().keys(),
+                () -> builds.jars().lastIndex() > 0 || view.progress().hasSeenCaller(),
+                join::excludesLegacyNodes,
+                () -> view.progress().hasOwners());
+        features = new GroupFeatures(stored.directory(), network, group.changes()::othersAndNewcomer, usedFeatures);
+        LeaderInputs leaderInputs = new LeaderInputs(
+                ExecutionParts.settings(config),
+                () -> keyLimits(view.progress().keys()),
+                view,
+                clock::now,
+                System::nanoTime);
+        inputPath = new InputPath(
+                config.limits(),
+                leaderInputs,
+                log,
+                view,
+                System::nanoTime,
+                group.leadership()::refusal,
+                metrics,
+                fatal);
+        compatibility = new LogCompatibility(
+                join::excludesLegacyNodes,
+                () -> group.members().others(config.node()),
+                network::featureLevel,
+                () -> view.progress().hasOwners(),
+                // A node that has a snapshot never applies the first entry.
+                () -> join.identity() == JoinState.NO_IDENTITY
+                        && storage.store().latest() == null);
+    }
+
+    LogClock clock() {
+        return clock;
+    }
+
+    InputPath inputPath() {
+        return inputPath;
+    }
+
+    GroupFeatures features() {
+        return features;
+    }
+
+    LogCompatibility compatibility() {
+        return compatibility;
+    }
+
+    /** The feature level that this node's data requires of its peers. Takes no lock. */
+    FeatureRequirement requirement() {
+        return usedFeatures.requirement();
+    }
+
+    /** A key may be repeated until its retention ends, and that response must then last as long as a session. */
+    void expireReplies() {
+        Duration age =
+                config.sessions().timeout().plus(config.sessions().idempotency().retention());
+        Input noOp = new Input.KeepAlive(0, 0, Owner.NONE);
+        inputPath.offer(features.supportsReplyExpiry() ? new Input.ExpireReplies(age.toNanos()) : noOp, null);
+        inputPath.signal();
+    }
+
+    private KeyLimits keyLimits(KeyUsage usage) {
+        Idempotency keys = config.sessions().idempotency();
+        KeyLimits limits = new KeyLimits(
+                keys.minRetention().toNanos(), keys.retention().toNanos(), keys.maxBytes(), keys.softMaxBytes(), true);
+        KeyLimits older = limits.forOlderMembers();
+        // An upgraded group keeps the older format while it suffices, so that the upgrade can be rolled back.
+        return usage.hasRoomUnder(older) || !features.supportsCompactKeys() ? older : limits;
+    }
+}

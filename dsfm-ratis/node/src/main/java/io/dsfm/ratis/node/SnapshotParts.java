@@ -1,0 +1,38 @@
+package io.dsfm.ratis.node;
+
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.snapshot.DataVersion;
+import io.dsfm.ratis.node.snapshot.SnapshotLoader;
+import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.raft.server.RatisReplica;
+import io.dsfm.ratis.support.thread.Fatal;
+
+/**
+ * The components that restore and write snapshots.
+ *
+ * @param loader restores the newest snapshot at startup, and each one that a leader sends
+ * @param snapshots writes snapshots, and purges the log behind them
+ */
+record SnapshotParts(SnapshotLoader loader, Snapshots snapshots, DataVersion dataVersion) {
+
+    /** Creates the components without starting them. {@code version} is the version of the node's data. */
+    static SnapshotParts create(
+            StoredState stored, StorageParts storage, Execution execution, int version, Fatal fatal) {
+        NodeConfig config = stored.config();
+        RatisReplica log = storage.log();
+        // A lone voter would elect itself before it has its state, since no other node could reject it.
+        Runnable onDeferred = config.members().size() == 1 ? log.elections()::deferFirstElection : () -> {};
+        SnapshotLoader loader = new SnapshotLoader(execution, storage.store(), onDeferred, fatal);
+        DataVersion dataVersion = new DataVersion(storage.store(), stored.directory(), version);
+        Snapshots snapshots = new Snapshots(
+                config.snapshots(),
+                storage.store(),
+                execution,
+                dataVersion,
+                index -> log.purge(execution.feed().pins().purgeableThrough(storage.purgeableThrough(index))),
+                storage.snapshotProblems(),
+                () -> {});
+        return new SnapshotParts(loader, snapshots, dataVersion);
+    }
+}

@@ -1,0 +1,75 @@
+package io.dsfm.ratis.node;
+
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.network.peer.PeerNetwork;
+import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.raft.ReplicationDelay;
+import io.dsfm.ratis.raft.server.RatisReplica;
+import io.dsfm.ratis.stored.backup.ArchiveHolds;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.stored.snapshot.SnapshotTransfers;
+
+/**
+ * The Raft log and the snapshot files, with the readers that keep them from being purged.
+ *
+ * <p>Threading: any thread.
+ */
+final class StorageParts {
+
+    private final SnapshotProblems snapshotProblems = new SnapshotProblems();
+    private final ReplicationDelay replicationDelay;
+    private final RatisReplica log;
+    private final SnapshotStore store;
+    private final ArchiveHolds archives;
+    private final SnapshotTransfers transfers;
+
+    /** Creates the components without opening anything. {@code version} is the version of the node's data. */
+    StorageParts(StoredState stored, PeerNetwork network, int version) {
+        NodeConfig config = stored.config();
+        replicationDelay = ReleaseRules.level(config) == ReleaseLevel.LOCAL
+                ? ReplicationDelay.every(config.timeouts().replicationPause())
+                : ReplicationDelay.NONE;
+        log = new RatisReplica(config, stored.raft(), network, replicationDelay);
+        store = new SnapshotStore(
+                stored.raft(), new SnapshotFile.Identity(config.group(), config.application(), version));
+        archives = new ArchiveHolds(stored.raft().segments());
+        transfers = new SnapshotTransfers(store, snapshotProblems);
+    }
+
+    RatisReplica log() {
+        return log;
+    }
+
+    SnapshotStore store() {
+        return store;
+    }
+
+    ReplicationDelay replicationDelay() {
+        return replicationDelay;
+    }
+
+    ArchiveHolds archives() {
+        return archives;
+    }
+
+    SnapshotTransfers transfers() {
+        return transfers;
+    }
+
+    SnapshotProblems snapshotProblems() {
+        return snapshotProblems;
+    }
+
+    /** Lowers {@code index} so that a purge keeps the entries that an archiver or a snapshot's receiver still needs. */
+    long purgeableThrough(long index) {
+        return transfers.purgeableThrough(archives.purgeableThrough(index));
+    }
+
+    /** The highest index that is both committed and on this node's disk. */
+    long durableCommitIndex() {
+        return Math.max(store.latestIndex(), log.durableCommitIndex());
+    }
+}
