@@ -53,7 +53,7 @@ final class ActivateFaultsTest extends VersionedGroup {
                 pay(client, 10);
             }
             String old = group.awaitLeader();
-            Instance instance = group.node(old).parts().execution.instances().get(0);
+            Instance instance = group.node(old).parts().execution().instances().get(0);
             try (NodeClient client =
                     NodeClient.connect(group.config(old).self().clientAddress(), "test", TestGroup.TIMEOUT)) {
                 group.isolate(old);
@@ -95,7 +95,7 @@ final class ActivateFaultsTest extends VersionedGroup {
                 pay(client, 10);
             }
             String old = group.awaitLeader();
-            Execution execution = group.node(old).parts().execution;
+            Execution execution = group.node(old).parts().execution();
             Instance instance = execution.instances().get(0);
             try (NodeClient client =
                     NodeClient.connect(group.config(old).self().clientAddress(), "test", TestGroup.TIMEOUT)) {
@@ -165,7 +165,7 @@ final class ActivateFaultsTest extends VersionedGroup {
         long sequence = group.status("n1").getReleasedSequence();
         long digest = group.digestsAt(sequence).get(0);
         assertThat(group.digestsAt(sequence)).containsExactly(digest, digest);
-        assertThat(group.node("n1").parts().execution.instances()).allMatch(Instance::isTrusted);
+        assertThat(group.node("n1").parts().execution().instances()).allMatch(Instance::isTrusted);
     }
 
     @Test
@@ -183,7 +183,8 @@ final class ActivateFaultsTest extends VersionedGroup {
                     "it has compared them",
                     () -> group.node("n1")
                                     .parts()
-                                    .shadows
+                                    .upgrade()
+                                    .shadows()
                                     .differences("")
                                     .getComparisons(0)
                                     .getCompared()
@@ -222,7 +223,7 @@ final class ActivateFaultsTest extends VersionedGroup {
         try (TestGroup group = group(1, "gate " + gate).start();
                 GroupClient client = group.client()) {
             pay(client, 1);
-            Execution execution = group.node("n1").parts().execution;
+            Execution execution = group.node("n1").parts().execution();
             Instance instance = execution.instances().get(0);
 
             VersionTrial trial = VersionedReplicas.of(instance)
@@ -329,7 +330,7 @@ final class ActivateFaultsTest extends VersionedGroup {
         try (TestGroup group = group(1, "").start();
                 GroupClient client = group.client()) {
             pay(client, 10);
-            Instance instance = group.node("n1").parts().execution.instances().get(0);
+            Instance instance = group.node("n1").parts().execution().instances().get(0);
             long before = instance.processId();
             activate(group, 2);
             List<Result> results = pay(client, 10);

@@ -95,7 +95,7 @@ final class ActivateTest extends VersionedGroup {
             try (GroupClient client = group.client(8)) {
                 assertThat(count(pay(client, 1).get(0))).isEqualTo(21);
             }
-            assertThat(group.node("n1").parts().snapshots.isIdle())
+            assertThat(group.node("n1").parts().snapshotParts().snapshots().isIdle())
                     .as("results of a single node would wait for a snapshot")
                     .isTrue();
             assertThat(storedVersion("n1")).isEqualTo(1);
@@ -246,7 +246,7 @@ final class ActivateTest extends VersionedGroup {
             assertThat(ask(group, "n1", node -> node.tryVersion(1)).getProblem())
                     .isEmpty();
 
-            MemberChanges changes = group.node("n1").parts().peers.changes;
+            MemberChanges changes = group.node("n1").parts().group().changes();
             CompletableFuture<Void> other = new CompletableFuture<>();
             CompletableFuture<Void> made = changes.withMembersFixed("version 5", () -> other);
             String underWay = "another change of the group is under way: version 5";

@@ -81,7 +81,8 @@ final class AddedAgainTest {
             EntryId end = log(group, former).lastEntry();
             long verdict = group.node(former)
                     .parts()
-                    .peers
+                    .group()
+                    .peers()
                     .guard
                     .judge(group.awaitLeader(), end.index(), end.term(), end.index());
 
@@ -139,7 +140,7 @@ final class AddedAgainTest {
     /** It may be refused while the node does not know yet that it has a vote. */
     private static boolean leadsInstead(TestGroup group, String node, String leader) {
         try {
-            group.node(leader).parts().leadership.transfer(node).get(30, TimeUnit.SECONDS);
+            group.node(leader).parts().group().leadership().transfer(node).get(30, TimeUnit.SECONDS);
         } catch (Exception e) {
             // it may lead all the same
         }
@@ -178,7 +179,7 @@ final class AddedAgainTest {
     }
 
     private static RatisReplica log(TestGroup group, String node) {
-        return group.node(node).parts().log;
+        return group.node(node).parts().log();
     }
 
     private static void assertGoesOn(TestGroup group, String node) {

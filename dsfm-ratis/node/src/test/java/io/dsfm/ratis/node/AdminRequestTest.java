@@ -26,7 +26,7 @@ final class AdminRequestTest {
     @Test
     void aMembershipChangeCanStartWhileTheFailureOfTheLastOneIsHandled() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain").start()) {
-            RatisReplica log = group.node(group.awaitLeader()).parts().log;
+            RatisReplica log = group.node(group.awaitLeader()).parts().log();
             List<Member> voters = group.config("n1").members();
             Member silent = new Member("n2", HostPort.parse("127.0.0.1:1"), HostPort.parse("127.0.0.1:2"));
 
@@ -50,9 +50,10 @@ final class AdminRequestTest {
             TestGroup.eventually("a transfer succeeds", () -> {
                 String leader = group.awaitLeader();
                 NodeParts parts = group.node(leader).parts();
-                CompletableFuture<Boolean> isLocked = parts.leadership
+                CompletableFuture<Boolean> isLocked = parts.group()
+                        .leadership()
                         .transfer(group.othersThan(leader).get(0))
-                        .thenApply(done -> Thread.holdsLock(parts.log.division()));
+                        .thenApply(done -> Thread.holdsLock(parts.log().division()));
                 // Polling, because a thread that waits for a future may run its dependents itself.
                 TestGroup.eventually("the transfer ends", isLocked::isDone);
                 assertThat(isLocked.exceptionally(refused -> false)).isCompletedWithValue(false);

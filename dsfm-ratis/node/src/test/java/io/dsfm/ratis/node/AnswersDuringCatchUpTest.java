@@ -71,17 +71,18 @@ final class AnswersDuringCatchUpTest {
         int backlog = PeerRpcType.UNFLUSHED_ENTRIES_MAX + 2_000;
         start(three().with(NodeConfig.Release.COVERED).configure(AnswersDuringCatchUpTest::withStalledDisk));
         NodeParts behind = group.node(BEHIND).parts();
-        released.thenRun(behind.execution.flushes()::end);
-        long term = group.node(LEADER).parts().log.term();
+        released.thenRun(behind.execution().flushes()::end);
+        long term = group.node(LEADER).parts().log().term();
         eventually(
                 "the flush delay is in force",
-                () -> behind.log.lastCommittedEntry().term() == term);
+                () -> behind.log().lastCommittedEntry().term() == term);
         group.isolate(BEHIND);
         submit(backlog, 1);
 
         group.heal();
         eventually(
-                "much of the backlog has arrived", () -> behind.execution.feed().lastIndex() > backlog / 3);
+                "much of the backlog has arrived",
+                () -> behind.execution().feed().lastIndex() > backlog / 3);
 
         assertAnswersItsPeers();
         assertThat(assertAnswersItsOperator(BEHIND).getCommitIndex()).isLessThan(backlog);
@@ -160,7 +161,7 @@ final class AnswersDuringCatchUpTest {
         snapshot(LEADER);
         eventually(
                 "the log is purged",
-                () -> group.node(LEADER).parts().log.division().getRaftLog().getStartIndex() > INPUTS / 2);
+                () -> group.node(LEADER).parts().log().division().getRaftLog().getStartIndex() > INPUTS / 2);
 
         launchHeldAt(BEHIND, Gate.RESTORE);
     }
@@ -254,13 +255,13 @@ final class AnswersDuringCatchUpTest {
     /** Sends a heartbeat and a pre-vote request on the leader's link, behind whatever the leader has sent. */
     private void assertAnswersItsPeers() throws Exception {
         NodeParts leader = group.node(LEADER).parts();
-        byte[] preVote = leader.log.elections().preVote(BEHIND, leader.log.lastEntry());
+        byte[] preVote = leader.log().elections().preVote(BEHIND, leader.log().lastEntry());
         byte[] heartbeat = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(RequestVoteRequestProto.parseFrom(preVote).getServerRequest())
-                .setLeaderTerm(leader.log.term())
+                .setLeaderTerm(leader.log().term())
                 .build()
                 .toByteArray();
-        eventually("the link is up", () -> leader.surroundings.network().isConnected(BEHIND));
+        eventually("the link is up", () -> leader.surroundings().network().isConnected(BEHIND));
 
         assertThat(AppendEntriesReplyProto.parseFrom(ask(PeerMessage.APPEND_ENTRIES, heartbeat))
                         .getResult())
@@ -268,11 +269,11 @@ final class AnswersDuringCatchUpTest {
         group.partition().refusePreVotesAt(node -> !node.equals(BEHIND));
         assertThat(RequestVoteReplyProto.parseFrom(ask(PeerMessage.REQUEST_VOTE, preVote))
                         .getTerm())
-                .isEqualTo(leader.log.term());
+                .isEqualTo(leader.log().term());
     }
 
     private byte[] ask(PeerMessage message, byte[] request) throws Exception {
-        return await(group.node(LEADER).parts().surroundings.network().ask(BEHIND, message, request));
+        return await(group.node(LEADER).parts().surroundings().network().ask(BEHIND, message, request));
     }
 
     private Status assertAnswersItsOperator(String node) throws IOException {

@@ -173,8 +173,13 @@ final class DeployTest extends VersionedGroup {
             }
             group.isolate(old);
             NodeParts deposed = group.node(old).parts();
-            CompletableFuture<?> unused = deposed.versions.activate(2, wrong, deposed.inputPath);
-            eventually("the isolated leader switches", () -> deposed.versions.version() == 2);
+            CompletableFuture<?> unused = deposed.upgrade()
+                    .versions()
+                    .change()
+                    .activate(2, wrong, deposed.requests().inputPath());
+            eventually(
+                    "the isolated leader switches",
+                    () -> deposed.upgrade().versions().change().version() == 2);
             String next = group.awaitLeaderOtherThan(old);
             ask(group, next, admin -> admin.activate(2, Fingerprint.ofContent(jar(2, ""))));
             group.heal();
@@ -203,7 +208,13 @@ final class DeployTest extends VersionedGroup {
                             PRESENT.from(jar(2, "wrong")).asShadow())));
             eventually(
                     "it says what it lacks",
-                    () -> group.node(node).parts().versions.missing().contains("'deploy: on'"));
+                    () -> group.node(node)
+                            .parts()
+                            .upgrade()
+                            .versions()
+                            .change()
+                            .missing()
+                            .contains("'deploy: on'"));
             assertThatThrownBy(() -> stage(group, node, jar(3, ""))).hasMessageContaining("deployment is off");
             assertThatThrownBy(() -> stage(group, leader, jar(3, "")))
                     .hasMessageContaining(node + " does not exchange jars");
@@ -307,23 +318,25 @@ final class DeployTest extends VersionedGroup {
             client.submit(input("throw")).join();
             eventually(
                     "the instance is quarantined",
-                    () -> !parts.execution.instances().get(1).isTrusted());
+                    () -> !parts.execution().instances().get(1).isTrusted());
 
             stage(group, "n1", jar(2, ""));
             DeployRequest.Builder withShadow = DeployRequest.newBuilder().setSha256(StoredJar.sha256(jar(2, "")));
-            parts.deployment
+            parts.upgrade()
+                    .deployment()
                     .onRequest(withShadow.setAction(DeployAction.DEPLOY_STAGE).build(), "test")
                     .get();
             eventually("the shadow compares", () -> {
                 client.submit(input("one")).join();
-                return parts.shadows.agents().stream()
+                return parts.upgrade().shadows().agents().stream()
                         .anyMatch(agent -> agent.status().getCompared() > 0);
             });
 
-            parts.deployment
+            parts.upgrade()
+                    .deployment()
                     .onRequest(withShadow.setAction(DeployAction.DEPLOY_ABANDON).build(), "test")
                     .get();
-            assertThat(parts.shadows.agents()).isEmpty();
+            assertThat(parts.upgrade().shadows().agents()).isEmpty();
             assertThat(FileTree.list(group.config("n1").dataDirectory(), "candidate-*"))
                     .isEmpty();
         }

@@ -35,7 +35,7 @@ final class DivisionWatchTest {
             String leader = group.awaitLeader();
             DsfmNode node = group.node(group.othersThan(leader).get(0));
 
-            node.parts().log.division().close(); // as Ratis does when its log cannot be read
+            node.parts().log().division().close(); // as Ratis does when its log cannot be read
 
             assertThatThrownBy(node::awaitTermination)
                     .isInstanceOf(NodeFailedException.class)

@@ -49,7 +49,7 @@ final class ElectionGuardTest {
             executeEverywhereBut(group, behind);
 
             // In the name of the leader, so without pre-vote, and with a log as long as anyone's.
-            assertThat(group.node(behind).parts().log.elections().startElection(leader))
+            assertThat(group.node(behind).parts().log().elections().startElection(leader))
                     .isTrue();
 
             long term = termOf(group, behind);
@@ -85,7 +85,7 @@ final class ElectionGuardTest {
                 if (level == Release.COMMITTED) { // nothing is covered that the others have not executed
                     client.submit(input("executed by the leader alone")).get(30, TimeUnit.SECONDS);
                 } else {
-                    EntryFeed feed = group.node(leader).parts().execution.feed();
+                    EntryFeed feed = group.node(leader).parts().execution().feed();
                     long before = feed.lastIndex();
                     client.submit(input("executed by the leader alone"));
                     eventually(
@@ -99,7 +99,7 @@ final class ElectionGuardTest {
             eventually(
                     "the leader is given up",
                     () -> others.stream()
-                            .allMatch(node -> group.node(node).parts().log.leaderId() == null));
+                            .allMatch(node -> group.node(node).parts().log().leaderId() == null));
             assertThat(others).noneMatch(node -> group.node(node).isLeaderReady());
 
             for (String node : others) {
@@ -134,15 +134,15 @@ final class ElectionGuardTest {
             eventually(
                     "the leader is given up",
                     () -> others.stream()
-                            .allMatch(node -> group.node(node).parts().log.leaderId() == null));
+                            .allMatch(node -> group.node(node).parts().log().leaderId() == null));
             assertThat(others).noneMatch(node -> group.node(node).isLeaderReady());
 
             instances(group, others.get(0)).forEach(Instance::resume);
 
             assertThat(group.awaitLeaderOtherThan(leader)).isEqualTo(others.get(0));
-            assertThat(group.node(others.get(0)).parts().execution.executedOfLog())
+            assertThat(group.node(others.get(0)).parts().execution().executedOfLog())
                     .isGreaterThanOrEqualTo(
-                            group.node(others.get(1)).parts().execution.executedOfLog());
+                            group.node(others.get(1)).parts().execution().executedOfLog());
             instances(group, others.get(1)).forEach(Instance::resume);
             group.heal();
             List<Long> digests = group.digestsAt(9);
@@ -166,7 +166,13 @@ final class ElectionGuardTest {
                 pauseAt(group, longer, 3);
                 eventually(
                         "the other knows what was released",
-                        () -> group.node(shorter).parts().recovery.watermark().sequence() == 3);
+                        () -> group.node(shorter)
+                                        .parts()
+                                        .group()
+                                        .recovery()
+                                        .watermark()
+                                        .sequence()
+                                == 3);
                 group.isolate(shorter);
                 submit(client, 3);
             }
@@ -176,7 +182,7 @@ final class ElectionGuardTest {
             eventually(
                     "the leader is given up",
                     () -> others.stream()
-                            .allMatch(node -> group.node(node).parts().log.leaderId() == null));
+                            .allMatch(node -> group.node(node).parts().log().leaderId() == null));
             assertThat(others).noneMatch(node -> group.node(node).isLeaderReady());
 
             instances(group, longer).forEach(Instance::resume);
@@ -203,12 +209,18 @@ final class ElectionGuardTest {
                     .orElseThrow();
             eventually(
                     "the watermark is known",
-                    () -> group.node(other).parts().recovery.watermark().sequence() == 5);
+                    () -> group.node(other)
+                                    .parts()
+                                    .group()
+                                    .recovery()
+                                    .watermark()
+                                    .sequence()
+                            == 5);
             group.stop(other);
             group.start(other);
 
             // At once, before anybody can have told it anew.
-            RecoveryState memory = group.node(other).parts().recovery;
+            RecoveryState memory = group.node(other).parts().group().recovery();
             assertThat(memory.watermark().sequence()).isEqualTo(5);
             long released = memory.watermark().index();
             assertThat(memory.judge(released - 1, new EntryId(99, released))).isEqualTo(VoteRule.Verdict.BEHIND_LOG);
@@ -236,11 +248,11 @@ final class ElectionGuardTest {
                 "the log is there",
                 () -> nodes.stream()
                         .allMatch(node ->
-                                group.node(node).parts().execution.feed().lastIndex()
+                                group.node(node).parts().execution().feed().lastIndex()
                                         == NODES.stream()
                                                 .mapToLong(any -> group.node(any)
                                                         .parts()
-                                                        .execution
+                                                        .execution()
                                                         .feed()
                                                         .lastIndex())
                                                 .max()
@@ -263,11 +275,11 @@ final class ElectionGuardTest {
         }
         eventually(
                 "its log holds them all the same",
-                () -> group.node(behind).parts().execution.feed().lastIndex()
+                () -> group.node(behind).parts().execution().feed().lastIndex()
                         == NODES.stream()
                                 .mapToLong(node -> group.node(node)
                                         .parts()
-                                        .execution
+                                        .execution()
                                         .feed()
                                         .lastIndex())
                                 .max()
@@ -275,10 +287,10 @@ final class ElectionGuardTest {
     }
 
     private static List<Instance> instances(TestGroup group, String node) {
-        return group.node(node).parts().execution.instances();
+        return group.node(node).parts().execution().instances();
     }
 
     private static long termOf(TestGroup group, String node) {
-        return group.node(node).parts().log.division().getInfo().getCurrentTerm();
+        return group.node(node).parts().log().division().getInfo().getCurrentTerm();
     }
 }

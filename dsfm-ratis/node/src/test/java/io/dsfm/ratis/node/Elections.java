@@ -84,12 +84,14 @@ final class Elections implements AutoCloseable {
         }
         boolean isDue = System.nanoTime() - seenNanos > GRACE_NANOS;
         for (View view : views.stream()
-                .sorted(Comparator.comparing((View one) -> one.node().config.node()))
+                .sorted(Comparator.comparing((View one) -> one.node().config().node()))
                 .toList()) {
             NodeParts candidate = view.node();
-            List<String> voters = candidate.members.voters();
+            List<String> voters = candidate.group().members().voters();
             long votes = votesFor(candidate, nodes, voters);
-            if (isDue ? votes > voters.size() / 2 : votes == voters.size() && candidate.log.leaderId() == null) {
+            if (isDue
+                    ? votes > voters.size() / 2
+                    : votes == voters.size() && candidate.log().leaderId() == null) {
                 campaign(view);
                 return;
             }
@@ -97,39 +99,46 @@ final class Elections implements AutoCloseable {
     }
 
     private static View view(NodeParts node) {
-        return new View(node, node.log.division().getInfo().getCurrentRole(), node.log.term());
+        return new View(
+                node,
+                node.log().division().getInfo().getCurrentRole(),
+                node.log().term());
     }
 
     private static long votesFor(NodeParts candidate, List<NodeParts> nodes, List<String> voters) {
-        EntryId last = candidate.log.lastEntry();
-        boolean isAble = candidate.peers.isFitToLead()
-                && candidate.execution.executedOfLog()
-                        >= candidate.execution.feed().lastIndex()
-                && candidate.log.term() == last.term(); // otherwise Ratis refuses
+        EntryId last = candidate.log().lastEntry();
+        boolean isAble = candidate.group().peers().isFitToLead()
+                && candidate.execution().executedOfLog()
+                        >= candidate.execution().feed().lastIndex()
+                && candidate.log().term() == last.term(); // otherwise Ratis refuses
         return nodes.stream()
-                .filter(node -> isAble && voters.contains(node.config.node()))
-                .filter(node -> node.join.isParticipating() && node.log.isStarted())
-                .filter(node -> node.equals(candidate) || isLinked(node, candidate) && isLinked(candidate, node))
+                .filter(node -> isAble && voters.contains(node.config().node()))
                 .filter(node ->
-                        node.log.term() <= last.term() && node.log.lastEntry().compareTo(last) <= 0)
-                .filter(node -> node.recovery.judge(last.index(), last) == VoteRule.Verdict.GRANTED)
+                        node.group().join().isParticipating() && node.log().isStarted())
+                .filter(node -> node.equals(candidate) || isLinked(node, candidate) && isLinked(candidate, node))
+                .filter(node -> node.log().term() <= last.term()
+                        && node.log().lastEntry().compareTo(last) <= 0)
+                .filter(node -> node.group().recovery().judge(last.index(), last) == VoteRule.Verdict.GRANTED)
                 .count();
     }
 
     private static boolean isLinked(NodeParts from, NodeParts to) {
-        return from.surroundings.network().isConnected(to.config.node());
+        return from.surroundings().network().isConnected(to.config().node());
     }
 
     private static void campaign(View view) throws IOException {
         NodeParts node = view.node();
-        synchronized (node.log.division()) { // a node that has just voted would depose the winner
+        synchronized (node.log().division()) { // a node that has just voted would depose the winner
             if (!view.equals(view(node))) {
                 return;
             }
             if (view.term() == 0) {
-                node.log.elections().startFirstElection();
+                node.log().elections().startFirstElection();
             } else {
-                node.log.elections().startElection(Objects.requireNonNullElse(node.log.leaderId(), node.config.node()));
+                node.log()
+                        .elections()
+                        .startElection(Objects.requireNonNullElse(
+                                node.log().leaderId(), node.config().node()));
             }
         }
     }

@@ -64,7 +64,7 @@ final class ErasureTest {
                 var result = client.submit(LedgerMachine.input("input"));
                 while (!result.isDone()) {
                     for (String node : NODES) {
-                        group.node(node).parts().log.closeSegment();
+                        group.node(node).parts().log().closeSegment();
                     }
                     LockSupport.parkNanos(100_000);
                 }
@@ -105,7 +105,12 @@ final class ErasureTest {
             String follower = group.othersThan(leader).get(0);
             group.stop(follower);
             client.submit(LedgerMachine.input("second")).join();
-            group.node(leader).parts().snapshots.take().join(); // the leader forgets the term of the purged entry
+            group.node(leader)
+                    .parts()
+                    .snapshotParts()
+                    .snapshots()
+                    .take()
+                    .join(); // the leader forgets the term of the purged entry
             group.start(follower);
 
             assertThat(group.digestsAt(2).stream().distinct()).hasSize(1);
@@ -118,9 +123,11 @@ final class ErasureTest {
             for (String node : NODES) {
                 NodeParts parts = group.node(node).parts();
                 try {
-                    parts.log.closeSegment();
-                    parts.snapshots.take().join();
-                    parts.snapshots.deleteBefore(parts.store.latestIndex());
+                    parts.log().closeSegment();
+                    parts.snapshotParts().snapshots().take().join();
+                    parts.snapshotParts()
+                            .snapshots()
+                            .deleteBefore(parts.storage().store().latestIndex());
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }

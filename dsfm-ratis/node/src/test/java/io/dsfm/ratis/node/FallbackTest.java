@@ -35,7 +35,7 @@ final class FallbackTest extends ReplayedGroup {
     }
 
     private Execution execution(String node) {
-        return group.node(node).parts().execution;
+        return group.node(node).parts().execution();
     }
 
     private static long count(GroupClient client, String text) throws Exception {
@@ -56,7 +56,12 @@ final class FallbackTest extends ReplayedGroup {
             assertThat(group.digestsAt(2))
                     .hasSize(4)
                     .containsOnly(group.digestsAt(2).get(0));
-            assertThat(((Gauge<?>) group.node("n3").parts().metrics.getMetrics().get("instance.fallbacks.plain"))
+            assertThat(((Gauge<?>) group.node("n3")
+                                    .parts()
+                                    .monitoring()
+                                    .metrics()
+                                    .getMetrics()
+                                    .get("instance.fallbacks.plain"))
                             .getValue())
                     .isEqualTo(1L);
 

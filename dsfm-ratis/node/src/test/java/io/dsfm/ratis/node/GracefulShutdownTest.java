@@ -47,7 +47,7 @@ final class GracefulShutdownTest {
             client.submit(input("held in memory")).get(30, TimeUnit.SECONDS);
             long index = group.node(group.awaitLeader())
                     .parts()
-                    .execution
+                    .execution()
                     .release()
                     .released()
                     .index();
@@ -56,7 +56,7 @@ final class GracefulShutdownTest {
             DsfmNode stalled = group.withShutdown(Duration.ofMillis(300)).start(victim);
             TestGroup.eventually(
                     "its acknowledgement of what it cannot write",
-                    () -> stalled.parts().recovery.acknowledged().index() >= index);
+                    () -> stalled.parts().group().recovery().acknowledged().index() >= index);
 
             group.stop(victim);
 
@@ -100,7 +100,7 @@ final class GracefulShutdownTest {
             DsfmNode node = group.node(victim);
             TestGroup.eventually(
                     "load at the secondary",
-                    () -> node.parts().recovery.acknowledged().index() > 100);
+                    () -> node.parts().group().recovery().acknowledged().index() > 100);
 
             node.close();
 

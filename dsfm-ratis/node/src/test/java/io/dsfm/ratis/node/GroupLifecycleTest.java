@@ -111,8 +111,9 @@ final class GroupLifecycleTest {
                 group.start(voter);
             }
             group.awaitLeader();
-            List<RatisReplica> logs =
-                    voters.stream().map(voter -> group.node(voter).parts().log).toList();
+            List<RatisReplica> logs = voters.stream()
+                    .map(voter -> group.node(voter).parts().log())
+                    .toList();
             TestGroup.eventually(
                     "all voters have the first entry",
                     () -> logs.stream().allMatch(log -> log.lastEntry().term() > 0));
@@ -121,7 +122,7 @@ final class GroupLifecycleTest {
                 log.elections().abandonElection();
             }
 
-            JoinCoordinator join = group.start("n4").parts().join;
+            JoinCoordinator join = group.start("n4").parts().group().join();
             TestGroup.eventually(
                     "n4 has all replies", () -> !join.warnings().toString().contains("does not answer"));
             logs.forEach(log -> log.elections().setEnabled(true));

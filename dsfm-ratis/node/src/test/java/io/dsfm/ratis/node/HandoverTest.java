@@ -64,7 +64,7 @@ final class HandoverTest {
     }
 
     private static Instance instance(TestGroup group, String node) {
-        return group.node(node).parts().execution.instances().get(0);
+        return group.node(node).parts().execution().instances().get(0);
     }
 
     /** Submits ten inputs, and checks which version executed them on which state. */
@@ -99,7 +99,8 @@ final class HandoverTest {
                     "the shadow has classified the differences with the active schema",
                     () -> group.node("n1")
                                     .parts()
-                                    .shadows
+                                    .upgrade()
+                                    .shadows()
                                     .differences("")
                                     .getComparisons(0)
                                     .getIntended()

@@ -211,6 +211,6 @@ final class InterruptedChangeTest {
     }
 
     private static RatisReplica log(TestGroup group, String node) {
-        return group.node(node).parts().log;
+        return group.node(node).parts().log();
     }
 }

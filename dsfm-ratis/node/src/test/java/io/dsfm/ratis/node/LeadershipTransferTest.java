@@ -75,7 +75,7 @@ final class LeadershipTransferTest {
                 connection.submit(7, session, 1, "first");
                 group.isolate(other);
                 CompletableFuture<Void> transfer =
-                        group.node(leader).parts().leadership.transfer(other);
+                        group.node(leader).parts().group().leadership().transfer(other);
 
                 long number = 1;
                 NodeFrame answer;
@@ -113,7 +113,7 @@ final class LeadershipTransferTest {
             String fit = group.othersThan(leader).get(1);
             leaveBehind(group, client, behind);
             long term = group.status(leader).getTerm();
-            Leadership leadership = group.node(leader).parts().leadership;
+            Leadership leadership = group.node(leader).parts().group().leadership();
             TestGroup.eventually(
                     "the leader knows who is behind",
                     () -> leadership.successors(30_000).equals(List.of(fit, behind)));
@@ -135,7 +135,7 @@ final class LeadershipTransferTest {
                 GroupClient client = group.client()) {
             String leader = group.awaitLeader();
             client.submit(input("for all")).get(30, TimeUnit.SECONDS);
-            FollowerTracker successors = group.node(leader).parts().peers.followers;
+            FollowerTracker successors = group.node(leader).parts().group().peers().followers;
             TestGroup.eventually(
                     "a successor is designated", () -> successors.designated().isPresent());
             String designated = successors.designated().orElseThrow();
@@ -161,16 +161,16 @@ final class LeadershipTransferTest {
             String behind = group.othersThan(leader).get(0);
             leaveBehind(group, client, behind);
             long term = group.status(leader).getTerm();
-            FollowerTracker successors = group.node(leader).parts().peers.followers;
+            FollowerTracker successors = group.node(leader).parts().group().peers().followers;
             TestGroup.eventually("the leader knows who is behind", () -> successors.whyNot(behind) != null);
-            Leadership leadership = group.node(leader).parts().leadership;
+            Leadership leadership = group.node(leader).parts().group().leadership();
 
             assertThatThrownBy(() -> leadership.transfer(behind).get(30, TimeUnit.SECONDS))
                     .hasMessageContaining("it is lagging behind the released results");
 
             assertThat(group.awaitLeader()).isEqualTo(leader);
             assertThat(group.status(leader).getTerm()).isEqualTo(term);
-            group.node(behind).parts().execution.instances().forEach(Instance::resume);
+            group.node(behind).parts().execution().instances().forEach(Instance::resume);
             TestGroup.eventually("the leader knows that it is not", () -> successors.whyNot(behind) == null);
             leadership.transfer(behind).get(30, TimeUnit.SECONDS);
             assertThat(group.awaitLeaderOtherThan(leader)).isEqualTo(behind);
@@ -180,7 +180,7 @@ final class LeadershipTransferTest {
     /** Ten inputs are answered that this node holds and has not executed. */
     private static void leaveBehind(TestGroup group, GroupClient client, String behind) throws Exception {
         client.submit(input("executed by all")).get(30, TimeUnit.SECONDS);
-        List<Instance> instances = group.node(behind).parts().execution.instances();
+        List<Instance> instances = group.node(behind).parts().execution().instances();
         TestGroup.eventually("executed", () -> instances.get(0).progress().sequence() == 1);
         instances.forEach(Instance::pause);
         for (int i = 0; i < 10; i++) {

@@ -51,9 +51,9 @@ final class LostEndTest {
 
             DsfmNode back = group.start(victim);
 
-            long lastIndex = back.parts().log.lastEntry().index();
-            assertThat(back.parts().peers.guard.appliedIndex()).isEqualTo(VoteRule.UNFIT);
-            assertThat(back.parts().peers.guard.judge("another", lastIndex, 100, lastIndex))
+            long lastIndex = back.parts().log().lastEntry().index();
+            assertThat(back.parts().group().peers().guard.appliedIndex()).isEqualTo(VoteRule.UNFIT);
+            assertThat(back.parts().group().peers().guard.judge("another", lastIndex, 100, lastIndex))
                     .isGreaterThan(lastIndex);
             group.heal();
             submit(group, 10);

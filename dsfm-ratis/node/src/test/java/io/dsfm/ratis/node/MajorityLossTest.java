@@ -69,7 +69,7 @@ final class MajorityLossTest {
                 connection.sendRequest(7, session, 1, "only here");
                 TestGroup.eventually(
                         "it has lost its majority",
-                        () -> !group.node(leader).parts().log.isLeader());
+                        () -> !group.node(leader).parts().log().isLeader());
             }
 
             group.heal();

@@ -54,7 +54,7 @@ final class MemberChangesTest {
             List<String> others = group.othersThan(leader);
             group.awaitCaughtUp();
             group.stop(others.get(0));
-            MemberChanges changes = group.node(leader).parts().peers.changes;
+            MemberChanges changes = group.node(leader).parts().group().changes();
             TestGroup.eventually("the leader has noticed", () -> changes.isUnavailable(others.get(0)));
 
             assertThatThrownBy(() -> group.change(MemberAction.REMOVE_MEMBER, others.get(1)))
@@ -89,11 +89,11 @@ final class MemberChangesTest {
                 group.change(MemberAction.ADD_MEMBER, node);
             }
             String leader = group.awaitLeader();
-            MemberChanges changes = group.node(leader).parts().peers.changes;
+            MemberChanges changes = group.node(leader).parts().group().changes();
 
             changes.remove("n5").thenCompose(done -> changes.remove("n4")).get(30, TimeUnit.SECONDS);
 
-            assertThat(group.node(leader).parts().log.membership().willHave("n5"))
+            assertThat(group.node(leader).parts().log().membership().willHave("n5"))
                     .isFalse();
         }
     }
@@ -110,9 +110,10 @@ final class MemberChangesTest {
             String leader = group.awaitLeader();
             group.join("n5", "plain");
             TestGroup.eventually(
-                    "there is a link to n5", () -> group.node("n5").parts().log.leaderId() == null);
+                    "there is a link to n5",
+                    () -> group.node("n5").parts().log().leaderId() == null);
             group.isolate("n5");
-            MemberChanges changes = group.node(leader).parts().peers.changes;
+            MemberChanges changes = group.node(leader).parts().group().changes();
             NodeConfig.Member silent = group.config("n5").self();
 
             CompletableFuture<Void> added = changes.add(silent);
@@ -190,10 +191,10 @@ final class MemberChangesTest {
             group.heal("n4");
             group.joinAgain("n4");
             added.awaitAdded();
-            EntryId last = group.node(group.awaitLeader()).parts().log.lastEntry();
+            EntryId last = group.node(group.awaitLeader()).parts().log().lastEntry();
             TestGroup.eventually(
                     "it has the log",
-                    () -> group.node("n4").parts().log.lastEntry().compareTo(last) >= 0);
+                    () -> group.node("n4").parts().log().lastEntry().compareTo(last) >= 0);
 
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(1); // time enough to tell what it has executed
             do {
@@ -270,7 +271,8 @@ final class MemberChangesTest {
             DsfmNode node = group.join("n3", "plain");
             group.change(MemberAction.ADD_MEMBER, "n3");
             TestGroup.eventually(
-                    "it knows that it is a member", () -> !node.parts().join.isNew());
+                    "it knows that it is a member",
+                    () -> !node.parts().group().join().isNew());
 
             group.change(MemberAction.REMOVE_MEMBER, "n3");
 

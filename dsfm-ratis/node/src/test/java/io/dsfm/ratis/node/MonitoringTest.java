@@ -110,7 +110,7 @@ final class MonitoringTest {
                     "its session has ended",
                     () -> group.status(group.awaitLeader()).getSessions() == 1);
             eventually("the leader does its part", () -> {
-                Readiness readiness = group.node(group.awaitLeader()).parts().readiness;
+                Readiness readiness = group.node(group.awaitLeader()).parts().readiness();
                 readiness.run();
                 readiness.run();
                 return readiness.ready().equals(new Readiness.Verdict(true, "leader"));

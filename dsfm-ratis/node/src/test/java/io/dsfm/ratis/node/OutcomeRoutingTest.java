@@ -174,17 +174,17 @@ final class OutcomeRoutingTest {
 
     private static void awaitLease(TestGroup group, String leader) {
         TestGroup.eventually(
-                "a lease", () -> group.node(leader).parts().leadership.accepts(ReleaseLevel.LOCAL));
+                "a lease", () -> group.node(leader).parts().group().leadership().accepts(ReleaseLevel.LOCAL));
     }
 
     private static long lastIndex(TestGroup group, String node) {
-        return group.node(node).parts().log.lastEntry().index();
+        return group.node(node).parts().log().lastEntry().index();
     }
 
     /** Reads everything that the node has released so far. */
     private static List<NodeFrame> framesSoFar(TestGroup group, String node, RawConnection connection)
             throws IOException {
-        group.node(node).parts().execution.release().nextTurn().join();
+        group.node(node).parts().execution().release().nextTurn().join();
         connection.send(ClientFrame.newBuilder().setPing(Ping.getDefaultInstance()));
         List<NodeFrame> frames = new ArrayList<>();
         connection.await(frame -> frames.add(frame) && frame.hasPong());

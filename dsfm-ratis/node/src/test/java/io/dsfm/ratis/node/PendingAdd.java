@@ -26,7 +26,7 @@ final class PendingAdd {
     PendingAdd awaitFirstEntries() {
         TestGroup.eventually(
                 node + " has the beginning of the log",
-                () -> group.node(node).parts().log.lastEntry().index() > 0 || isAdded());
+                () -> group.node(node).parts().log().lastEntry().index() > 0 || isAdded());
         return this;
     }
 
@@ -36,13 +36,13 @@ final class PendingAdd {
 
     private boolean isAdded() {
         boolean isDone = attempt.isDone(); // read first: the leader steps down before the attempt fails
-        if (leader.log.isLeader() && leader.log.term() == term) {
+        if (leader.log().isLeader() && leader.log().term() == term) {
             if (isDone) {
                 attempt.join();
             }
             return isDone;
         }
-        Membership members = group.node(group.awaitLeader()).parts().log.membership();
+        Membership members = group.node(group.awaitLeader()).parts().log().membership();
         if (!members.areInForce()) {
             return false; // the next leader is completing the change
         }
@@ -55,7 +55,7 @@ final class PendingAdd {
 
     private void start() {
         leader = group.node(group.awaitLeader()).parts();
-        term = leader.log.term();
-        attempt = leader.peers.changes.add(group.config(node).self());
+        term = leader.log().term();
+        attempt = leader.group().changes().add(group.config(node).self());
     }
 }

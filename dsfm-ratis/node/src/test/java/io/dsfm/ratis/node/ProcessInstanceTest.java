@@ -68,7 +68,7 @@ final class ProcessInstanceTest {
     }
 
     private static Instance last(TestGroup group, String node) {
-        List<Instance> instances = group.node(node).parts().execution.instances();
+        List<Instance> instances = group.node(node).parts().execution().instances();
         return instances.get(instances.size() - 1);
     }
 
@@ -242,7 +242,8 @@ final class ProcessInstanceTest {
             assertThat(group.digestsAt(1_502))
                     .hasSize(2)
                     .containsOnly(group.digestsAt(1_502).get(0));
-            assertThat(group.node("n1").parts().execution.alarm().quarantines()).isEqualTo(2);
+            assertThat(group.node("n1").parts().execution().alarm().quarantines())
+                    .isEqualTo(2);
         }
     }
 
@@ -277,7 +278,7 @@ final class ProcessInstanceTest {
             // Before the next input, since the process could restore a later state.
             eventually(
                     "it is quarantined",
-                    () -> group.node("n1").parts().execution.alarm().quarantines() > 0
+                    () -> group.node("n1").parts().execution().alarm().quarantines() > 0
                             && !last(group, "n1").isTrusted());
             try (GroupClient client = group.client()) {
                 submit(client, "after", 5);
@@ -311,7 +312,8 @@ final class ProcessInstanceTest {
                 processes.add(last(group, "n1").processId());
             }
             assertThat(processes).hasSize(3);
-            assertThat(group.node("n1").parts().execution.alarm().quarantines()).isZero();
+            assertThat(group.node("n1").parts().execution().alarm().quarantines())
+                    .isZero();
             assertThat(group.digestsAt(500L * rounds)).hasSize(1);
         }
     }

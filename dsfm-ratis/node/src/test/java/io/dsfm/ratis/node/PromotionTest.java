@@ -25,7 +25,7 @@ final class PromotionTest {
         try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
             group.join("n4", "plain");
             group.change(MemberAction.ADD_MEMBER, "n4");
-            RaftServer.Division division = group.node("n4").parts().log.division();
+            RaftServer.Division division = group.node("n4").parts().log().division();
             group.partition().surroundAppends("n4", append -> {
                 synchronized (division) {
                     TestGroup.eventually(
@@ -51,7 +51,7 @@ final class PromotionTest {
             group.join("n4", "plain");
             group.change(MemberAction.ADD_MEMBER, "n4");
             group.promote("n4");
-            RatisReplica log = group.node("n4").parts().log;
+            RatisReplica log = group.node("n4").parts().log();
             TestGroup.eventually("it follows", () -> log.division().getInfo().isFollower());
 
             long later = log.term() + 5;

@@ -78,7 +78,7 @@ final class QuarantineTest {
             for (String node : NODES) {
                 eventually(node + " has compared the outputs", () -> quarantines(group, node) > 0);
                 assertThat(quarantines(group, node)).isEqualTo(1);
-                assertThat(group.node(node).parts().execution.alarm().count()).isPositive();
+                assertThat(group.node(node).parts().execution().alarm().count()).isPositive();
                 awaitAllTrusted(group, node);
             }
         }
@@ -97,7 +97,8 @@ final class QuarantineTest {
             }
             assertThat(group.awaitLeaderOtherThan("n1")).isIn("n2", "n3");
             assertThat(group.node("n1").isLeaderReady()).isFalse();
-            assertThat(group.node("n1").parts().peers.guard.appliedIndex()).isEqualTo(VoteRule.UNFIT);
+            assertThat(group.node("n1").parts().group().peers().guard.appliedIndex())
+                    .isEqualTo(VoteRule.UNFIT);
         }
     }
 
@@ -134,11 +135,16 @@ final class QuarantineTest {
                         () -> NODES.stream()
                                 .allMatch(node -> group.node(node)
                                         .parts()
-                                        .execution
+                                        .execution()
                                         .release()
                                         .isHalted()));
 
-                assertThat(group.node(leader).parts().leadership.refusal().getDetail())
+                assertThat(group.node(leader)
+                                .parts()
+                                .group()
+                                .leadership()
+                                .refusal()
+                                .getDetail())
                         .contains("halted");
                 assertThat(client.submit(input("held"))).isNotDone();
                 long released = released(group, leader);
@@ -172,7 +178,8 @@ final class QuarantineTest {
                 .with(new Arbitration("earliest", Dispute.HALT, Duration.ofMillis(300)))
                 .start()) {
             String leader = group.awaitLeader();
-            Instance stalled = group.node(leader).parts().execution.instances().get(1);
+            Instance stalled =
+                    group.node(leader).parts().execution().instances().get(1);
             try (GroupClient client = group.client()) {
                 submit(client, "before", 5);
                 eventually("both have caught up", () -> stalled.progress().sequence() == 5);
@@ -202,11 +209,11 @@ final class QuarantineTest {
     }
 
     private static long quarantines(TestGroup group, String node) {
-        return group.node(node).parts().execution.alarm().quarantines();
+        return group.node(node).parts().execution().alarm().quarantines();
     }
 
     private static long released(TestGroup group, String node) {
-        return group.node(node).parts().execution.release().released().sequence();
+        return group.node(node).parts().execution().release().released().sequence();
     }
 
     private static void awaitAllTrusted(TestGroup group, String node) {

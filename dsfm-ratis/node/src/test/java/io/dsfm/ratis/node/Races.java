@@ -45,7 +45,7 @@ enum Races {
             return new Race(node, "LeaderElection\\.run", () -> group.campaign(node), () -> {
                 group.links.silence(node);
                 group.forceElection(rival);
-                group.await(() -> group.parts(node).log.division().getInfo().isFollower());
+                group.await(() -> group.parts(node).log().division().getInfo().isFollower());
                 group.isolate(node);
                 group.expireTimer(node);
             });
@@ -206,8 +206,8 @@ enum Races {
 
     /** Reconnects a node to the leader, and waits until it has applied what the leader has committed. */
     private static void rejoin(RacingGroup group, String behind, String ahead) {
-        long index = group.parts(ahead).execution.feed().lastIndex();
+        long index = group.parts(ahead).execution().feed().lastIndex();
         group.heal(behind, ahead);
-        group.await(() -> group.parts(behind).execution.feed().committed().index() >= index);
+        group.await(() -> group.parts(behind).execution().feed().committed().index() >= index);
     }
 }

@@ -87,7 +87,8 @@ final class RacingGroup implements AutoCloseable {
         }
         require(
                 "all nodes have joined",
-                () -> nodes.keySet().stream().allMatch(node -> parts(node).join.isParticipating()));
+                () -> nodes.keySet().stream()
+                        .allMatch(node -> parts(node).group().join().isParticipating()));
         healAndCheck();
     }
 
@@ -98,7 +99,7 @@ final class RacingGroup implements AutoCloseable {
     /** The leader, and then the other nodes. */
     List<String> byRole() {
         return nodes.keySet().stream()
-                .sorted(Comparator.comparing(node -> !parts(node).log.isLeader()))
+                .sorted(Comparator.comparing(node -> !parts(node).log().isLeader()))
                 .toList();
     }
 
@@ -119,7 +120,7 @@ final class RacingGroup implements AutoCloseable {
 
     void awaitFlushed() {
         await(() -> nodes.keySet().stream()
-                .map(node -> parts(node).log)
+                .map(node -> parts(node).log())
                 .allMatch(log -> log.lastFlushedEntry().equals(log.lastEntry())));
     }
 
@@ -148,21 +149,22 @@ final class RacingGroup implements AutoCloseable {
         Pause.on(
                 node,
                 () -> candidate
-                        .log
+                        .log()
                         .elections()
-                        .startElection(Objects.requireNonNullElse(candidate.log.leaderId(), node)));
-        await(() -> !candidate.log.division().getInfo().isCandidate());
+                        .startElection(
+                                Objects.requireNonNullElse(candidate.log().leaderId(), node)));
+        await(() -> !candidate.log().division().getInfo().isCandidate());
     }
 
     /** Like {@link #campaign}, even if the node has no entry of its term. */
     void forceElection(String node) throws Exception {
         becomeCandidate(node, true);
-        await(() -> !parts(node).log.division().getInfo().isCandidate());
+        await(() -> !parts(node).log().division().getInfo().isCandidate());
     }
 
     /** Checks that {@code voter} would not vote for {@code candidate}, whose log is behind its own. */
     void requireRejected(String candidate, String voter) throws Exception {
-        RatisReplica log = parts(candidate).log;
+        RatisReplica log = parts(candidate).log();
         byte[] request = RequestVoteRequestProto.parseFrom(log.elections().preVote(voter, log.lastEntry())).toBuilder()
                 .setPreVote(false)
                 .build()
@@ -182,7 +184,7 @@ final class RacingGroup implements AutoCloseable {
     }
 
     private void becomeCandidate(String node, boolean skipsPreVote) throws Exception {
-        RaftServer.Division division = parts(node).log.division();
+        RaftServer.Division division = parts(node).log().division();
         Method change = division.getClass().getDeclaredMethod("changeToCandidate", boolean.class);
         change.setAccessible(true);
         synchronized (division) {
@@ -236,7 +238,7 @@ final class RacingGroup implements AutoCloseable {
         }
 
         private void submit(String node, String text) {
-            await(() -> !parts(node).log.isLeader() || nodes.get(node).isLeaderReady());
+            await(() -> !parts(node).log().isLeader() || nodes.get(node).isLeaderReady());
             await(send(node, text)::isDone);
         }
 
@@ -263,7 +265,7 @@ final class RacingGroup implements AutoCloseable {
     }
 
     private long sequence(String node) {
-        return parts(node).execution.mostAdvanced().progress().sequence();
+        return parts(node).execution().mostAdvanced().progress().sequence();
     }
 
     /**
@@ -277,7 +279,7 @@ final class RacingGroup implements AutoCloseable {
         long lastSequence = last.acknowledged.get(0);
         require("all instances have the same state", () -> {
             List<List<Long>> states = nodes.keySet().stream()
-                    .flatMap(node -> parts(node).execution.instances().stream())
+                    .flatMap(node -> parts(node).execution().instances().stream())
                     .map(instance -> instance.isTrusted()
                             ? List.of(
                                     instance.progress().sequence(),
@@ -303,7 +305,7 @@ final class RacingGroup implements AutoCloseable {
     private void requireOneLeaderPerTerm() {
         List<Long> terms = new ArrayList<>();
         for (String node : nodes.keySet()) {
-            RatisReplica log = parts(node).log;
+            RatisReplica log = parts(node).log();
             synchronized (log.division()) {
                 if (log.isLeader()) {
                     terms.add(log.term());
@@ -319,23 +321,24 @@ final class RacingGroup implements AutoCloseable {
             requireRunning();
             steerFor(RETRY);
             await(() -> nodes.keySet().stream()
-                    .noneMatch(node -> parts(node).log.division().getInfo().isCandidate()));
+                    .noneMatch(node -> parts(node).log().division().getInfo().isCandidate()));
             long term = nodes.keySet().stream()
-                    .mapToLong(node -> parts(node).log.term())
+                    .mapToLong(node -> parts(node).log().term())
                     .max()
                     .orElseThrow();
             String leader = nodes.keySet().stream()
                     .filter(node ->
-                            parts(node).log.isLeader() && parts(node).log.term() == term)
+                            parts(node).log().isLeader() && parts(node).log().term() == term)
                     .findAny()
                     .orElse(null);
             if (leader == null) {
                 elect();
                 continue;
             }
-            await(() -> nodes.get(leader).isLeaderReady() || !parts(leader).log.isLeader());
+            await(() ->
+                    nodes.get(leader).isLeaderReady() || !parts(leader).log().isLeader());
             Future<Input> opened = async(() -> new Input(leader));
-            await(() -> opened.isDone() || !parts(leader).log.isLeader());
+            await(() -> opened.isDone() || !parts(leader).log().isLeader());
             if (opened.isDone() && !opened.isCancelled()) {
                 Input last = opened.get();
                 last.submit(leader);
@@ -350,11 +353,11 @@ final class RacingGroup implements AutoCloseable {
     /** Stands in for the timers: the follower with the best log campaigns, which also deposes a stale leader. */
     private void elect() throws Exception {
         String best = nodes.keySet().stream()
-                .max(Comparator.comparing((String node) -> !parts(node).log.isLeader())
-                        .thenComparing(node -> parts(node).log.lastEntry())
-                        .thenComparingLong(node -> parts(node).log.term()))
+                .max(Comparator.comparing((String node) -> !parts(node).log().isLeader())
+                        .thenComparing(node -> parts(node).log().lastEntry())
+                        .thenComparingLong(node -> parts(node).log().term()))
                 .orElseThrow();
-        await(parts(best).peers::isFitToLead);
+        await(parts(best).group().peers()::isFitToLead);
         becomeCandidate(best, true);
     }
 
@@ -381,7 +384,7 @@ final class RacingGroup implements AutoCloseable {
     @Override
     public String toString() {
         return nodes.keySet().stream()
-                .map(node -> "\n    " + parts(node).log.division() + ", sequence=" + sequence(node))
+                .map(node -> "\n    " + parts(node).log().division() + ", sequence=" + sequence(node))
                 .collect(Collectors.joining());
     }
 

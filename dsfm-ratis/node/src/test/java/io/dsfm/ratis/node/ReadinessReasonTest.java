@@ -76,7 +76,7 @@ final class ReadinessReasonTest {
                         .with(new StateMachineCatalog(List.of(faulty)))
                         .start();
                 GroupClient client = group.client(1, Duration.ofSeconds(60))) {
-            Readiness readiness = group.node("n1").parts().readiness;
+            Readiness readiness = group.node("n1").parts().readiness();
             eventually("the node is ready", () -> readiness.ready().isHealthy());
             try {
                 client.submit(input("one"));

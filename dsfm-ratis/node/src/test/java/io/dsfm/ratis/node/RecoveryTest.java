@@ -146,7 +146,7 @@ final class RecoveryTest {
 
         assumeThat(others)
                 .allMatch(node ->
-                        group.node(node).parts().log.division().getRaftLog().getLastEntryTermIndex() == null);
+                        group.node(node).parts().log().division().getRaftLog().getLastEntryTermIndex() == null);
 
         group.stop(leader);
 

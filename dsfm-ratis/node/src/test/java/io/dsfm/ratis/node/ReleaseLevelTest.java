@@ -111,7 +111,7 @@ final class ReleaseLevelTest {
             String leader = group.awaitLeader();
             try (RawConnection connection = connect(group, leader)) {
                 long session = connection.open(CLIENT).getSessionId();
-                Leadership leadership = group.node(leader).parts().leadership;
+                Leadership leadership = group.node(leader).parts().group().leadership();
                 TestGroup.eventually("it has a lease", () -> leadership.accepts(ReleaseLevel.LOCAL));
                 group.isolate(leader);
                 // The lease is not renewed, because no follower replies.
@@ -135,7 +135,7 @@ final class ReleaseLevelTest {
             for (String node : group.othersThan(leader)) {
                 TestGroup.eventually(
                         "it knows who leads",
-                        () -> leader.equals(group.node(node).parts().log.leaderId()));
+                        () -> leader.equals(group.node(node).parts().log().leaderId()));
                 try (RawConnection connection = connect(group, node)) {
                     connection.send(
                             ClientFrame.newBuilder().setQuery(Query.newBuilder().setCorrelationId(5)));

@@ -61,24 +61,30 @@ final class RestoringNodeTest {
         String other = third(leader, slow);
 
         assertThat(node.isFitToLead()).isFalse();
-        assertThat(node.parts().recovery.watermark().index())
-                .isGreaterThanOrEqualTo(node.parts().store.latestIndex());
+        assertThat(node.parts().group().recovery().watermark().index())
+                .isGreaterThanOrEqualTo(node.parts().storage().store().latestIndex());
         assertThat(group.status(slow).getRestoring()).isTrue();
         assertThat(group.status(slow).getLeader().getTrouble()).isEmpty();
         assertThat(group.status(slow).getInstancesList())
                 .extracting(InstanceStatus::getState)
                 .containsExactly("restoring");
-        assertThat(node.parts().readiness.ready().isHealthy()).isFalse();
+        assertThat(node.parts().readiness().ready().isHealthy()).isFalse();
 
         group.stop(other);
         submit(INPUTS);
 
         eventually(
                 "the leader knows that the node is restoring",
-                () -> String.valueOf(group.node(leader).parts().peers.followers.whyNot(slow))
+                () -> String.valueOf(group.node(leader)
+                                .parts()
+                                .group()
+                                .peers()
+                                .followers
+                                .whyNot(slow))
                         .contains("restoring"));
-        assertThat(group.node(leader).parts().peers.followers.designated()).isEmpty();
-        assertThat(group.node(leader).parts().leadership.successors(Long.MAX_VALUE))
+        assertThat(group.node(leader).parts().group().peers().followers.designated())
+                .isEmpty();
+        assertThat(group.node(leader).parts().group().leadership().successors(Long.MAX_VALUE))
                 .isEmpty();
         assertThat(group.transfers(leader, slow)).isFalse();
 
@@ -101,14 +107,14 @@ final class RestoringNodeTest {
         DsfmNode node = launchBlocked(slow);
         String leader = group.awaitLeader();
         group.stop(third(leader, slow));
-        long before = node.parts().log.lastEntry().index();
+        long before = node.parts().log().lastEntry().index();
 
         submit(INPUTS); // released on commit
 
-        assertThat(node.parts().log.lastEntry().index()).isGreaterThan(before);
-        assertThat(node.parts().execution.executed().index()).isZero();
-        assertThat(group.node(leader).parts().execution.release().coveredIndex())
-                .isLessThan(node.parts().log.lastCommittedEntry().index());
+        assertThat(node.parts().log().lastEntry().index()).isGreaterThan(before);
+        assertThat(node.parts().execution().executed().index()).isZero();
+        assertThat(group.node(leader).parts().execution().release().coveredIndex())
+                .isLessThan(node.parts().log().lastCommittedEntry().index());
     }
 
     @Test
@@ -156,7 +162,7 @@ final class RestoringNodeTest {
         String slow = stopFollowerWithSnapshot();
         DsfmNode node = launchBlocked(slow);
         group.isolate(slow);
-        long restoringIndex = node.parts().store.latestIndex();
+        long restoringIndex = node.parts().storage().store().latestIndex();
         try (GroupClient client = group.client()) {
             for (int i = 0; i < 200; i++) {
                 client.submit(new byte[1_000]).get(30, TimeUnit.SECONDS);
@@ -166,7 +172,13 @@ final class RestoringNodeTest {
             snapshot(other);
             eventually(
                     "the log is purged",
-                    () -> group.node(other).parts().log.division().getRaftLog().getStartIndex() > restoringIndex + 10);
+                    () -> group.node(other)
+                                    .parts()
+                                    .log()
+                                    .division()
+                                    .getRaftLog()
+                                    .getStartIndex()
+                            > restoringIndex + 10);
         }
 
         group.heal();
@@ -175,7 +187,7 @@ final class RestoringNodeTest {
         mayRestore.countDown();
 
         assertThat(node.awaitRestored()).isTrue();
-        assertThat(node.parts().store.latestIndex()).isGreaterThan(restoringIndex);
+        assertThat(node.parts().storage().store().latestIndex()).isGreaterThan(restoringIndex);
         submit(INPUTS);
         assertSameStateAt(2 * INPUTS + 200);
     }
@@ -208,7 +220,7 @@ final class RestoringNodeTest {
     }
 
     private void snapshot(String node) throws Exception {
-        group.node(node).parts().snapshots.take().get(30, TimeUnit.SECONDS);
+        group.node(node).parts().snapshotParts().snapshots().take().get(30, TimeUnit.SECONDS);
     }
 
     private String third(String one, String another) {

@@ -102,8 +102,16 @@ final class SecondGroupTest {
 
             NODES.forEach(node -> eventually(
                     node + " has heard the other group's claim",
-                    () -> !group.node(node).parts().peers.rivals.warnings().isEmpty()));
-            eventually("n3 refuses", () -> group.node("n3").parts().peers.rivals.refusal() != null);
+                    () -> !group.node(node)
+                            .parts()
+                            .group()
+                            .peers()
+                            .rivals
+                            .warnings()
+                            .isEmpty()));
+            eventually(
+                    "n3 refuses",
+                    () -> group.node("n3").parts().group().peers().rivals.refusal() != null);
             try (GroupClient client = group.clientOf("n3");
                     ResultStream stream = ResultStream.open(StreamOptions.builder(
                                     List.of(group.config("n3").self().clientAddress()))
@@ -123,14 +131,14 @@ final class SecondGroupTest {
                 .configure(config -> config.with(Bootstrap.NEVER))
                 .start()) {
             eventually("n1 has bootstrapped the group", () -> {
-                group.node("n1").parts().join.permitBootstrap();
-                return group.node("n1").parts().join.isParticipating();
+                group.node("n1").parts().group().join().permitBootstrap();
+                return group.node("n1").parts().group().join().isParticipating();
             });
 
             for (String node : NODES) {
                 eventually(
                         node + " knows all founders",
-                        () -> group.node(node).parts().join.founders().size() == NODES.size());
+                        () -> group.node(node).parts().group().join().founders().size() == NODES.size());
             }
         }
     }

@@ -65,7 +65,7 @@ final class SnapshotMembersTest {
     }
 
     private static long configurationIndex(TestGroup group) {
-        return group.node("n3").parts().log.division().getRaftConf().getLogEntryIndex();
+        return group.node("n3").parts().log().division().getRaftConf().getLogEntryIndex();
     }
 
     private static void changeLeader(TestGroup group) {

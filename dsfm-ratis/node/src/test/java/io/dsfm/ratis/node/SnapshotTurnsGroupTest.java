@@ -69,7 +69,7 @@ final class SnapshotTurnsGroupTest {
     }
 
     private CompletableFuture<Taken> take(String node) {
-        return group.node(node).parts().snapshots.take();
+        return group.node(node).parts().snapshotParts().snapshots().take();
     }
 
     private static <T> T await(CompletableFuture<T> future) throws Exception {
@@ -91,7 +91,7 @@ final class SnapshotTurnsGroupTest {
 
         submit(50);
         assertThat(gate.begun).containsExactly(writer).doesNotContain(leader);
-        var followers = group.node(leader).parts().peers.followers;
+        var followers = group.node(leader).parts().group().peers().followers;
         eventually("a successor is designated", () -> followers.designated().isPresent());
         assertThat(followers.designated().orElseThrow()).isNotEqualTo(writer);
         gate.isOpen = true;
@@ -175,7 +175,7 @@ final class SnapshotTurnsGroupTest {
         gate.diverged.add(follower);
         submit(995);
         for (String node : List.of(leader, follower)) {
-            var digests = group.node(node).parts().execution.stream().stateDigests();
+            var digests = group.node(node).parts().execution().stream().stateDigests();
             eventually("a digest is recorded", () -> digests.newest().sequence() == 1_000);
         }
         await(take(follower));
@@ -211,7 +211,7 @@ final class SnapshotTurnsGroupTest {
         String leader = group.awaitLeader();
         gate.isOpen = true;
         gate.isDigestSlow = true;
-        var instance = group.node(leader).parts().execution.instances().get(0);
+        var instance = group.node(leader).parts().execution().instances().get(0);
         eventually(
                 "the digest is known to be slow",
                 () -> instance.execute(replica -> {

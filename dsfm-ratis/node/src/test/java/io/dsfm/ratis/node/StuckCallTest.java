@@ -133,8 +133,9 @@ final class StuckCallTest {
     static String skip(TestGroup group, String node, SkipStep step, InstanceFault fault) throws Exception {
         return get(group.node(node)
                 .parts()
-                .calls
-                .skips
+                .group()
+                .calls()
+                .skips()
                 .onRequest(SkipRequest.newBuilder()
                         .setStep(step)
                         .setInput(SkippedInput.newBuilder()
@@ -239,7 +240,7 @@ final class StuckCallTest {
                     .filter(node -> !node.equals(leader))
                     .findFirst()
                     .orElseThrow();
-            group.node(slow).parts().execution.instances().get(0).pause();
+            group.node(slow).parts().execution().instances().get(0).pause();
             client.submit(input("wait"));
             InstanceFault stall = awaitStuck(group, leader);
             eventually("it has the entry", () -> group.status(slow).getLastLogIndex() >= stall.getIndex());
@@ -247,7 +248,7 @@ final class StuckCallTest {
             assertThatThrownBy(() -> skip(group, slow, SkipStep.HOLD_INPUT, stall))
                     .hasMessageContaining("may still finish");
 
-            group.node(slow).parts().execution.instances().get(0).resume();
+            group.node(slow).parts().execution().instances().get(0).resume();
             gate.complete(null);
         }
     }

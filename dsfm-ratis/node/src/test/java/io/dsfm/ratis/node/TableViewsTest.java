@@ -42,7 +42,7 @@ final class TableViewsTest {
                             List.of(new NoTables(group.config("n1").application()))))
                     .start();
             String leader = group.awaitLeader();
-            Execution execution = group.node(leader).parts().execution;
+            Execution execution = group.node(leader).parts().execution();
             // As if each isolation came just after the leadership was confirmed.
             TableViews views = new TableViews(
                     execution, CompletableFuture::completedFuture, () -> "", directory, Duration.ofMillis(100));

@@ -83,7 +83,7 @@ public final class TestGroup implements AutoCloseable {
         this.directory = directory;
         members = new TestMembers(variantsOfNodes);
         partition.refusePreVotesAt(node -> reachable().stream()
-                .anyMatch(one -> one.log.isLeader() && !one.config.node().equals(node)));
+                .anyMatch(one -> one.log().isLeader() && !one.config().node().equals(node)));
         if (variantsOfNodes.length == 1) {
             with(Timeouts.DEFAULT); // no other node can depose it
         }
@@ -334,7 +334,7 @@ public final class TestGroup implements AutoCloseable {
     /** Has a node that leads hand over to another; gives whether it has. */
     boolean transfers(String from, String to) {
         try {
-            node(from).parts().leadership.transfer(to).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            node(from).parts().group().leadership().transfer(to).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (Exception e) {
             return false;
@@ -435,7 +435,7 @@ public final class TestGroup implements AutoCloseable {
                     .filter(entry ->
                             isWanted.test(entry.getKey()) && entry.getValue().isLeaderReady())
                     .max(Comparator.comparingLong(
-                            entry -> entry.getValue().parts().log.term()))
+                            entry -> entry.getValue().parts().log().term()))
                     .ifPresent(entry -> leader.set(entry.getKey()));
             return leader.get() != null;
         });
@@ -448,15 +448,15 @@ public final class TestGroup implements AutoCloseable {
      */
     void awaitCaughtUp() {
         NodeParts leader = node(awaitLeader()).parts();
-        long index = leader.log.lastEntry().index();
-        long sequence = leader.execution.mostAdvanced().progress().sequence();
+        long index = leader.log().lastEntry().index();
+        long sequence = leader.execution().mostAdvanced().progress().sequence();
         for (NodeParts node : reachable()) {
             eventually(
-                    node.config.node() + " has caught up with entry " + index,
-                    () -> !node.join.groupIdText().isEmpty()
-                            && node.log.lastFlushedEntry().index() >= index
-                            && (!node.execution.isFit()
-                                    || node.execution.release().released().sequence() >= sequence));
+                    node.config().node() + " has caught up with entry " + index,
+                    () -> !node.group().join().groupIdText().isEmpty()
+                            && node.log().lastFlushedEntry().index() >= index
+                            && (!node.execution().isFit()
+                                    || node.execution().release().released().sequence() >= sequence));
         }
     }
 

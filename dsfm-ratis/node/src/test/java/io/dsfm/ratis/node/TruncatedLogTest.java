@@ -76,7 +76,7 @@ final class TruncatedLogTest {
      */
     private static void executeOnIsolated(TestGroup group, String leader, RawConnection connection, int inputs)
             throws IOException {
-        Execution execution = group.node(leader).parts().execution;
+        Execution execution = group.node(leader).parts().execution();
         long session = connection.open(CLIENT).getSessionId();
         for (int i = 1; i <= 5; i++) {
             connection.submit(CLIENT, session, i, "before " + i);
@@ -97,7 +97,7 @@ final class TruncatedLogTest {
     }
 
     private static long truncations(TestGroup group, String node) {
-        return group.node(node).parts().execution.feed().truncations();
+        return group.node(node).parts().execution().feed().truncations();
     }
 
     private static void submitAll(GroupClient client, int count) throws Exception {

@@ -40,10 +40,10 @@ final class UncleanRestartTest {
 
             DsfmNode back = group.start(victim);
 
-            RecoveryState memory = back.parts().recovery;
+            RecoveryState memory = back.parts().group().recovery();
             if (hasLostItsRecord) {
                 assertThat(memory.isRecovering()).isTrue();
-                assertThat(back.parts().peers.guard.appliedIndex()).isEqualTo(VoteRule.UNFIT);
+                assertThat(back.parts().group().peers().guard.appliedIndex()).isEqualTo(VoteRule.UNFIT);
             }
             group.heal();
             TestGroup.eventually("it is whole", () -> !memory.isRecovering());
