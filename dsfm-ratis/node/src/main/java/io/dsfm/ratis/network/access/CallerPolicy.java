@@ -60,7 +60,8 @@ public final class CallerPolicy {
             return new Caller("", Set.of(), "a certificate cannot have the name of a token: name=" + name);
         }
         boolean isNode = client.keyOwner().isEmpty() && !name.isEmpty();
-        var methods = isNode ? null : methods(name, ofCertificates.isEmpty() ? UNRESTRICTED : ofCertificates);
+        List<Permission> permissions = ofCertificates.isEmpty() ? UNRESTRICTED : ofCertificates;
+        BiPredicate<Right, String> methods = isNode ? null : methods(name, permissions);
         return new Caller(client.name(), client.rights(), client.description(), client.keyOwner(), name, methods);
     }
 
@@ -71,16 +72,20 @@ public final class CallerPolicy {
                 name, Permission.of(name, permissions), "name=" + name, name, name, methods(name, permissions));
     }
 
+    /** Returns which methods a caller may call with which right; null if no permission names a method. */
     private @Nullable BiPredicate<Right, String> methods(String name, List<Permission> all) {
         if (reserved.isEmpty()) {
             return null;
         }
         List<Permission> own = all.stream().filter(each -> each.isFor(name)).toList();
-        return (right, method) -> own.stream()
-                .anyMatch(each -> each.may().contains(right)
-                        && (each.methods().isEmpty()
-                                ? !reserved.contains(method)
-                                : each.methods().contains(method)));
+        return (right, method) -> own.stream().anyMatch(each -> each.may().contains(right) && covers(each, method));
+    }
+
+    /** A permission that names no method covers all methods that no other permission names. */
+    private boolean covers(Permission permission, String method) {
+        return permission.methods().isEmpty()
+                ? !reserved.contains(method)
+                : permission.methods().contains(method);
     }
 
     /** Returns the voucher for a call that this node has authorized; empty if callers are off. */

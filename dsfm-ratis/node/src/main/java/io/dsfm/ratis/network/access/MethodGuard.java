@@ -47,8 +47,11 @@ public final class MethodGuard {
 
     /** Whether the method of an input can matter for a caller that may submit. */
     public boolean checksInputsOf(Caller caller) {
-        return caller.methods() != null
-                || !caller.may(Right.QUERY) && !known.get().names().isEmpty();
+        if (caller.methods() != null) {
+            return true;
+        }
+        // Without the right to query, the caller must not reach a service's query through an input.
+        return !caller.may(Right.QUERY) && !known.get().names().isEmpty();
     }
 
     /** Returns why a caller that has the route's right may not make this call, or null if it may. */
@@ -104,7 +107,11 @@ public final class MethodGuard {
                 if (tag == NAME_TAG) {
                     return in.readString();
                 }
-                if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP || !in.skipField(tag)) {
+                if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP) {
+                    return null;
+                }
+                boolean isSkipped = in.skipField(tag);
+                if (!isSkipped) {
                     return null;
                 }
             }

@@ -68,7 +68,8 @@ public record MethodSet(Set<String> names, Set<String> queries) {
         Set<String> allNames = new HashSet<>(names);
         Set<String> allQueries = new HashSet<>(queries);
         for (String name : other.names) {
-            if (allNames.add(name) && other.queries.contains(name)) {
+            allNames.add(name);
+            if (!names.contains(name) && other.queries.contains(name)) {
                 allQueries.add(name);
             }
         }

@@ -60,7 +60,8 @@ final class AccessGuard {
     List<NodeFrame> refusal(ClientFrame frame) {
         Right needed = frame.getQuery().hasTables() ? Right.INSPECT : needed(frame.getKindCase());
         boolean isPartOfDeploy = frame.hasDifferences() || frame.hasTryVersion() || frame.hasActivate();
-        if (needed == null || isPartOfDeploy && caller.may(Right.DEPLOY) || caller.may(needed)) {
+        boolean isAllowedAsDeploy = isPartOfDeploy && caller.may(Right.DEPLOY);
+        if (needed == null || isAllowedAsDeploy || caller.may(needed)) {
             return null;
         }
         String detail = denials.add(caller, needed);

@@ -72,13 +72,17 @@ record CallGuard(NodeService node, AccessGuard guard, Denials denials) {
         if (isOfAnotherToken && !request.hasVoucher() && node.hasCallers()) {
             return refusal(RefusalReason.INVALID, "the idempotency keys of a token can be used only with that token");
         }
-        return owner.isEmpty() || own.isEmpty() || owner.equals(own)
-                ? refusal(RefusalReason.KEYS_UNSUPPORTED, node.whyNoKeys())
-                : refusal(
-                        RefusalReason.INVALID,
-                        "only a node's certificate may use the idempotency keys of another caller: name=" + own);
+        boolean namesAnotherOwner = !owner.isEmpty() && !owner.equals(own);
+        boolean mayUseAnyKey = own.isEmpty();
+        if (namesAnotherOwner && !mayUseAnyKey) {
+            return refusal(
+                    RefusalReason.INVALID,
+                    "only a node's certificate may use the idempotency keys of another caller: name=" + own);
+        }
+        return refusal(RefusalReason.KEYS_UNSUPPORTED, node.whyNoKeys());
     }
 
+    /** Returns null if there is no {@code detail}, and so nothing to refuse. */
     private static Refusal.@Nullable Builder refusal(RefusalReason reason, @Nullable String detail) {
         return detail == null ? null : Refusal.newBuilder().setReason(reason).setDetail(detail);
     }

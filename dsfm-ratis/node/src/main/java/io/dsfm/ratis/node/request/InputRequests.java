@@ -26,9 +26,10 @@ import java.util.concurrent.TimeUnit;
 public final class InputRequests {
 
     private static final int PAGE_BYTES = 256 << 10;
+    private static final int WAITING_READS_MAX = 256;
 
-    private final Executor reader =
-            new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(256), Daemons.named("inputs"));
+    private final Executor reader = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_READS_MAX), Daemons.named("inputs"));
 
     private record Id(long clientId, long number) {}
 
@@ -41,11 +42,15 @@ public final class InputRequests {
         long committed = log.committedIndex();
         long start = log.startIndex() < 0 ? committed + 1 : log.startIndex();
         LoggedInputs.Builder page = LoggedInputs.newBuilder().setStartIndex(start);
+        if (from < start) {
+            return page.build(); // purged, as the start index tells the client
+        }
         try {
-            for (long index = from, bytes = 0; index >= start && index <= committed && bytes < PAGE_BYTES; index++) {
+            long bytes = 0;
+            for (long index = from; index <= committed && bytes < PAGE_BYTES; index++) {
                 InputBatch entry = log.read(index);
                 page.setThroughIndex(index).addAllInputs(entry == null ? List.of() : requests(entry));
-                bytes += entry == null ? 1 : entry.bytes().length;
+                bytes += entry == null ? 1 : entry.bytes().length; // entries without inputs must end a page too
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -65,6 +70,7 @@ public final class InputRequests {
                 inOrder.keySet().removeIf(id -> id.clientId == open.clientId());
             } else if (input instanceof Input.Submit submit) {
                 Id id = new Id(submit.clientId(), submit.requestNumber());
+                // If the next request came before this one, it was too early, and its next copy decides.
                 inOrder.remove(new Id(id.clientId, id.number + 1));
                 LoggedInput copy = LoggedInput.newBuilder()
                         .setIndex(entry.index())
@@ -77,7 +83,11 @@ public final class InputRequests {
                 boolean isRepeat = first != null
                         && first.sessionId() == submit.sessionId()
                         && first.owner().equals(submit.owner());
-                if (!isRepeat && !submit.skip() && !copy.equals(requests.computeIfAbsent(id, absent -> copy))) {
+                if (isRepeat || submit.skip()) {
+                    continue;
+                }
+                LoggedInput earlier = requests.putIfAbsent(id, copy);
+                if (earlier != null && !earlier.equals(copy)) {
                     var ambiguous = copy.toBuilder().clearInput().clearCaller().setAmbiguous(true);
                     requests.put(id, ambiguous.build());
                 }

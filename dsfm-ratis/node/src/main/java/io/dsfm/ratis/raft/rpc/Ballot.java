@@ -85,7 +85,8 @@ public final class Ballot {
     private static boolean isFree(RaftServer.Division division, long term, RaftPeerId candidate) throws IOException {
         long ownTerm = division.getInfo().getCurrentTerm();
         RaftPeerId votedFor = RatisState.votedFor(division);
-        return term > ownTerm || term == ownTerm && (votedFor == null || votedFor.equals(candidate));
+        boolean hasVotedForAnother = votedFor != null && !votedFor.equals(candidate);
+        return term > ownTerm || (term == ownTerm && !hasVotedForAnother);
     }
 
     private static TermIndex lastEntry(RaftServer.Division division) {

@@ -362,13 +362,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
     private void send() throws RaftLogIOException {
         while (isRunning() && !isInstalling && mayTry()) {
             boolean hasEntries = hasAppendEntries();
-            boolean isHeartbeatDue = getHeartbeatWaitTimeMs() <= 0
-                    // One at a time, so that queries which arrive meanwhile share the next.
-                    || rpc.reads().round() > confirmedRound && askedRound <= confirmedRound
-                    // With entries in flight, wait for their replies before sending the commit index.
-                    || !hasEntries
-                            && window.inFlight() == 0
-                            && commitNotifier.isDue(getRaftLog().getLastCommittedIndex());
+            boolean isHeartbeatDue = getHeartbeatWaitTimeMs() <= 0 || isReadRoundDue() || isCommitIndexDue(hasEntries);
             boolean maySend = hasEntries && window.hasRoom() && pacer.isDue(window.inFlight());
             if (!isHeartbeatDue && !maySend) {
                 return;
@@ -447,9 +441,22 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
                 : request;
     }
 
+    /** One round is asked at a time, so that queries which arrive meanwhile share the next. */
+    private boolean isReadRoundDue() {
+        return rpc.reads().round() > confirmedRound && askedRound <= confirmedRound;
+    }
+
+    /** With entries in flight, the commit index waits for their replies. */
+    private boolean isCommitIndexDue(boolean hasEntries) {
+        return !hasEntries
+                && window.inFlight() == 0
+                && commitNotifier.isDue(getRaftLog().getLastCommittedIndex());
+    }
+
     private boolean isStored(RaftPeerId voter, long index) {
-        return (voter.equals(getServer().getId()) ? getRaftLog().getFlushIndex() : rpc.matchIndex(voter, term))
-                >= index;
+        boolean isSelf = voter.equals(getServer().getId());
+        long storedIndex = isSelf ? getRaftLog().getFlushIndex() : rpc.matchIndex(voter, term);
+        return storedIndex >= index;
     }
 
     private boolean isMember() {
@@ -478,11 +485,17 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         return rpc.isConnected(node);
     }
 
+    /** For a heartbeat, the index of the next entry to send. */
+    private static long firstIndexOf(AppendEntriesRequestProto request) {
+        if (request.getEntriesCount() > 0) {
+            return request.getEntries(0).getIndex();
+        }
+        return request.hasPreviousLog() ? request.getPreviousLog().getIndex() + 1 : RaftLog.LEAST_VALID_LOG_INDEX;
+    }
+
     private void send(AppendEntriesRequestProto request) {
         int entries = request.getEntriesCount();
-        long firstIndex = entries > 0
-                ? request.getEntries(0).getIndex()
-                : request.hasPreviousLog() ? request.getPreviousLog().getIndex() + 1 : RaftLog.LEAST_VALID_LOG_INDEX;
+        long firstIndex = firstIndexOf(request);
         long round = rpc.reads().round();
         Sent sent = window.onSending(firstIndex, entries, request.getSerializedSize(), round);
         if (entries == 0) {

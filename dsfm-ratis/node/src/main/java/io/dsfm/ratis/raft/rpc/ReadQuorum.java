@@ -99,10 +99,9 @@ public final class ReadQuorum {
         int count = 0;
         for (RaftPeer voter : voters) {
             Follower follower = followers.apply(voter.getId().toString());
-            if (voter.getId().equals(division.getId())
-                    || follower != null
-                            && follower.term() == query.term()
-                            && follower.confirmedRound() >= query.round()) {
+            boolean hasConfirmed =
+                    follower != null && follower.term() == query.term() && follower.confirmedRound() >= query.round();
+            if (voter.getId().equals(division.getId()) || hasConfirmed) {
                 count++;
             }
         }

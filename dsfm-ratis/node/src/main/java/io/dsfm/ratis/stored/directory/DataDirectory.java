@@ -207,9 +207,10 @@ public final class DataDirectory implements AutoCloseable {
         DataIdentity own = identity(config, specificationVersion);
         Path path = config.dataDirectory();
         DataIdentity stored = requireUsable(config, own);
-        if (stored == null
-                || stored.members().isEmpty()
-                || stored.formatVersion() == own.formatVersion() && !stored.equals(own) && hasNeverParticipated(path)) {
+        boolean lacksMembers = stored == null || stored.members().isEmpty();
+        boolean hasOtherMembers =
+                stored != null && stored.formatVersion() == own.formatVersion() && !stored.equals(own);
+        if (lacksMembers || (hasOtherMembers && hasNeverParticipated(path))) {
             own.write(path);
         }
     }

@@ -31,7 +31,8 @@ public record JoinProtocol(
 
     /** Polls on every tick until this node participates, and then on slow ticks until it knows the group id. */
     public void tick(boolean isSlowTick) {
-        if (!join.isParticipating() || isSlowTick && join.identity() == JoinState.NO_IDENTITY) {
+        boolean asksForGroupId = isSlowTick && join.identity() == JoinState.NO_IDENTITY;
+        if (!join.isParticipating() || asksForGroupId) {
             JoinPoll poll = new JoinPoll(
                     join.directoryId(), join.pollId(), log.term(), log.lastEntry(), recovery.isRecovering(), true);
             sender.others().forEach(node -> sender.send(node, poll));

@@ -53,7 +53,8 @@ public final class StalenessProtocol {
 
     void onReply(StalenessReply reply) {
         long sentNanos = originNanos + reply.sentNanos();
-        if (sentNanos - startNanos < 0 || sentNanos - System.nanoTime() > 0) {
+        boolean isOfAnotherRun = sentNanos - startNanos < 0 || sentNanos - System.nanoTime() > 0;
+        if (isOfAnotherRun) {
             return;
         }
         tracker.onReply(sentNanos, reply.leaseAgeNanos(), reply.releasedIndex(), log.appliedIndex());

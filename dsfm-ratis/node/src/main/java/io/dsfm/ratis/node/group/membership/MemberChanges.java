@@ -368,7 +368,8 @@ public final class MemberChanges {
         for (Member member : list.all().toList()) {
             String node = member.node();
             Optional<Boolean> knows = network.featureLevel(node).map(FeatureLevel::supportsMemberChanges);
-            if (node.equals(self) || knows.orElse(excludesLegacyNodes.getAsBoolean() || node.equals(changed))) {
+            boolean mayBeUnreachable = excludesLegacyNodes.getAsBoolean() || node.equals(changed);
+            if (node.equals(self) || knows.orElse(mayBeUnreachable)) {
                 continue;
             }
             return knows.isPresent()
@@ -416,13 +417,12 @@ public final class MemberChanges {
 
     private @Nullable String whyNotNow(Membership configuration) {
         // The wording is matched by the CLI.
-        return inProgress == null && configuration.areInForce()
-                ? null
-                : "another change of the group is under way: "
-                        + (inProgress == null ? "one of its members that an earlier leader began" : inProgress)
-                        + (adding().isPresent()
-                                ? ", which times out within a minute if that node does not answer"
-                                : "");
+        String busy = "another change of the group is under way: ";
+        if (inProgress == null) {
+            return configuration.areInForce() ? null : busy + "one of its members that an earlier leader began";
+        }
+        String hint = adding().isPresent() ? ", which times out within a minute if that node does not answer" : "";
+        return busy + inProgress + hint;
     }
 
     /**

@@ -213,10 +213,9 @@ public final class MembershipTracker {
         }
         Membership configuration = log.membership();
         MemberList atStart = members.atStart();
-        boolean wasMember = isKnownAsMember
-                || join.isAdded()
-                || configuration.areFromLog() && configuration.hasOrWillHave(self)
-                || atStart.isChanged() && atStart.find(self).isPresent();
+        boolean isInLog = configuration.areFromLog() && configuration.hasOrWillHave(self);
+        boolean wasStoredAsMember = atStart.isChanged() && atStart.find(self).isPresent();
+        boolean wasMember = isKnownAsMember || join.isAdded() || isInLog || wasStoredAsMember;
         boolean isMemberAgain = configuration.areInForce()
                 && configuration.willHave(self)
                 && configuration.list(atStart).index() > index;

@@ -30,6 +30,12 @@ final class AcknowledgedEntryFile {
     private static final long KNOWN = 1;
     private static final long UNKNOWN = 2;
 
+    // The fields of a slot, which starts with its version.
+    private static final int KIND_OFFSET = 8;
+    private static final int TERM_OFFSET = 16;
+    private static final int INDEX_OFFSET = 24;
+    private static final int CHECKSUM_OFFSET = 32;
+
     private final MappedByteBuffer file;
     private long version;
 
@@ -48,9 +54,12 @@ final class AcknowledgedEntryFile {
             byte[] boot = new byte[BOOT_BYTES];
             file.get(0, boot);
             int newest = newestSlot(file);
-            boolean isKnown =
-                    Arrays.equals(boot, padded(bootId)) && newest >= 0 && file.getLong(slot(newest) + 8) == KNOWN;
-            return isKnown ? new EntryId(file.getLong(slot(newest) + 16), file.getLong(slot(newest) + 24)) : null;
+            boolean isKnown = Arrays.equals(boot, padded(bootId))
+                    && newest >= 0
+                    && file.getLong(slot(newest) + KIND_OFFSET) == KNOWN;
+            return isKnown
+                    ? new EntryId(file.getLong(slot(newest) + TERM_OFFSET), file.getLong(slot(newest) + INDEX_OFFSET))
+                    : null;
         }
     }
 
@@ -90,14 +99,14 @@ final class AcknowledgedEntryFile {
         long kind = entry == null ? UNKNOWN : KNOWN;
         long term = entry == null ? 0 : entry.term();
         long index = entry == null ? 0 : entry.index();
-        file.putLong(at + 32, 0);
+        file.putLong(at + CHECKSUM_OFFSET, 0);
         VarHandle.fullFence();
         file.putLong(at, version);
-        file.putLong(at + 8, kind);
-        file.putLong(at + 16, term);
-        file.putLong(at + 24, index);
+        file.putLong(at + KIND_OFFSET, kind);
+        file.putLong(at + TERM_OFFSET, term);
+        file.putLong(at + INDEX_OFFSET, index);
         VarHandle.fullFence();
-        file.putLong(at + 32, checksum(version, kind, term, index));
+        file.putLong(at + CHECKSUM_OFFSET, checksum(version, kind, term, index));
         VarHandle.fullFence();
     }
 
@@ -106,8 +115,12 @@ final class AcknowledgedEntryFile {
         for (int i = 0; i < 2; i++) {
             int at = slot(i);
             long version = file.getLong(at);
-            long checksum = checksum(version, file.getLong(at + 8), file.getLong(at + 16), file.getLong(at + 24));
-            boolean isIntact = version > 0 && file.getLong(at + 32) == checksum;
+            long checksum = checksum(
+                    version,
+                    file.getLong(at + KIND_OFFSET),
+                    file.getLong(at + TERM_OFFSET),
+                    file.getLong(at + INDEX_OFFSET));
+            boolean isIntact = version > 0 && file.getLong(at + CHECKSUM_OFFSET) == checksum;
             if (isIntact && (newest < 0 || version > file.getLong(slot(newest)))) {
                 newest = i;
             }

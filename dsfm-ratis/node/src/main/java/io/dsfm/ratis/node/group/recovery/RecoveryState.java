@@ -67,7 +67,8 @@ public final class RecoveryState {
             boolean isKnown = recorded != null && past != Past.LOST;
             rule = isKnown ? VoteRule.uncleanWithRecord(recorded) : VoteRule.unclean();
         }
-        EntryId first = isClean ? EntryId.NONE : past == Past.LOST ? null : recorded;
+        EntryId acknowledged = past == Past.LOST ? null : recorded;
+        EntryId first = isClean ? EntryId.NONE : acknowledged;
         RecoveryPoll poll = new RecoveryPoll(nodes, self, firstPollId);
         return new RecoveryState(rule, poll, AcknowledgedEntryFile.start(directory, first, bootId), first);
     }

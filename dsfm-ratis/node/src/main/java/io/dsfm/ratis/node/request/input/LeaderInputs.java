@@ -61,8 +61,8 @@ public final class LeaderInputs {
 
     void addDue(List<Input> own, boolean hasClientInputs) {
         Progress reached = execution.progress();
-        if ((reached.index() == 0 || !reached.settings().equals(settings))
-                && settingsChange.tryBegin(reached.index())) {
+        boolean needsSettings = reached.index() == 0 || !reached.settings().equals(settings);
+        if (needsSettings && settingsChange.tryBegin(reached.index())) {
             own.add(new Input.ChangeSettings(settings));
         }
         timers.addIfDue(own, reached);
@@ -74,9 +74,9 @@ public final class LeaderInputs {
     /** Puts the limits ahead of the waiting inputs. A log without keys gets none, so that older versions can read it. */
     void addKeyLimits(List<Input> own, boolean entryHasKey) {
         Progress reached = execution.progress();
-        if ((entryHasKey || reached.keys().isUsed())
-                && !reached.keys().limits().equals(keyLimits.get())
-                && keyLimitsChange.tryBegin(reached.index())) {
+        boolean usesKeys = entryHasKey || reached.keys().isUsed();
+        boolean needsLimits = usesKeys && !reached.keys().limits().equals(keyLimits.get());
+        if (needsLimits && keyLimitsChange.tryBegin(reached.index())) {
             own.add(new Input.ChangeKeyLimits(keyLimits.get()));
         }
     }
