@@ -110,7 +110,9 @@ final class ServiceRollingUpgradeIT {
         assertThat(project.shell(status).finish())
                 .containsPattern("n1 at \\S+ " + refusal)
                 .contains("node n3 has no data and does not vote");
-        assertThat(project.shell("grep -h WARN output*.log").finish()).containsPattern("(Accepted|Link).*" + refusal);
+        // This command's own output file is among the logs, so sort holds the output back until all are read.
+        assertThat(project.shell("cat output*.log | grep WARN | sort").finish())
+                .containsPattern("closing a connection to the Raft port: .*" + refusal);
 
         project.shell(dsfm + "member remove n3 --deadline 2m --config n1.yaml").finish();
         String addresses = project.withFreePorts("--raft-address 127.0.0.1:7103 --client-address 127.0.0.1:8103");
