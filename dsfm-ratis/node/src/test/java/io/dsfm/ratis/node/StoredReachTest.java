@@ -3,7 +3,7 @@ package io.dsfm.ratis.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.stored.backup.RecoverableData;
-import io.dsfm.ratis.stored.backup.Restore.Restored;
+import io.dsfm.ratis.stored.restore.Restore.Restored;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

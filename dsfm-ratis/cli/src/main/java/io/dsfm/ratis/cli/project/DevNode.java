@@ -8,7 +8,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.embedded.EmbeddedNode;
-import io.dsfm.ratis.stored.replay.CarryOver;
+import io.dsfm.ratis.stored.restore.CarryOver;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-/** Backs up a running or stopped node, and restores a backup into a new group. */
+/** Writes a backup of a running or stopped node, and finds out how much of a stopped node's data is intact. */
 @NullMarked
 package io.dsfm.ratis.stored.backup;
 

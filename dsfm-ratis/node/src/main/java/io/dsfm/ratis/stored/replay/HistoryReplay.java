@@ -9,7 +9,6 @@ import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
-import io.dsfm.ratis.stored.backup.LimitFailures;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.replay.ReplayException.Kind;
 import io.dsfm.ratis.support.disk.KeyFile;

@@ -8,7 +8,6 @@ import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.stored.backup.LimitFailures;
 import io.dsfm.ratis.stored.history.StoredData;
 import io.dsfm.ratis.stored.replay.ReplayException.Kind;
 import io.dsfm.ratis.stored.replay.VariantRun.Step;

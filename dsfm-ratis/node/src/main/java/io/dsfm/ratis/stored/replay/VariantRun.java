@@ -11,7 +11,6 @@ import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.raft.storage.SnapshotName;
-import io.dsfm.ratis.stored.backup.LimitFailures;
 import io.dsfm.ratis.stored.replay.Difference.Aspect;
 import io.dsfm.ratis.stored.replay.Difference.Side;
 import io.dsfm.ratis.stored.replay.ReplayException.Kind;

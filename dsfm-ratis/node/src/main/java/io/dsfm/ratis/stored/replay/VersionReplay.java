@@ -12,7 +12,6 @@ import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
-import io.dsfm.ratis.stored.backup.LimitFailures;
 import io.dsfm.ratis.stored.history.StoredData;
 import io.dsfm.ratis.stored.history.StoredLog.BatchReader;
 import io.dsfm.ratis.stored.replay.ReplayException.Kind;

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.stored.backup;
+package io.dsfm.ratis.stored.restore;
 
 import io.dsfm.ratis.application.version.ProviderVersions;
 import io.dsfm.ratis.core.CheckpointMismatch;
@@ -9,10 +9,13 @@ import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
-import io.dsfm.ratis.stored.backup.RestoreException.Kind;
+import io.dsfm.ratis.stored.backup.RestorePoint;
+import io.dsfm.ratis.stored.backup.StoredBackup;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.BackupReader;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
+import io.dsfm.ratis.stored.replay.LimitFailures;
+import io.dsfm.ratis.stored.restore.RestoreException.Kind;
 import io.dsfm.ratis.support.disk.KeyFile;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;

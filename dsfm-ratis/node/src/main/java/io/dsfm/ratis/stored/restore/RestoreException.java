@@ -1,4 +1,4 @@
-package io.dsfm.ratis.stored.backup;
+package io.dsfm.ratis.stored.restore;
 
 /** A backup cannot be restored as requested. Nothing is left in the data directory. */
 public final class RestoreException extends Exception {

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.stored.backup;
+package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.application.jar.OlderBudgets;
 import io.dsfm.ratis.core.Input;

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.stored.backup;
+package io.dsfm.ratis.stored.restore;
 
 import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.jar.StoredJar;
@@ -16,6 +16,7 @@ import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
+import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.stored.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.stored.backup.format.BackupReader;

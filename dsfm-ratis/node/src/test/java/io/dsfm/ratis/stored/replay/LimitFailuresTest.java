@@ -1,4 +1,4 @@
-package io.dsfm.ratis.stored.backup;
+package io.dsfm.ratis.stored.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

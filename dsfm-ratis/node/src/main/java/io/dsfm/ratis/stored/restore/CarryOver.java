@@ -1,4 +1,4 @@
-package io.dsfm.ratis.stored.replay;
+package io.dsfm.ratis.stored.restore;
 
 import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.version.CallTimer;
@@ -9,10 +9,10 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.stored.backup.Restore;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.stored.directory.RestoredDirectory;
+import io.dsfm.ratis.stored.replay.StoredHistory;
 import io.dsfm.ratis.stored.results.OutcomeCodec;
 import io.dsfm.ratis.stored.results.ResultStore;
 import io.dsfm.ratis.stored.results.StoreLimits;

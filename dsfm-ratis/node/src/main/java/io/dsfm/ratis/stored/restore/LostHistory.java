@@ -1,4 +1,4 @@
-package io.dsfm.ratis.stored.backup;
+package io.dsfm.ratis.stored.restore;
 
 import io.dsfm.ratis.application.jar.JarMachine;
 import io.dsfm.ratis.config.NodeConfig;
