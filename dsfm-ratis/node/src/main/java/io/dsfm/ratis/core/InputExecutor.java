@@ -33,6 +33,7 @@ final class InputExecutor {
     private final KeyTable keys;
     private final TimerTable timers;
     private final Output output;
+    private final CallRunner runner;
     private final ResultWriter results;
     private final Supplier<Settings> settings;
     /** Returns the state digest if one is due at the current sequence, otherwise 0. */
@@ -66,6 +67,7 @@ final class InputExecutor {
         this.keys = keys;
         this.timers = timers;
         this.output = output;
+        this.runner = new CallRunner(output, this::beginAttempt);
         this.results = new ResultWriter(cursor);
         this.settings = settings;
         this.dueDigest = dueDigest;
@@ -101,11 +103,12 @@ final class InputExecutor {
      *
      * @param aborted why the previous attempt was aborted; null before the first
      */
-    private boolean beginAttempt(@Nullable Throwable aborted, boolean isReplyDue) {
+    private boolean beginAttempt(@Nullable Throwable aborted) {
         boolean isFailed = calls.isFailed(aborted) || nextSkip() == SkipKind.FAIL;
         isFailureRecorded = isFailed;
         cursor.isRepeated = aborted != null && !isFailed;
-        output.begin(isReplyDue);
+        MachineSlot.announceEra(slot.machine(), cursor);
+        cursor.isEraNew = false;
         return isFailed;
     }
 
@@ -178,12 +181,7 @@ final class InputExecutor {
             cursor.nextInput(submit.clientId(), submit.caller());
             cursor.inputDigest = inputDigest;
             calls.onEnter(MachineCall.Kind.INPUT);
-            Throwable aborted = null;
-            do {
-                boolean isFailed = beginAttempt(aborted, true);
-                slot.execute(cursor, view.slice(submit.offset(), submit.length()), isFailed, output);
-                aborted = output.aborted();
-            } while (aborted != null);
+            runner.execute(slot.machine(), cursor, view, submit.offset(), submit.length());
             calls.onExit();
             onExecuted(submit, Objects.requireNonNull(session), inputDigest, listener);
         }
@@ -355,7 +353,7 @@ final class InputExecutor {
             cursor.inputDigest = 0;
             calls.onEnter(MachineCall.Kind.TIMER);
             long startNanos = isStep ? stepClock.getAsLong() : 0;
-            boolean isFailed = executeTimer(timer);
+            boolean isFailed = runner.fire(slot.machine(), cursor, timer);
             if (isStep && isFailed) {
                 pauseSteps();
             }
@@ -368,18 +366,6 @@ final class InputExecutor {
             Response response = cursor.respond(timer.timerId(), 0, output.toByteArray());
             listener.onOutcome(ofTimer(OutcomeKind.TIMER_FIRED, timer, response));
         }
-    }
-
-    /** Returns whether the group has failed the timer. */
-    private boolean executeTimer(TimerTable.Timer timer) {
-        Throwable aborted = null;
-        boolean isFailed;
-        do {
-            isFailed = beginAttempt(aborted, false);
-            slot.onTimer(cursor, timer, isFailed, output);
-            aborted = output.aborted();
-        } while (aborted != null);
-        return isFailed;
     }
 
     /** The next step would hang as well, so this leaves time to activate another version. */

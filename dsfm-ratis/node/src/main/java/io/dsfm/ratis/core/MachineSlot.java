@@ -4,7 +4,6 @@ import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the replica's thread.
  *
  * <p>Failure: anything that the state machine throws, except {@link MachineLostException}, is wrapped in an
- * {@link ExecutionException} that identifies the input.
+ * {@link ExecutionException} that identifies the call.
  */
 final class MachineSlot {
 
@@ -262,43 +261,6 @@ final class MachineSlot {
         }
     }
 
-    /** Executes an input or, if the group has failed it, gets the output of that failure. */
-    void execute(ReplicaCursor context, ByteBuffer input, boolean isFailed, Output output) {
-        announceEra(machine, context);
-        context.isEraNew = false;
-        try {
-            if (isFailed) {
-                machine.failInput(context, input, output);
-            } else {
-                machine.execute(context, input, output);
-            }
-            output.finish();
-        } catch (Throwable e) {
-            throw failure(
-                    "the state machine threw on an input: " + at(context) + ", clientId=" + context.clientId()
-                            + ", input=" + Hex.of(input.clear()),
-                    e);
-        }
-    }
-
-    void onTimer(ReplicaCursor context, TimerTable.Timer timer, boolean isFailed, Output output) {
-        announceEra(machine, context);
-        context.isEraNew = false;
-        try {
-            if (isFailed) {
-                machine.failTimer(context, timer.timerId(), output);
-            } else {
-                machine.onTimer(context, timer.timerId(), output);
-            }
-            output.finish();
-        } catch (Throwable e) {
-            throw failure(
-                    "the state machine threw on a timer: " + at(context) + ", timerId=" + timer.timerId()
-                            + ", deadlineNanos=" + timer.deadlineNanos(),
-                    e);
-        }
-    }
-
     long digest(InputContext context) {
         try {
             return machine.digest();
@@ -307,11 +269,11 @@ final class MachineSlot {
         }
     }
 
-    private static RuntimeException failure(String message, Throwable thrown) {
+    static RuntimeException failure(String message, Throwable thrown) {
         return thrown instanceof MachineLostException lost ? lost : new ExecutionException(message, thrown);
     }
 
-    private static String at(InputContext context) {
+    static String at(InputContext context) {
         return "sequence=" + context.sequence() + ", index=" + context.index();
     }
 
