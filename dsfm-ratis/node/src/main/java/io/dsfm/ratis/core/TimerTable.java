@@ -35,10 +35,6 @@ public final class TimerTable implements Output.Timers {
             new TreeSet<>(Comparator.comparingLong(Timer::deadlineNanos).thenComparingLong(Timer::timerId));
     private long digest;
 
-    public TimerTable() {
-        this(new UndoLog());
-    }
-
     TimerTable(UndoLog undo) {
         this.undo = undo;
     }

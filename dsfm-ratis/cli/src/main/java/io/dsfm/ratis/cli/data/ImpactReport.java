@@ -6,7 +6,10 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dsfm.ratis.stored.impact.Fork.IdNotes;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.dsfm.ratis.application.version.OutputText;
+import io.dsfm.ratis.cli.common.OutputJson;
+import io.dsfm.ratis.stored.impact.ImpactListener;
 import java.io.BufferedWriter;
 import java.io.Closeable;
 import java.io.IOException;
@@ -16,18 +19,18 @@ import java.io.Writer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The output of {@code dsfm impact}: a summary, and then the differences. Those wait in temporary files until the summary is
  * known, since there may be one for every input. Text is grouped by {@link Section}, whereas JSON keeps the order of the log.
  */
-final class ImpactReport implements Closeable {
+final class ImpactReport implements ImpactListener, Closeable {
 
     private enum Section {
         DIRECT("Direct differences: the fixed build behaves differently on the same state"),
@@ -40,8 +43,12 @@ final class ImpactReport implements Closeable {
             this.title = title;
         }
 
-        static Section of(@Nullable Boolean isDirect) {
-            return isDirect == null ? UNCLASSIFIED : isDirect ? DIRECT : CONSEQUENCES;
+        static Section of(Origin origin) {
+            return switch (origin) {
+                case DIRECT -> DIRECT;
+                case CONSEQUENCE -> CONSEQUENCES;
+                case UNKNOWN -> UNCLASSIFIED;
+            };
         }
     }
 
@@ -60,42 +67,94 @@ final class ImpactReport implements Closeable {
         this.isJson = isJson;
     }
 
-    /** {@code isDirect} is null for a low-level state machine. */
-    void addInput(ObjectNode input, @Nullable Boolean isDirect, IdNotes ids, Supplier<String> text) {
-        inputs.merge(Section.of(isDirect), 1L, Long::sum);
-        input.put("otherIdCount", ids.hasOtherCount())
-                .put("uncertainIds", ids.isUncertain())
-                .put("extraIds", ids.hasExtra());
-        add(
-                input,
-                isDirect,
-                () -> text.get()
-                        + (ids.hasOtherCount() ? "\n    the fixed build took more or fewer ids" : "")
-                        + (ids.isUncertain() ? "\n    its ids were matched by a guess" : "")
-                        + (ids.hasExtra() ? "\n    the fixed build got extra ids" : ""));
+    @Override
+    public void onInput(InputDifference input) {
+        inputs.merge(Section.of(input.origin()), 1L, Long::sum);
+        add(input.origin(), isJson ? json(input) : text(input));
+    }
+
+    private static String json(InputDifference input) {
+        ObjectNode object = PastCommand.object(input.event());
+        putSide(object.putObject("actual"), input.actual());
+        putSide(object.putObject("fixed"), input.fixed());
+        object.put("directRows", input.directRows())
+                .put("otherIdCount", input.ids().hasOtherCount())
+                .put("uncertainIds", input.ids().isUncertain())
+                .put("extraIds", input.ids().hasExtra());
+        return withOrigin(object, input.origin());
+    }
+
+    private static void putSide(ObjectNode object, Side side) {
+        new OutputJson(side.build().textFormat()).putOutput(object, side.output());
+    }
+
+    private static String withOrigin(ObjectNode object, Origin origin) {
+        if (origin == Origin.UNKNOWN) {
+            return object.putNull("direct").toString();
+        }
+        return object.put("direct", origin == Origin.DIRECT).toString();
+    }
+
+    private static String text(InputDifference input) {
+        List<String> lines = new ArrayList<>(List.of(PastCommand.heading(input.event())));
+        if (input.isSameOutput()) {
+            lines.add("same output, but other changes: rows=" + input.directRows());
+        } else {
+            lines.add("actual: " + text(input.actual()));
+            lines.add("fixed: " + text(input.fixed()));
+        }
+        if (input.ids().hasOtherCount()) {
+            lines.add("the fixed build took more or fewer ids");
+        }
+        if (input.ids().isUncertain()) {
+            lines.add("its ids were matched by a guess");
+        }
+        if (input.ids().hasExtra()) {
+            lines.add("the fixed build got extra ids");
+        }
+        return String.join("\n    ", lines);
+    }
+
+    private static String text(Side side) {
+        return OutputText.output(side.output(), side.build().textFormat());
     }
 
     /** Counts a call or a migration for the summary, whether or not it is listed. */
-    void countIds(IdNotes ids) {
+    @Override
+    public void onIds(IdNotes ids) {
         otherIdCounts += ids.hasOtherCount() ? 1 : 0;
         uncertainIds += ids.isUncertain() ? 1 : 0;
         extraIds += ids.hasExtra() ? 1 : 0;
     }
 
-    void addRow(String table, ObjectNode row, boolean isDirect, Supplier<String> text) {
-        rows.merge(Section.of(isDirect), 1L, Long::sum);
-        rowsByTable.merge(table, 1L, Long::sum);
-        add(row, isDirect, text);
+    @Override
+    public void onRow(RowDifference row) {
+        rows.merge(Section.of(row.origin()), 1L, Long::sum);
+        rowsByTable.merge(row.table(), 1L, Long::sum);
+        add(row.origin(), isJson ? json(row) : text(row));
     }
 
-    private void add(ObjectNode object, @Nullable Boolean isDirect, Supplier<String> text) {
-        Section section = isJson ? Section.UNCLASSIFIED : Section.of(isDirect);
+    private static String json(RowDifference row) {
+        ObjectNode object = PastCommand.object("row").put("table", row.table());
+        object.putRawValue("key", new RawValue(row.key()));
+        new RowChange(row.actual(), row.fixed()).addTo(object, "actual", "fixed");
+        object.put("since", row.isSinceMigration() ? null : row.sinceSequence());
+        return withOrigin(object, row.origin());
+    }
+
+    private static String text(RowDifference row) {
+        String since = row.isSinceMigration() ? "a migration" : "sequence " + row.sinceSequence();
+        return row.table() + " " + row.key() + "  (actual -> fixed)  since " + since
+                + new RowChange(row.actual(), row.fixed()).text();
+    }
+
+    private void add(Origin origin, String entry) {
+        Section section = isJson ? Section.UNCLASSIFIED : Section.of(origin);
         try {
             if (!spools.containsKey(section)) {
                 var file = FileChannel.open(Files.createTempFile("dsfm-impact", ""), READ, WRITE, DELETE_ON_CLOSE);
                 spools.put(section, new Spool(file, new BufferedWriter(Channels.newWriter(file, UTF_8))));
             }
-            String entry = isJson ? object.put("direct", isDirect).toString() : text.get();
             spools.get(section).writer.append(entry).append(System.lineSeparator());
         } catch (IOException e) {
             throw new UncheckedIOException(

@@ -20,9 +20,9 @@ import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.preflight.VariantCheck;
 import io.dsfm.ratis.proto.VersionComparison;
 import io.dsfm.ratis.stored.history.StoredData;
-import io.dsfm.ratis.stored.replay.HistoryReplay;
 import io.dsfm.ratis.stored.replay.Replay;
 import io.dsfm.ratis.stored.replay.ReplayEnd;
+import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.replay.ReplayListener;
 import io.dsfm.ratis.stored.replay.ReplayRange;
 import io.dsfm.ratis.stored.replay.VersionReplay;
@@ -134,7 +134,7 @@ public final class ReplayCommand extends DsfmCommand {
         PrintWriter err = err();
         try (StoredData data = StoredData.open(directory)) {
             int outputBytes = config == null
-                    ? HistoryReplay.OUTPUT_BYTES_MAX
+                    ? ReplayEngine.OUTPUT_BYTES_MAX
                     : config.limits().outputBytes();
             var onClassPath = StateMachineCatalog.load().providers();
             var available =

@@ -3,23 +3,31 @@ package io.dsfm.ratis.cli.data;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.DsfmCommand;
+import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import io.dsfm.ratis.stored.directory.DataIdentity;
-import io.dsfm.ratis.stored.replay.HistoryReplay;
+import io.dsfm.ratis.stored.history.History;
+import io.dsfm.ratis.stored.past.PastSource;
 import io.dsfm.ratis.stored.replay.LimitFailures;
-import io.dsfm.ratis.stored.replay.StoredHistory;
+import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that select stored data and the builds that execute it. */
 final class SourceOptions {
+    /** A state on the heap may be this many times as large as its snapshot. */
+    private static final int HEAP_PER_SNAPSHOT = 8;
+
     @Option(
             names = "--in",
             paramLabel = "SOURCE",
@@ -50,21 +58,35 @@ final class SourceOptions {
         }
     }
 
-    List<StateMachineProvider> builds(StoredHistory history) throws Exception {
+    List<StateMachineProvider> builds(History history) throws IOException, ConfigException, NodeStartException {
+        return builds(history, StateMachineCatalog.load().providers());
+    }
+
+    private List<StateMachineProvider> builds(History history, List<StateMachineProvider> onClassPath)
+            throws IOException, ConfigException {
         var id = history.identity();
         var data = new DataIdentity(
                 DataIdentity.CURRENT_FORMAT, id.group(), "", id.application(), id.specificationVersion(), "");
-        var onClassPath = StateMachineCatalog.load().providers();
         var builds = new ReplayVariants(data, history.directory(), config, name, onClassPath).all(variant);
-        boolean isLarge = history.snapshotBytes() > Runtime.getRuntime().maxMemory() / 8;
-        builds.sort(Comparator.comparing(build -> variant.isEmpty()
-                ? build.variant().endsWith("disk") != isLarge
-                : !build.variant().equals(variant)));
+        if (variant.isEmpty()) {
+            boolean isLarge = history.snapshotBytes() > Runtime.getRuntime().maxMemory() / HEAP_PER_SNAPSHOT;
+            moveToFront(builds, build -> build.variant().endsWith("disk") == isLarge);
+        } else {
+            moveToFront(builds, build -> build.variant().equals(variant));
+        }
         return builds;
     }
 
-    HistoryReplay replay(StoredHistory history) throws Exception {
-        return new HistoryReplay(history, builds(history), includesUncommitted);
+    /** Moves the preferred builds to the front, and keeps the order otherwise. */
+    private static void moveToFront(List<StateMachineProvider> builds, Predicate<StateMachineProvider> isPreferred) {
+        builds.sort(Comparator.comparing(build -> !isPreferred.test(build)));
+    }
+
+    /** Returns the selected source. It follows {@link #applyDefaults}. */
+    PastSource selected() throws NodeStartException {
+        var onClassPath = StateMachineCatalog.load().providers();
+        var extent = includesUncommitted ? ReplayEngine.Extent.ALL : ReplayEngine.Extent.COMMITTED;
+        return new PastSource(name, history -> builds(history, onClassPath), extent);
     }
 
     static String missing(VersionException e) {

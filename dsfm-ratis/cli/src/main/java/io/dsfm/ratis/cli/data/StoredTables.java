@@ -2,14 +2,17 @@ package io.dsfm.ratis.cli.data;
 
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.cli.common.ByteProgress;
+import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.node.upgrade.VersionArchive;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.stored.backup.RestorePoint;
-import io.dsfm.ratis.stored.replay.HistoryReplay;
-import io.dsfm.ratis.stored.replay.StoredHistory;
+import io.dsfm.ratis.stored.history.History;
+import io.dsfm.ratis.stored.past.PastReplay;
+import io.dsfm.ratis.stored.replay.EntryListener;
+import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.tables.FrozenTables;
 import io.dsfm.ratis.stored.tables.SnapshotRows;
 import io.dsfm.ratis.support.disk.KeyFile;
@@ -41,20 +44,19 @@ final class StoredTables implements AutoCloseable {
 
     /** Loads the newest state, or else that of the newest snapshot, which needs no code. */
     void loadNewest() throws Exception {
-        try (StoredHistory history = new StoredHistory(source.name, RestorePoint.END, RestorePoint.END)) {
+        try (History history = History.open(source.name, RestorePoint.END, RestorePoint.END)) {
             source.builds(history).forEach(this::addSchema);
             VersionArchive.read(history.directory())
                     .getSchemasList()
                     .forEach(each -> schemas.put(each.getVersion(), each.getSchema()));
-            history.read(
-                    (version, in) -> {
-                        replica = Replica.withoutMachine(version, in, new KeyFile());
-                        rows = new SnapshotRows(TEMPORARY, progress.of(in)::transferTo);
-                    },
-                    batch -> {
-                        omitted += HistoryReplay.changes(batch);
-                        return true;
-                    });
+            history.readSnapshot((version, in) -> {
+                replica = Replica.withoutMachine(version, in, new KeyFile());
+                rows = new SnapshotRows(TEMPORARY, progress.of(in)::transferTo);
+            });
+            history.readEntries(entry -> {
+                omitted += ReplayEngine.changes(entry);
+                return true;
+            });
             if (rows == null || omitted > 0) {
                 load(RestorePoint.END);
             }
@@ -62,22 +64,21 @@ final class StoredTables implements AutoCloseable {
             if (rows == null) {
                 throw new IOException("there is no snapshot, and " + SourceOptions.missing(e), e);
             }
-            err.println(HistoryReplay.lacking(replica, omitted) + SourceOptions.missing(e));
+            err.println(PastReplay.lacking(replica, omitted) + SourceOptions.missing(e));
         }
     }
 
     void load(RestorePoint at) throws Exception {
-        try (StoredHistory history = new StoredHistory(source.name, at, at);
-                HistoryReplay replay = source.replay(history)) {
-            replay.run(
-                    at,
-                    at,
-                    "--at",
-                    () -> progress.show(() -> "replayed to " + replay.position()),
-                    (input, outcome) -> {});
-            replay.warn(at, err);
+        try (PastReplay replay = source.selected().open(at, at)) {
+            replay.run(at, "--at", new EntryListener() {
+                @Override
+                public void beforeEntry(InputBatch entry) {
+                    progress.show(() -> "replayed to " + replay.position());
+                }
+            });
+            replay.warning().ifPresent(err::println);
             close();
-            replica = replay.replica;
+            replica = replay.replica();
             rows = new SnapshotRows(TEMPORARY, replica.machine()::writeSnapshot);
             addSchema(replay.build());
         }

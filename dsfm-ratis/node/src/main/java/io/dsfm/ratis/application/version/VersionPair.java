@@ -127,15 +127,13 @@ public final class VersionPair implements AutoCloseable {
         recent = new RecentInputs(replica.sequence() == 0);
     }
 
-    /** Returns the first checkpoint that the earlier version's outputs do not match, or null. */
+    /**
+     * Executes an entry, and returns the first checkpoint that the earlier version's outputs do not match, or null. A caller
+     * that feeds the {@link #replica} itself calls {@link #restoreIfStale} and {@link #onOutcome} instead.
+     */
     public @Nullable CheckpointMismatch execute(InputBatch batch) {
-        return execute(batch, Long.MAX_VALUE);
-    }
-
-    /** Like {@link #execute(InputBatch)}, but stops after {@code throughSequence}, which must lie ahead. */
-    public @Nullable CheckpointMismatch execute(InputBatch batch, long throughSequence) {
         restoreIfStale();
-        return replica.execute(batch, throughSequence, this::onOutcome);
+        return replica.execute(batch, this::onOutcome);
     }
 
     public boolean isComparing() {
@@ -147,7 +145,8 @@ public final class VersionPair implements AutoCloseable {
         return isRestoring;
     }
 
-    private void restoreIfStale() {
+    /** Gives the later version the earlier one's state, if it needs that and no backoff is pending. Precedes each entry. */
+    public void restoreIfStale() {
         boolean isWanted = isStale && replica.sequence() >= comparedThrough;
         if (!isWanted || nanoClock.getAsLong() - retryNanos < 0) {
             return;
@@ -195,7 +194,8 @@ public final class VersionPair implements AutoCloseable {
         replica.close();
     }
 
-    private void onOutcome(Outcome outcome) {
+    /** Compares the versions on the outcome that the replica is delivering. */
+    public void onOutcome(Outcome outcome) {
         if (!outcome.isNewResult() || (outcome.kind() == OutcomeKind.TIMER_FIRED && machine.wasStep)) {
             return;
         }

@@ -133,7 +133,7 @@ public final class StoredBackup {
     }
 
     /** Passes the content of a backup's snapshot to a reader, which may stop early. */
-    public static void readSnapshot(BackupReader backup, SnapshotFile.Reader reader) throws IOException {
+    static void readSnapshot(BackupReader backup, SnapshotFile.Reader reader) throws IOException {
         Origin origin = backup.header().origin();
         var identity = new SnapshotFile.Identity(origin.group(), origin.application(), origin.specificationVersion());
         SnapshotFile.readVerified(backup.snapshot(), backup.header().snapshotBytes(), identity, reader);

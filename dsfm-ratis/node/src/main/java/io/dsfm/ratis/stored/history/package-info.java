@@ -1,6 +1,7 @@
 /**
- * Reads a node's data directory: its identity, its snapshots and the log that Apache Ratis wrote. Nothing here writes,
- * moves, deletes or locks a file (a test enforces this), so it is safe to use on a running node.
+ * What a group executed, as stored in a data directory, a backup or an archive. Start with {@link
+ * io.dsfm.ratis.stored.history.History}. Nothing here writes, moves, deletes or locks a stored file (a test enforces
+ * this), so it is safe to use on a running node.
  */
 @NullMarked
 package io.dsfm.ratis.stored.history;

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.stored.impact;
 
+import io.dsfm.ratis.core.SideExecutor;
+import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.tables.BorrowedRows;
 import io.dsfm.ratis.stored.tables.LiveRows;
 import io.dsfm.ratis.stored.tables.RowKey;
@@ -20,27 +22,28 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the replay's thread.
  */
-public final class Causes implements AutoCloseable {
+final class Causes implements AutoCloseable {
 
     /**
      * Why a row differs.
      *
      * @param sequence the input since which the row has differed; 0 for a migration
      */
-    public record Cause(boolean isDirect, long sequence) {}
+    record Cause(boolean isDirect, long sequence) {}
 
     private static final Cause MIGRATION = new Cause(true, 0);
 
     /** The rows that differ now, except for those that a migration made differ. */
     private final Map<RowKey, Cause> rows = new HashMap<>();
 
+    /** The probe's calls are always rolled back, so it has no timers. */
+    private final SideExecutor probeExecutor = new SideExecutor(ReplayEngine.OUTPUT_BYTES_MAX);
+
     private @Nullable FixedMachine probe;
     private @Nullable StateMachineProvider probeBuild;
 
-    Causes() {}
-
     /** Returns the cause of a row that differs. */
-    public Cause of(RowKey row) {
+    Cause of(RowKey row) {
         return rows.getOrDefault(row, MIGRATION);
     }
 
@@ -59,7 +62,7 @@ public final class Causes implements AutoCloseable {
             LiveRows fixed) {
         if (!build.equals(probeBuild)) {
             close();
-            probe = new FixedMachine(build, build.specificationVersion());
+            probe = new FixedMachine(build, build.specificationVersion(), probeExecutor);
             probeBuild = build;
         }
         try (BorrowedRows borrowed = new BorrowedRows(actual, undone)) {
@@ -80,11 +83,11 @@ public final class Causes implements AutoCloseable {
                 Change one = actual.change(row);
                 Change other = fixed.change(row);
                 if (Arrays.equals(one.after(), other.after())) {
-                    rows.remove(row);
+                    rows.remove(row); // equal again, or still
                 } else if (Arrays.equals(one.before(), other.before())) {
-                    rows.put(row, new Cause(direct.contains(row), sequence));
+                    rows.put(row, new Cause(direct.contains(row), sequence)); // differs from this input on
                 } else if (direct.contains(row) && !of(row).isDirect()) {
-                    rows.put(row, new Cause(true, of(row).sequence()));
+                    rows.put(row, new Cause(true, of(row).sequence())); // differed before, and now directly too
                 }
             }
         }

@@ -5,8 +5,8 @@ import io.dsfm.ratis.application.jar.Machines;
 import io.dsfm.ratis.application.jar.OlderBudgets;
 import io.dsfm.ratis.application.version.CallTimer;
 import io.dsfm.ratis.application.version.OutputText;
-import io.dsfm.ratis.core.Output;
-import io.dsfm.ratis.stored.replay.HistoryReplay;
+import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.SideExecutor;
 import io.dsfm.ratis.stored.replay.LimitFailures;
 import io.dsfm.ratis.stored.replay.ReplayException;
 import io.dsfm.ratis.stored.replay.ReplayException.Kind;
@@ -19,7 +19,6 @@ import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.TextFormat;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -40,14 +39,15 @@ final class FixedMachine implements AutoCloseable {
     record Call(InputContext context, ReplayedInput input, Execution original, long lastExtraId) {}
 
     final StateMachine machine;
-    private final Output output = new Output(HistoryReplay.OUTPUT_BYTES_MAX, Output.Timers.IGNORED);
+    private final SideExecutor executor;
     private final CallTimer timer = new CallTimer();
     private final TextFormat format;
     private volatile long executions;
     private long rollbackPoint;
-    private Optional<String> exceededLimit = Optional.empty();
 
-    FixedMachine(StateMachineProvider build, int version) {
+    /** Creates a machine in its initial state. Its timers are in {@code executor}, which may outlive it. */
+    FixedMachine(StateMachineProvider build, int version, SideExecutor executor) {
+        this.executor = executor;
         machine = timer.watch(build, Builds.at(version, build, build.create()));
         format = OutputText.format(build);
         timer.start(() -> executions);
@@ -61,8 +61,10 @@ final class FixedMachine implements AutoCloseable {
     /** Executes a call of a service, whose store is behind {@code tap}, and whose tables {@code rows} describes. */
     IdMatcher.Match execute(Call call, StoreTap tap, LiveRows rows, UnusedIds unused) {
         Revertible revertible = (Revertible) machine;
-        revertible.mark(++rollbackPoint);
+        rollbackPoint++;
+        revertible.mark(rollbackPoint);
         revertible.forgetBefore(rollbackPoint);
+        executor.markTimers();
         Function<IdPlan, Execution> attempt = plan -> {
             undo();
             tap.start(plan.choices(call.lastExtraId()));
@@ -75,50 +77,43 @@ final class FixedMachine implements AutoCloseable {
     /** Rolls back a service's last call. */
     void undo() {
         ((Revertible) machine).revertTo(rollbackPoint);
+        executor.revertTimers();
     }
 
     /** Describes the limit that failed the last call, if one did. */
     Optional<String> exceededLimit() {
-        return exceededLimit;
+        Throwable aborted = executor.aborted();
+        if (aborted != null) {
+            return Optional.of(String.valueOf(aborted.getMessage()));
+        }
+        return Optional.ofNullable(executor.failure()).flatMap(OlderBudgets::describe);
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
     private byte[] run(Call call) {
         ReplayedInput input = call.input();
         executions++;
-        output.begin(!input.isTimer());
         try {
-            if (input.isTimer()) {
-                machine.onTimer(call.context(), input.number(), output);
-            } else {
-                machine.execute(call.context(), ByteBuffer.wrap(input.bytes()).asReadOnlyBuffer(), output);
-            }
-            Throwable aborted = output.aborted();
-            if (aborted != null && input.number() != StateMachine.BACKGROUND_TIMER_ID) {
-                fail(call.context(), input);
-            }
-            byte[] encoded = output.end();
-            exceededLimit = aborted != null
-                    ? Optional.of(String.valueOf(aborted.getMessage()))
-                    : Optional.ofNullable(output.failure()).flatMap(OlderBudgets::describe);
-            return encoded;
-        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-            throw new ReplayException(
-                    Kind.STATE_MACHINE,
-                    "the fixed build threw at sequence " + call.context().sequence() + ": " + e
-                            + LimitFailures.advice(e),
-                    e);
+            return input.isTimer()
+                    ? executor.fire(machine, call.context(), input.number())
+                    : executor.execute(machine, call.context(), input.bytes());
+        } catch (ExecutionException e) {
+            throw threw(call, e.getCause());
+        } catch (RuntimeException | OutOfMemoryError e) {
+            throw threw(call, e);
         }
     }
 
-    /** Does what a group would do with a call that exceeds a limit. */
-    private void fail(InputContext context, ReplayedInput input) {
-        output.begin(!input.isTimer());
-        if (input.isTimer()) {
-            machine.failTimer(context, input.number(), output);
-        } else {
-            machine.failInput(context, ByteBuffer.wrap(input.bytes()).asReadOnlyBuffer(), output);
+    private static ReplayException threw(Call call, Throwable thrown) {
+        boolean isExhaustion = thrown instanceof OutOfMemoryError || thrown instanceof StackOverflowError;
+        if (thrown instanceof Error error && !isExhaustion) {
+            throw error; // such as a class that the jar lacks, which is reported as a usage error
         }
+        return new ReplayException(
+                Kind.STATE_MACHINE,
+                "the fixed build threw at sequence " + call.context().sequence() + ": " + thrown
+                        + LimitFailures.advice(thrown),
+                thrown);
     }
 
     @Override

@@ -5,9 +5,13 @@ import io.dsfm.ratis.application.version.StateTransfer;
 import io.dsfm.ratis.core.CopiedContext;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.SideExecutor;
 import io.dsfm.ratis.core.TimerTable;
 import io.dsfm.ratis.core.TimerTable.Timer;
 import io.dsfm.ratis.stored.impact.FixedMachine.Call;
+import io.dsfm.ratis.stored.impact.ImpactListener.IdNotes;
+import io.dsfm.ratis.stored.impact.ImpactListener.Origin;
+import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.replay.ReplayException;
 import io.dsfm.ratis.stored.replay.ReplayException.Kind;
 import io.dsfm.ratis.stored.replay.ReplayedInput;
@@ -18,7 +22,6 @@ import io.dsfm.ratis.stored.tables.TakenIds;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.VersionDifference.Given;
-import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +33,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A copy of a replay's state machine on another build. It executes the same inputs with their original sequences and
  * times, and so with the original random numbers. A service also gets the original ids and timer ids. The fork has its own
- * timers, since the build may set others.
+ * timers, since the build may set others. A {@link SideExecutor} keeps and executes them, and this class only decides which of
+ * them corresponds to a timer of the group.
  *
  * <p>Threading: the replay's thread.
  */
-public final class Fork implements AutoCloseable {
+final class Fork implements AutoCloseable {
     /** Time must pass between timers, or one that schedules itself without a delay would fire forever. */
     private static final long TIMER_NANOS = 10_000;
 
@@ -42,34 +46,23 @@ public final class Fork implements AutoCloseable {
      * An input whose outputs differ, or that changes rows differently on the same state.
      *
      * @param isOnlyFixed whether it is a timer that the group did not fire at this point
-     * @param isDirect whether the builds differ on the same state; null for a low-level state machine
      * @param directRows how many rows the builds change differently on the same state
      */
-    public record Finding(
+    record Finding(
             ReplayedInput input,
             boolean isOnlyFixed,
             Given actual,
             Given fixed,
-            @Nullable Boolean isDirect,
+            Origin origin,
             int directRows,
             IdNotes ids) {}
-
-    /**
-     * Why a call's ids may not be those that later inputs name.
-     *
-     * @param hasOtherCount whether both builds took ids, but not equally many, so that they were matched by their effects
-     * @param isUncertain whether that match is a guess
-     * @param hasExtra whether the fixed build got an id that the group never gave out
-     */
-    public record IdNotes(boolean hasOtherCount, boolean isUncertain, boolean hasExtra) {
-        static final IdNotes NONE = new IdNotes(false, false, false);
-    }
 
     private record Executed(Execution execution, IdNotes ids) {
         static final Executed NONE = new Executed(Execution.NONE, IdNotes.NONE);
     }
 
-    private final TimerTable timers = new TimerTable();
+    private final SideExecutor executor = new SideExecutor(ReplayEngine.OUTPUT_BYTES_MAX);
+    private final TimerTable timers = executor.timers();
     private final Causes causes = new Causes();
     private final UnusedIds unusedIds = new UnusedIds();
     private final Consumer<String> warnings;
@@ -83,9 +76,13 @@ public final class Fork implements AutoCloseable {
     private LiveRows actualRows;
     private LiveRows rows;
     private int version;
+    /** The index of the entry at which the fork started. */
     private long startIndex;
+    /** The time of the fork's last call. */
     private long nowNanos;
+
     private long lastExtraId = IdPlan.EXTRA_IDS_AFTER;
+    /** Whether the last migration may have left background steps that the log has no inputs for. */
     private boolean mayHaveWork;
 
     /**
@@ -95,7 +92,7 @@ public final class Fork implements AutoCloseable {
      * @param idNotes receives the notes on every call and migration of a service, even if it is no finding
      * @param secondReplay asked at most once, if a service's timer or migration needs ids that the replay does not have
      */
-    public Fork(
+    Fork(
             Consumer<String> warnings,
             Consumer<Finding> findings,
             Consumer<IdNotes> idNotes,
@@ -107,21 +104,18 @@ public final class Fork implements AutoCloseable {
     }
 
     /** Starts while the replica is about to execute a migration or an input, such as a timer that it has already removed. */
-    public void start(Replica replica, Timer next) {
+    void start(Replica replica, Timer next) {
         actual = replica;
         version = actual.version();
         startIndex = actual.lastIndex();
-        long[] pending = actual.timers(Long.MIN_VALUE, Long.MIN_VALUE, Integer.MAX_VALUE);
-        for (int i = 0; i < pending.length; i += 2) {
-            timers.schedule(pending[i + 1], pending[i]);
-        }
+        executor.copyTimers(actual);
         if (!next.equals(TimerTable.NONE)) {
             timers.schedule(next.timerId(), next.deadlineNanos());
         }
     }
 
     /** Continues with a build, which migrates the state if it has another version. Returns whether that is a change. */
-    public boolean use(StateMachineProvider next, int nextVersion) {
+    boolean use(StateMachineProvider next, int nextVersion) {
         if (next.equals(build) && nextVersion == version) {
             return false;
         }
@@ -155,7 +149,7 @@ public final class Fork implements AutoCloseable {
     /** Copies a state into a new machine, and returns the ids that its migration took. */
     private List<TakenIds> load(StateMachine source, StateMachineProvider next, int nextVersion, List<TakenIds> ids)
             throws IOException {
-        fixed = new FixedMachine(next, nextVersion);
+        fixed = new FixedMachine(next, nextVersion, executor);
         if (version == nextVersion || !LiveRows.isService(fixed.machine)) {
             StateTransfer.run(source, version, next, fixed.machine, nextVersion);
             return TakenIds.NEITHER;
@@ -171,7 +165,7 @@ public final class Fork implements AutoCloseable {
      *
      * @param replicaRows the replica's current rows
      */
-    public void advance(Timer next, LiveRows replicaRows) {
+    void advance(Timer next, LiveRows replicaRows) {
         actualRows = replicaRows;
         actual.announceEra(fixed.machine);
         if (mayHaveWork && !actual.machine().hasBackgroundWork()) { // the log has no more steps
@@ -197,7 +191,7 @@ public final class Fork implements AutoCloseable {
     }
 
     /** Watches the input that the replica is about to execute. It follows {@link #advance}. */
-    public void beforeInput() {
+    void beforeInput() {
         if (actualRows.isService()) {
             actualRows.tap().start();
         }
@@ -208,7 +202,7 @@ public final class Fork implements AutoCloseable {
      *
      * @param next the replica's earliest timer before this input
      */
-    public void mirror(ReplayedInput input, Outcome outcome, Timer next) {
+    void mirror(ReplayedInput input, Outcome outcome, Timer next) {
         Recording recording = actualRows.isService() ? actualRows.tap().stop() : Recording.EMPTY;
         ReplayedInput own = counterpart(input, next);
         if (!outcome.isNewResult()) {
@@ -216,7 +210,8 @@ public final class Fork implements AutoCloseable {
         }
         Execution original = Execution.of(outcome.response().output(), recording, actualRows::isCompared);
         Call call = call(input, original);
-        compare(call, recording, own == null ? Executed.NONE : execute(call(own, original)), false);
+        Executed executed = own == null ? Executed.NONE : execute(call(own, original));
+        compare(call, recording, executed, false);
     }
 
     /** Returns the fork's form of an input, or null if it has none. A timer is no longer pending afterwards. */
@@ -224,7 +219,8 @@ public final class Fork implements AutoCloseable {
         if (!input.isTimer()) {
             return input;
         }
-        if (input.number() != next.timerId()) {
+        boolean isBackgroundStep = input.number() != next.timerId();
+        if (isBackgroundStep) {
             return fixed.machine.hasBackgroundWork() ? input : null;
         }
         if (!rows.isService()) { // it numbers its timers itself, so one extra timer may shift all ids
@@ -256,13 +252,6 @@ public final class Fork implements AutoCloseable {
         fixed.exceededLimit()
                 .ifPresent(limit -> warnings.accept("warning: a limit failed the call with sequence "
                         + actual.sequence() + " in the fixed build: " + limit));
-        for (TimerChange change : executed.execution.parts().timers()) {
-            if (change.isScheduled()) {
-                timers.schedule(change.timerId(), change.deadlineNanos());
-            } else {
-                timers.cancel(change.timerId());
-            }
-        }
         return executed;
     }
 
@@ -297,14 +286,16 @@ public final class Fork implements AutoCloseable {
         boolean isSameOutput = own.hasOutputOf(original);
         if (!rows.isService() || !actualRows.isService()) {
             if (!isSameOutput) {
-                findings.accept(
-                        new Finding(call.input(), isOnlyFixed, original.parts(), own.parts(), null, 0, IdNotes.NONE));
+                findings.accept(new Finding(
+                        call.input(), isOnlyFixed, original.parts(), own.parts(), Origin.UNKNOWN, 0, IdNotes.NONE));
             }
             return;
         }
         boolean isDirect = false;
         Set<RowKey> directRows = Set.of();
-        if (!isOnlyFixed && !(isSameOutput && own.rowsUnlike(original).isEmpty())) {
+        boolean isSameExecution = isSameOutput && own.rowsUnlike(original).isEmpty();
+        // A timer that only the fork has cannot be tried on the group's state, and counts as a consequence.
+        if (!isOnlyFixed && !isSameExecution) {
             Execution probed = causes.onSameState(call, build, actualRows, recording.changes(), rows);
             Execution onSameState = probed == null ? own : probed;
             directRows = onSameState.rowsUnlike(original);
@@ -318,22 +309,26 @@ public final class Fork implements AutoCloseable {
                     isOnlyFixed,
                     original.parts(),
                     own.parts(),
-                    isDirect,
+                    Origin.of(isDirect),
                     directRows.size(),
                     executed.ids));
         }
     }
 
-    /** Returns null before the first {@link #use}. */
-    public StateMachineProvider build() {
+    /** Whether {@link #use} has given the fork a build. */
+    boolean isRunning() {
+        return build != null;
+    }
+
+    StateMachineProvider build() {
         return build;
     }
 
-    public LiveRows rows() {
+    LiveRows rows() {
         return rows;
     }
 
-    public Causes causes() {
+    Causes causes() {
         return causes;
     }
 

@@ -1,20 +1,16 @@
 package io.dsfm.ratis.stored.impact;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.stored.backup.RestorePoint;
-import io.dsfm.ratis.stored.replay.HistoryReplay;
+import io.dsfm.ratis.stored.past.RowReplay;
 import io.dsfm.ratis.stored.replay.ReplayedInput;
-import io.dsfm.ratis.stored.tables.LiveRows;
 import io.dsfm.ratis.stored.tables.TakenIds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The ids that the group's timers and migrations took. A {@link Fork} may run one of those before the group did, so they
@@ -22,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the replay's thread.
  */
-public final class OriginalIds {
+final class OriginalIds {
 
     private record Migration(long index, int version, TakenIds ids) {}
 
@@ -31,13 +27,10 @@ public final class OriginalIds {
 
     private OriginalIds() {}
 
-    /** Runs a new replay of a service, from a snapshot no later than {@code start}. */
-    public static OriginalIds read(HistoryReplay replay, RestorePoint start, RestorePoint until)
-            throws IOException, DamagedDataException {
+    /** Runs a replay that has not started yet. */
+    static OriginalIds read(RowReplay replay) throws IOException, DamagedDataException {
         OriginalIds ids = new OriginalIds();
-        Recorder recorder = ids.new Recorder(replay);
-        replay.replica.calls(recorder);
-        replay.run(start, until, "--until", () -> recorder.onEnter(MachineCall.Kind.CALL), recorder::onOutcome);
+        replay.run(ids.new Recorder(replay));
         return ids;
     }
 
@@ -57,45 +50,63 @@ public final class OriginalIds {
         return TakenIds.NEITHER;
     }
 
-    private final class Recorder implements MachineCall.Listener {
-        private final HistoryReplay replay;
-        private final Replica replica;
-        private @Nullable LiveRows rows;
+    private final class Recorder implements RowReplay.Watcher {
+        private static final long NO_MIGRATION = 0;
 
-        /** The index of the migration that has just run, or 0. */
-        private long migrationIndex;
+        private final RowReplay replay;
+        private final Replica replica;
+
+        /** The index of the migration that has just run. */
+        private long migrationIndex = NO_MIGRATION;
 
         private long idBeforeMigration;
 
-        Recorder(HistoryReplay replay) {
+        Recorder(RowReplay replay) {
             this.replay = replay;
-            this.replica = replay.replica;
+            this.replica = replay.replica();
         }
 
         @Override
-        public void onEnter(MachineCall.Kind kind) {
-            rows = LiveRows.of(rows, replica.machine(), replay.build());
-            if (!rows.isService()) {
-                return;
-            }
-            if (migrationIndex != 0 && rows.lastId() > idBeforeMigration) {
-                int count = Math.toIntExact(rows.lastId() - idBeforeMigration);
-                var ids = new TakenIds(idBeforeMigration + 1, rows.lastId(), count, count);
-                migrations.add(new Migration(migrationIndex, replica.version(), ids));
-            }
-            migrationIndex = 0;
-            if (kind == MachineCall.Kind.MIGRATION) {
-                replica.announceEra(replica.machine()); // so that the jump after a restore does not count as ids
-                migrationIndex = replica.lastIndex();
-                idBeforeMigration = rows.lastId();
-            } else if (kind == MachineCall.Kind.TIMER) {
-                rows.tap().start();
+        public void betweenEntries() {
+            recordLastMigration();
+        }
+
+        @Override
+        public void beforeInput(boolean isTimer) {
+            recordLastMigration();
+            if (isTimer && replay.rows().isService()) {
+                replay.rows().tap().start();
             }
         }
 
-        void onOutcome(ReplayedInput input, Outcome outcome) {
-            if (input.isTimer() && outcome.isNewResult() && rows.isService()) {
-                List<TakenIds> ids = rows.tap().stop().ids();
+        @Override
+        public void beforeMigration() {
+            recordLastMigration();
+            if (replay.rows().isService()) {
+                replica.announceEra(replica.machine()); // so that the jump after a restore does not count as ids
+                migrationIndex = replica.lastIndex();
+                idBeforeMigration = replay.rows().lastId();
+            }
+        }
+
+        /** A migration replaces the store that a tap would watch, so its ids are read from the counter afterwards. */
+        private void recordLastMigration() {
+            if (migrationIndex == NO_MIGRATION || !replay.rows().isService()) {
+                return;
+            }
+            long lastId = replay.rows().lastId();
+            if (lastId > idBeforeMigration) {
+                int count = Math.toIntExact(lastId - idBeforeMigration);
+                var ids = new TakenIds(idBeforeMigration + 1, lastId, count, count);
+                migrations.add(new Migration(migrationIndex, replica.version(), ids));
+            }
+            migrationIndex = NO_MIGRATION;
+        }
+
+        @Override
+        public void onOutcome(ReplayedInput input, Outcome outcome) {
+            if (input.isTimer() && outcome.isNewResult() && replay.rows().isService()) {
+                List<TakenIds> ids = replay.rows().tap().stop().ids();
                 if (!ids.equals(TakenIds.NEITHER)) {
                     timers.put(input.number(), ids);
                 }

@@ -8,6 +8,9 @@ import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.stored.backup.RestorePoint;
+import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.stored.history.StoredData;
 import io.dsfm.ratis.stored.replay.ReplayException.Kind;
 import io.dsfm.ratis.stored.replay.VariantRun.Step;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,8 +71,9 @@ public final class Replay {
             throw new IllegalArgumentException("a replay takes one or two variants: variants=" + variants.size());
         }
         this.data = data;
+        LongPredicate isDigestWanted = variants.size() > 1 ? sequence -> true : range::isReported;
         this.runs = variants.stream()
-                .map(variant -> new VariantRun(variant, others, outputBytesMax))
+                .map(variant -> new VariantRun(variant, others, outputBytesMax, isDigestWanted))
                 .toList();
         this.first = runs.get(0);
         this.range = range;
@@ -96,7 +101,7 @@ public final class Replay {
         listener.onStart(start);
         try {
             if (start.sequence() < range.to()) {
-                data.log().read(start.index() + 1, start.survey().lastIndex(), this::onBatch);
+                execute(start);
             }
         } finally {
             fallbacks.note(first.variant()).ifPresent(listener::onNote);
@@ -123,6 +128,20 @@ public final class Replay {
         return new ReplayEnd(start, executed, last, settled, checkpoints, Optional.ofNullable(difference));
     }
 
+    private void execute(ReplayStart start) throws IOException, DamagedDataException {
+        // The engine gets no last sequence, because a checkpoint later in the last entry may still cover the range.
+        History history = start.history(data, first.replica.version());
+        ReplayEngine engine = new ReplayEngine(history, RestorePoint.END, ReplayEngine.Extent.ALL);
+        for (VariantRun run : runs) {
+            engine.add(run.replica, run);
+        }
+        try {
+            engine.run(this::afterEntry);
+        } catch (VersionException e) {
+            throw VariantRun.missing(e);
+        }
+    }
+
     /** Names the limits that may have caused a difference. */
     private void explain(Difference found) {
         limits.suspect(found.sequence()).ifPresent(listener::onNote);
@@ -133,9 +152,8 @@ public final class Replay {
         }
     }
 
-    /** Executes an entry; returns false to stop. */
-    private boolean onBatch(InputBatch batch) {
-        runs.forEach(run -> run.execute(batch, sequence -> runs.size() > 1 || range.isReported(sequence)));
+    /** Compares and reports what the variants did with an entry; returns false to stop. */
+    private boolean afterEntry(InputBatch batch) {
         difference = runs.size() > 1 ? first.compare(runs.get(1), range.to()) : null;
         reportSteps();
         for (VariantRun run : runs) {

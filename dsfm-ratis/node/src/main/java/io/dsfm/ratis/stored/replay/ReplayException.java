@@ -29,7 +29,7 @@ public final class ReplayException extends RuntimeException {
     }
 
     /** Rejects a replay that may have failed an acknowledged call. */
-    static void requireConfirmed(LimitFailures limits, String stopOption) {
+    public static void requireConfirmed(LimitFailures limits, String stopOption) {
         limits.refusal(stopOption).ifPresent(refusal -> {
             throw new ReplayException(Kind.DIFFERENCE, refusal);
         });

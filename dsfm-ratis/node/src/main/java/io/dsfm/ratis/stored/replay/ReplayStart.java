@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.stored.history.LogSurvey;
 import io.dsfm.ratis.stored.history.StoredData;
 import io.dsfm.ratis.stored.replay.ReplayException.Kind;
@@ -24,6 +25,11 @@ public record ReplayStart(@Nullable SnapshotName snapshot, long index, long sequ
      */
     public long settledSequence() {
         return Math.max(sequence, survey.releasedSequence());
+    }
+
+    /** Returns the snapshot and the surveyed log. {@code version} is that of the starting state. */
+    History history(StoredData data, int version) {
+        return History.of(data, snapshot, version, index + 1, survey);
     }
 
     /** Restores every variant to a snapshot or the initial state, and checks the log that follows. */

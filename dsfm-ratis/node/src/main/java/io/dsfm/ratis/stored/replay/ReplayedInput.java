@@ -27,7 +27,7 @@ public record ReplayedInput(long clientId, long number, byte @Nullable [] bytes,
     }
 
     /** Returns the inputs of a batch that have exactly one outcome each. */
-    static Iterator<ReplayedInput> requests(InputBatch batch) {
+    public static Iterator<ReplayedInput> requests(InputBatch batch) {
         return batch.inputs().stream()
                 .<ReplayedInput>mapMulti((input, found) -> {
                     if (input instanceof Input.Submit call) {
@@ -41,7 +41,7 @@ public record ReplayedInput(long clientId, long number, byte @Nullable [] bytes,
     }
 
     /** Returns the input of a batch's next outcome. */
-    static ReplayedInput of(Outcome outcome, Iterator<ReplayedInput> requests) {
+    public static ReplayedInput of(Outcome outcome, Iterator<ReplayedInput> requests) {
         return outcome.clientId() == InputContext.NO_CLIENT ? timer(outcome.number()) : requests.next();
     }
 }

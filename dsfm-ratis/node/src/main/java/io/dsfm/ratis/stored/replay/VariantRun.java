@@ -33,11 +33,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread.
  */
-final class VariantRun implements AutoCloseable {
+final class VariantRun implements EntryListener, AutoCloseable {
 
     private final StateMachineProvider provider;
     private final ProviderVersions versions;
     private final int outputBytesMax;
+    private final LongPredicate isDigestWanted;
     Replica replica;
 
     /** The entry's outcomes in order, up to any exception. */
@@ -54,8 +55,17 @@ final class VariantRun implements AutoCloseable {
     @Nullable
     ExecutionException failure;
 
-    /** Creates a run in which {@code provider} executes its version's entries, and {@code others} the rest. */
-    VariantRun(StateMachineProvider provider, List<StateMachineProvider> others, int outputBytesMax) {
+    /**
+     * Creates a run in which {@code provider} executes its version's entries, and {@code others} the rest.
+     *
+     * @param isDigestWanted selects the sequences whose steps have a state digest
+     */
+    VariantRun(
+            StateMachineProvider provider,
+            List<StateMachineProvider> others,
+            int outputBytesMax,
+            LongPredicate isDigestWanted) {
+        this.isDigestWanted = isDigestWanted;
         this.provider = provider;
         this.versions = new ProviderVersions(
                 Stream.concat(Stream.of(provider), others.stream()).toList());
@@ -78,7 +88,10 @@ final class VariantRun implements AutoCloseable {
                 return Aspect.FAILURE;
             }
             boolean isSameOutput = Arrays.equals(output(), other.output()) && outcome.kind() == other.outcome.kind();
-            return !isSameOutput ? Aspect.OUTPUT : digest != other.digest ? Aspect.STATE : null;
+            if (!isSameOutput) {
+                return Aspect.OUTPUT;
+            }
+            return digest != other.digest ? Aspect.STATE : null;
         }
 
         /** Returns 0 unless the input was executed. */
@@ -99,7 +112,7 @@ final class VariantRun implements AutoCloseable {
         }
     }
 
-    private static ReplayException missing(VersionException e) {
+    static ReplayException missing(VersionException e) {
         return new ReplayException(
                 Kind.NOT_FOUND,
                 "part of the log needs version " + e.version() + " of the application, which was not found; put a"
@@ -125,23 +138,30 @@ final class VariantRun implements AutoCloseable {
         }
     }
 
-    /** Executes an entry, with digests at the wanted sequences. A machine's exception is kept as {@link #failure}. */
-    void execute(InputBatch batch, LongPredicate isDigestWanted) {
+    @Override
+    public void beforeEntry(InputBatch entry) {
         steps.clear();
-        requests = ReplayedInput.requests(batch);
+        requests = ReplayedInput.requests(entry);
         mismatch = null;
-        try {
-            mismatch = replica.execute(batch, outcome -> {
-                boolean isWanted = outcome.isNewResult() && isDigestWanted.test(replica.sequence());
-                Throwable cause = outcome.isFallback() ? replica.fallbackCause() : null;
-                steps.add(new Step(
-                        ReplayedInput.of(outcome, requests), outcome, isWanted ? replica.resultDigest() : 0, cause));
-            });
-        } catch (ExecutionException e) {
-            failure = e;
-        } catch (VersionException e) {
-            throw missing(e);
-        }
+    }
+
+    @Override
+    public void onOutcome(Outcome outcome) {
+        boolean isWanted = outcome.isNewResult() && isDigestWanted.test(replica.sequence());
+        Throwable cause = outcome.isFallback() ? replica.fallbackCause() : null;
+        ReplayedInput input = ReplayedInput.of(outcome, requests);
+        steps.add(new Step(input, outcome, isWanted ? replica.resultDigest() : 0, cause));
+    }
+
+    @Override
+    public void onMismatch(CheckpointMismatch found) {
+        mismatch = found;
+    }
+
+    /** Keeps the exception, because the other variant may still have an output to compare. */
+    @Override
+    public void onFailure(ExecutionException thrown) {
+        failure = thrown;
     }
 
     /** Finds the first input of the latest entry, up to sequence {@code to}, on which another variant differs. */
@@ -158,15 +178,23 @@ final class VariantRun implements AutoCloseable {
         }
         boolean threw = failure != null || other.failure != null;
         boolean isEqual = steps.size() == other.steps.size() && !threw;
-        return isEqual || reached >= to ? null : difference(other, common, threw ? Aspect.FAILURE : Aspect.OUTPUT);
+        if (isEqual || reached >= to) {
+            return null;
+        }
+        return difference(other, common, threw ? Aspect.FAILURE : Aspect.OUTPUT);
     }
 
     private Difference difference(VariantRun other, int at, Aspect what) {
         VariantRun longer = steps.size() > at ? this : other;
         Step step = longer.steps.size() > at ? longer.steps.get(at) : null;
-        ReplayedInput input = step != null ? step.input : requests.hasNext() ? requests.next() : ReplayedInput.timer(0);
+        ReplayedInput input = step != null ? step.input : inputWithoutOutcome();
         long sequence = step != null ? step.sequence() : longer.replica.sequence();
         return new Difference.BetweenVariants(sequence, replica.lastIndex(), input, what, side(at), other.side(at));
+    }
+
+    /** Returns the input that threw, as far as it is known: the next request, or else some timer. */
+    private ReplayedInput inputWithoutOutcome() {
+        return requests.hasNext() ? requests.next() : ReplayedInput.timer(0);
     }
 
     private Side side(int at) {

@@ -10,12 +10,12 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.stored.backup.RestorePoint;
+import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.stored.history.StoredData;
-import io.dsfm.ratis.stored.history.StoredLog.BatchReader;
 import io.dsfm.ratis.stored.replay.ReplayException.Kind;
-import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.support.disk.KeyFile;
 import java.io.IOException;
 import java.time.Duration;
@@ -47,11 +47,14 @@ public final class VersionReplay {
         Findings findings = new Findings(versions);
         Map<String, List<String>> newKinds = new LinkedHashMap<>();
         ReplayStart start;
-        try (VariantRun first = new VariantRun(versions.earlier(), List.of(), outputBytesMax)) {
+        History history;
+        try (VariantRun first = new VariantRun(versions.earlier(), List.of(), outputBytesMax, sequence -> false)) {
             start = ReplayStart.find(data, List.of(first), range, note -> messages.accept("note: " + note));
+            int version = first.replica.version();
             if (OlderBudgets.includes(versions.earlier())) {
-                checkBaseline(data, first, start, range.to());
+                checkBaseline(start.history(data, version), first, range.to());
             }
+            history = start.history(data, version);
         }
         try (CallTimer timer = new CallTimer();
                 VersionPair pair = new VersionPair(
@@ -64,16 +67,11 @@ public final class VersionReplay {
                         newKinds::put,
                         System::nanoTime)) {
             timer.start(pair.replica()::sequence);
-            if (start.snapshot() != null) {
-                var identity = SnapshotFile.Identity.of(data.identity());
-                SnapshotFile.read(start.snapshot().file(), identity, pair.replica()::restoreSnapshot);
-            }
+            history.readSnapshot(pair.replica()::restoreSnapshot);
             pair.onRestored(Math.max(0, range.from() - 1));
             long lastIndex = start.survey().lastIndex();
             messages.accept("starts after sequence " + start.sequence() + ", runs to index " + lastIndex);
-            BatchReader reader = batch -> pair.replica().sequence() < range.to()
-                    && execute(pair, batch, range.to(), versions.earlierName(), messages);
-            data.log().read(start.index() + 1, lastIndex, reader);
+            compare(history, pair, range.to(), versions.earlierName(), messages);
         }
         newKinds.entrySet().stream()
                 .limit(SEARCHES_MAX)
@@ -85,55 +83,61 @@ public final class VersionReplay {
     }
 
     /** Runs the earlier version alone, since the comparison would report its budget failures as the group's results. */
-    private static void checkBaseline(StoredData data, VariantRun run, ReplayStart start, long to)
+    private static void checkBaseline(History history, VariantRun run, long to)
             throws IOException, DamagedDataException {
-        LimitFailures limits = new LimitFailures();
-        Replica replica = run.replica;
-        BatchReader reader = batch -> {
-            CheckpointMismatch mismatch = replica.execute(batch, to, outcome -> limits.onOutcome(outcome, replica));
-            if (mismatch != null) {
-                throw differs(
-                        run.variant(),
-                        mismatch,
-                        limits.suspect(mismatch.sequence()).orElse(OTHER_BASELINE));
-            }
-            limits.onChecked(batch, replica.sequence() < to);
-            return replica.sequence() < to;
-        };
+        ReleasedResultsCheck check = new ReleasedResultsCheck(run.replica);
         try {
-            if (start.sequence() < to) {
-                data.log().read(start.index() + 1, start.survey().lastIndex(), reader);
-            }
+            engine(history, to).add(run.replica, check).run();
+        } catch (MismatchException e) {
+            throw differs(run.variant(), e.sequence(), e.suspectOr(OTHER_BASELINE));
         } catch (ExecutionException e) {
             throw ReplayException.threw(run.variant(), e);
         } catch (VersionException e) {
             // The comparison ends at this entry too.
         }
-        ReplayException.requireConfirmed(limits, "--to");
+        ReplayException.requireConfirmed(check.limits(), "--to");
     }
 
-    private static ReplayException differs(String name, CheckpointMismatch mismatch, String remedy) {
-        return new ReplayException(
-                Kind.STATE_MACHINE,
-                "variant " + name + " does not reproduce the group's results up to sequence " + mismatch.sequence()
-                        + "; " + remedy);
-    }
-
-    /** Returns false if the entry ends the comparison. */
-    private static boolean execute(
-            VersionPair pair, InputBatch batch, long to, String name, Consumer<String> messages) {
+    /** Feeds the pair up to a sequence, or until the group changes its version. */
+    private static void compare(History history, VersionPair pair, long to, String name, Consumer<String> messages)
+            throws IOException, DamagedDataException {
         try {
-            CheckpointMismatch mismatch = pair.execute(batch, to);
-            if (mismatch != null) {
-                throw differs(name, mismatch, OTHER_BASELINE);
-            }
-            return true;
+            engine(history, to)
+                    .add(pair.replica(), new PairListener(pair, name))
+                    .run();
         } catch (ExecutionException e) {
             throw ReplayException.threw(name, e);
         } catch (VersionException e) {
-            messages.accept("note: the comparison ends at index " + batch.index()
-                    + ", where the group switched to version " + e.version());
-            return false;
+            messages.accept("note: the comparison ends at index "
+                    + pair.replica().lastIndex() + ", where the group switched to version " + e.version());
         }
+    }
+
+    private static ReplayEngine engine(History history, long to) {
+        return new ReplayEngine(history, RestorePoint.at(to), ReplayEngine.Extent.ALL);
+    }
+
+    private record PairListener(VersionPair pair, String earlierName) implements EntryListener {
+        @Override
+        public void beforeEntry(InputBatch entry) {
+            pair.restoreIfStale();
+        }
+
+        @Override
+        public void onOutcome(Outcome outcome) {
+            pair.onOutcome(outcome);
+        }
+
+        @Override
+        public void onMismatch(CheckpointMismatch mismatch) {
+            throw differs(earlierName, mismatch.sequence(), OTHER_BASELINE);
+        }
+    }
+
+    private static ReplayException differs(String name, long sequence, String remedy) {
+        return new ReplayException(
+                Kind.STATE_MACHINE,
+                "variant " + name + " does not reproduce the group's results up to sequence " + sequence + "; "
+                        + remedy);
     }
 }

@@ -1,57 +1,57 @@
 package io.dsfm.ratis.stored.restore;
 
-import io.dsfm.ratis.application.version.ProviderVersions;
-import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.FallbackTally;
 import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.stored.backup.RestorePoint;
-import io.dsfm.ratis.stored.backup.StoredBackup;
-import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.BackupReader;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
+import io.dsfm.ratis.stored.history.History;
+import io.dsfm.ratis.stored.replay.EntryListener;
+import io.dsfm.ratis.stored.replay.GroupReplay;
 import io.dsfm.ratis.stored.replay.LimitFailures;
+import io.dsfm.ratis.stored.replay.MismatchException;
+import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.restore.RestoreException.Kind;
-import io.dsfm.ratis.support.disk.KeyFile;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replays a backup into a replica, to its end or to a {@link RestorePoint}.
+ * A {@link GroupReplay} of a backup, to its end or to a {@link RestorePoint}. It refuses whatever would not give exactly
+ * that state, and tells the operator what to do instead.
  *
  * <p>Threading: one thread; single use.
  */
 final class BackupReplay implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupReplay.class);
-    /** The highest limit that a node can configure, so that every released output fits. */
-    private static final int OUTPUT_BYTES_MAX = 16 << 20;
 
     private final BackupReader backup;
+    private final History history;
     private final StateMachineProvider provider;
     private final RestorePoint until;
+    private final GroupReplay group;
     private final Replica replica;
     private final FallbackTally fallbacks = new FallbackTally();
-    private final LimitFailures limits = new LimitFailures();
 
-    BackupReplay(BackupReader backup, List<StateMachineProvider> builds, RestorePoint until) {
+    /** Creates a replay of a backup whose jars are unpacked in {@code directory}. */
+    BackupReplay(BackupReader backup, Path directory, List<StateMachineProvider> builds, RestorePoint until) {
         this.backup = backup;
+        this.history = History.of(backup, directory);
         this.provider = builds.get(0);
         this.until = until;
-        this.replica = new ProviderVersions(builds)
-                .replica(backup.header().origin().specificationVersion(), OUTPUT_BYTES_MAX, new KeyFile());
-        replica.digests(StateDigests.NONE);
+        this.group = new GroupReplay(history, builds, until, ReplayEngine.Extent.COMMITTED);
+        this.replica = group.replica();
     }
 
     /**
@@ -61,23 +61,11 @@ final class BackupReplay implements AutoCloseable {
      */
     Replica run() throws IOException, RestoreException {
         requireTakenAfterUntil();
-        if (backup.header().hasSnapshot()) {
-            restoreSnapshot();
-        }
-        while (replica.sequence() < until.sequence()) {
-            BackupEntry entry = backup.next();
-            if (entry == null) {
-                break;
-            }
-            InputBatch batch = InputBatchCodec.decode(entry.term(), entry.index(), entry.inputs());
-            if (batch.timestampNanos() > until.timestampNanos()) {
-                break;
-            }
-            execute(batch);
-        }
-        if (until.sequence() != RestorePoint.END.sequence() && replica.sequence() < until.sequence()) {
+        restoreSnapshot();
+        executeEntries();
+        if (group.engine().endedBeforeSequence()) {
             throw new RestoreException(
-                    Kind.NOT_THERE, "the backup ends before sequence " + until.sequence() + ": " + reached());
+                    Kind.NOT_THERE, "the backup ends before sequence " + until.sequence() + ": " + group.position());
         }
         if (replica.lastIndex() == 0) {
             throw new RestoreException(Kind.NOT_THERE, "the restore point is before the group's first input");
@@ -87,7 +75,7 @@ final class BackupReplay implements AutoCloseable {
 
     /** Rejects a state that may lack an acknowledged call. {@code stopOption} is as in {@link LimitFailures#refusal}. */
     void requireConfirmed(String stopOption) throws RestoreException {
-        Optional<String> refusal = limits.refusal(stopOption);
+        Optional<String> refusal = group.limits().refusal(stopOption);
         if (refusal.isPresent()) {
             throw new RestoreException(Kind.DIFFERENCE, refusal.get());
         }
@@ -96,20 +84,18 @@ final class BackupReplay implements AutoCloseable {
 
     /** Rejects a restore time after the backup was taken, since the backup lacks the inputs in between. */
     private void requireTakenAfterUntil() throws RestoreException {
-        long takenMillis = backup.header().takenMillis();
-        boolean isTime = until.timestampNanos() != RestorePoint.END.timestampNanos();
-        if (isTime && TimeUnit.NANOSECONDS.toMillis(until.timestampNanos()) > takenMillis) {
+        if (until.hasTime() && !history.reaches(until.timestampNanos())) {
             throw new RestoreException(
                     Kind.NOT_THERE,
                     "the backup was taken before the requested time: until="
                             + Instant.ofEpochSecond(0, until.timestampNanos()) + ", taken="
-                            + Instant.ofEpochMilli(takenMillis));
+                            + Instant.ofEpochMilli(backup.header().takenMillis()));
         }
     }
 
     private void restoreSnapshot() throws IOException, RestoreException {
         try {
-            StoredBackup.readSnapshot(backup, replica::restoreSnapshot);
+            group.restoreSnapshot();
         } catch (VersionException e) {
             throw missing(e);
         } catch (IOException | RuntimeException | OutOfMemoryError | StackOverflowError e) {
@@ -122,24 +108,19 @@ final class BackupReplay implements AutoCloseable {
                             + LimitFailures.advice(e),
                     e);
         }
-        backup.snapshot().transferTo(OutputStream.nullOutputStream()); // verifies the remaining checksums
-        if (replica.sequence() > until.sequence() || replica.timestampNanos() > until.timestampNanos()) {
+        if (group.startsAfter(until)) {
             throw new RestoreException(
                     Kind.NOT_THERE,
-                    "the backup starts with a snapshot after the restore point: " + reached()
+                    "the backup starts with a snapshot after the restore point: " + group.position()
                             + "; use an older backup");
         }
     }
 
-    private void execute(InputBatch batch) throws RestoreException {
-        CheckpointMismatch mismatch;
+    private void executeEntries() throws IOException, RestoreException {
         try {
-            mismatch = replica.execute(batch, until.sequence(), outcome -> {
-                limits.onOutcome(outcome, replica);
-                if (outcome.isFallback() && !replica.isFallbackRecorded()) {
-                    fallbacks.add(outcome, replica.fallbackCause());
-                }
-            });
+            group.run(new FallbackCounter());
+        } catch (DamagedDataException e) {
+            throw new IllegalStateException("only a data directory reports damage in this way", e);
         } catch (VersionException e) {
             throw missing(e);
         } catch (ExecutionException e) {
@@ -148,20 +129,30 @@ final class BackupReplay implements AutoCloseable {
                     "variant " + provider.variant() + ": " + e.getMessage() + LimitFailures.advice(e) + "; --until "
                             + (replica.sequence() - 1) + " restores the state before this input",
                     e);
-        }
-        if (mismatch != null) {
-            String next = limits.suspect(mismatch.sequence())
-                    .orElse("'dsfm replay --compare' on a node's data finds the input");
+        } catch (MismatchException e) {
             throw new RestoreException(
                     Kind.DIFFERENCE,
                     "variant " + provider.variant()
                             + " does not reproduce the results that the group released up to sequence "
-                            + mismatch.sequence() + "; " + next);
+                            + e.sequence() + "; "
+                            + e.suspectOr("'dsfm replay --compare' on a node's data finds the input"));
         }
-        boolean isWhole = replica.sequence() < until.sequence();
-        limits.onChecked(batch, isWhole);
-        if (isWhole) {
-            fallbacks.onChecked(batch);
+    }
+
+    /** Counts the fallbacks that the log does not record, since another variant may have had an output for them. */
+    private final class FallbackCounter implements EntryListener {
+        @Override
+        public void onOutcome(Outcome outcome) {
+            if (outcome.isFallback() && !replica.isFallbackRecorded()) {
+                fallbacks.add(outcome, replica.fallbackCause());
+            }
+        }
+
+        @Override
+        public void afterEntry(InputBatch entry, boolean isWhole) {
+            if (isWhole) {
+                fallbacks.onChecked(entry);
+            }
         }
     }
 
@@ -173,13 +164,9 @@ final class BackupReplay implements AutoCloseable {
                 e);
     }
 
-    private String reached() {
-        return "sequence=" + replica.sequence() + ", time=" + Instant.ofEpochSecond(0, replica.timestampNanos());
-    }
-
     @Override
     public void close() {
-        replica.close();
+        group.close();
     }
 
     long sequence() {

@@ -8,11 +8,15 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.stored.directory.RestoredDirectory;
-import io.dsfm.ratis.stored.replay.StoredHistory;
+import io.dsfm.ratis.stored.history.History;
+import io.dsfm.ratis.stored.replay.EntryListener;
+import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.results.OutcomeCodec;
 import io.dsfm.ratis.stored.results.ResultStore;
 import io.dsfm.ratis.stored.results.StoreLimits;
@@ -43,23 +47,17 @@ public record CarryOver(Path from, StateMachineProvider old, NodeConfig to, Stat
         ResultStore results = new ResultStore(new StoreLimits(
                 16, 1 << 16, to.stream().diskResults(), to.stream().diskBytes()));
         results.open(from.resolve("stream")); // it may lag behind the log
-        try (StoredHistory history = new StoredHistory(from.toString(), RestorePoint.END, RestorePoint.END);
+        try (History history = History.open(from.toString(), RestorePoint.END, RestorePoint.END);
                 Replica replica = new ProviderVersions(List.of(old))
-                        .replica(old.specificationVersion(), 16 << 20, new KeyFile());
+                        .replica(old.specificationVersion(), ReplayEngine.OUTPUT_BYTES_MAX, new KeyFile());
                 CallTimer timer = new CallTimer()) {
             timer.start(replica::sequence);
             try {
-                history.read(replica::restoreSnapshot, batch -> {
-                    if (replica.sequence() >= results.last()) { // the node may have stopped in a call that never ends
-                        timer.watch(old, replica.machine());
-                    }
-                    replica.execute(batch, throughSequence, outcome -> {
-                        if (outcome.isNewResult()) {
-                            results.append(OutcomeCodec.encode(outcome));
-                        }
-                    });
-                    return replica.sequence() < throughSequence;
-                });
+                history.readSnapshot(replica::restoreSnapshot);
+                // A single node commits all that it logs, and the state is kept even if a checkpoint differs.
+                new ReplayEngine(history, RestorePoint.at(throughSequence), ReplayEngine.Extent.ALL)
+                        .add(replica, new ResultKeeper(old, replica, results, timer))
+                        .run();
             } catch (ExecutionException e) {
                 LoggerFactory.getLogger(CarryOver.class).warn("dropping the log from here on: {}", e.getMessage());
                 results.close();
@@ -71,6 +69,25 @@ public record CarryOver(Path from, StateMachineProvider old, NodeConfig to, Stat
             results.close();
         }
         FileTree.copy(from.resolve("stream"), to.dataDirectory().resolve("stream"));
+    }
+
+    /** Stores the results that the node had not stored yet, and limits the time of their calls. */
+    private record ResultKeeper(StateMachineProvider build, Replica replica, ResultStore results, CallTimer timer)
+            implements EntryListener {
+
+        @Override
+        public void beforeEntry(InputBatch entry) {
+            if (replica.sequence() >= results.last()) { // the node may have stopped in a call that never ends
+                timer.watch(build, replica.machine());
+            }
+        }
+
+        @Override
+        public void onOutcome(Outcome outcome) {
+            if (outcome.isNewResult()) {
+                results.append(OutcomeCodec.encode(outcome));
+            }
+        }
     }
 
     private void write(Replica replica) throws IOException, ConfigException, DamagedDataException {

@@ -17,6 +17,7 @@ import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.stored.backup.RestorePoint;
+import io.dsfm.ratis.stored.backup.TemporaryJars;
 import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.stored.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.stored.backup.format.BackupReader;
@@ -25,7 +26,6 @@ import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.stored.directory.RestoredDirectory;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
-import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -102,9 +102,10 @@ public final class Restore {
     private Restored restore(BackupReader backup, Path name)
             throws IOException, ConfigException, DamagedDataException, RestoreException {
         requireNewName(backup.header().origin());
-        Path temporary = Files.createTempDirectory("dsfm-jars");
-        try (RestoredDirectory directory = RestoredDirectory.begin(config);
-                BackupReplay replay = replay(backup, config.network().deploy() ? config.dataDirectory() : temporary)) {
+        try (TemporaryJars temporary = TemporaryJars.create();
+                RestoredDirectory directory = RestoredDirectory.begin(config);
+                BackupReplay replay =
+                        replay(backup, config.network().deploy() ? config.dataDirectory() : temporary.directory())) {
             Replica replica;
             try {
                 replica = replay.run();
@@ -112,8 +113,8 @@ public final class Restore {
                 throw damaged(name, e, replay.sequence());
             }
             replay.requireConfirmed("--until");
-            if (!config.network().deploy()
-                    && configured.stream().noneMatch(build -> Builds.executes(build, replica.version()))) {
+            // Without deployment, a stored jar may bridge the log, but the new group needs a configured build.
+            if (!config.network().deploy() && !executes(configured, replica.version())) {
                 throw BackupReplay.missing(new VersionException(replica.version()));
             }
             long identity = identity(backup.header(), replica);
@@ -121,8 +122,6 @@ public final class Restore {
             LostHistory.onRestored(config, replica);
             directory.finish(replica.version());
             return describe(backup, replica, identity);
-        } finally {
-            FileTree.delete(temporary);
         }
     }
 
@@ -137,8 +136,8 @@ public final class Restore {
             throws IOException, RestoreException {
         BackupReader backup = new BackupReader(stream);
         Origin origin = backup.header().origin();
-        Path temporary = Files.createTempDirectory("dsfm-jars");
-        try {
+        try (TemporaryJars jars = TemporaryJars.create()) {
+            Path temporary = jars.directory();
             backup.jars(temporary.resolve(StoredJar.FOLDER));
             List<StateMachineProvider> builds = new ArrayList<>(onDiskIfLarge(backup.header(), temporary));
             builds.addAll(StoredJar.providers(temporary, origin.application(), ""));
@@ -146,21 +145,19 @@ public final class Restore {
             installed.stream()
                     .filter(build -> build.application().equals(origin.application()))
                     .forEach(builds::add);
-            if (builds.stream().noneMatch(build -> Builds.executes(build, origin.specificationVersion()))) {
+            if (!executes(builds, origin.specificationVersion())) {
                 throw new RestoreException(
                         RestoreException.Kind.NOT_THERE,
                         "the replay needs version " + origin.specificationVersion() + " of " + origin.application()
                                 + " in DSFM_CLASSPATH");
             }
-            try (BackupReplay replay = new BackupReplay(backup, builds, RestorePoint.END)) {
+            try (BackupReplay replay = new BackupReplay(backup, temporary, builds, RestorePoint.END)) {
                 Restored replayed = describe(backup, replay.run(), 0);
                 if (!groupDigest.equals(OptionalLong.of(replayed.digest()))) {
                     replay.requireConfirmed("");
                 }
                 return replayed;
             }
-        } finally {
-            FileTree.delete(temporary);
         }
     }
 
@@ -196,20 +193,23 @@ public final class Restore {
         List<StateMachineProvider> builds = new ArrayList<>(configured);
         for (StoredJar jar : StoredJar.in(directory)) {
             // Without deployment, a jar runs only to bridge a version that the configuration lacks.
-            if (!config.network().deploy()
-                    && (jar.isDeployed() || builds.stream().anyMatch(build -> Builds.executes(build, jar.version())))) {
+            boolean isBridge = !jar.isDeployed() && !executes(builds, jar.version());
+            if (!config.network().deploy() && !isBridge) {
                 Files.delete(jar.file());
             }
         }
         builds.addAll(StoredJar.providers(directory, config.application(), provider.variant()));
         builds.sort(Comparator.comparing(build -> !VariantJar.isDeployed(build)));
         requireCompatible(backup.header().origin(), builds);
-        return new BackupReplay(backup, builds, until);
+        return new BackupReplay(backup, directory, builds, until);
+    }
+
+    private static boolean executes(List<StateMachineProvider> builds, int version) {
+        return builds.stream().anyMatch(build -> Builds.executes(build, version));
     }
 
     private void requireCompatible(Origin origin, List<StateMachineProvider> builds) throws ConfigException {
-        if (!origin.application().equals(config.application())
-                || builds.stream().noneMatch(build -> Builds.executes(build, origin.specificationVersion()))) {
+        if (!origin.application().equals(config.application()) || !executes(builds, origin.specificationVersion())) {
             throw new ConfigException(new Problem(
                     where,
                     "application",

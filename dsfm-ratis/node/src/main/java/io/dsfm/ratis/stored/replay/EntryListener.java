@@ -1,0 +1,34 @@
+package io.dsfm.ratis.stored.replay;
+
+import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Outcome;
+
+/** Follows one replica through a {@link ReplayEngine}, on its thread. An exception from a listener ends the replay. */
+public interface EntryListener {
+
+    /** Called before the replica executes an entry. */
+    default void beforeEntry(InputBatch entry) {}
+
+    /** Receives each outcome while the replica is in the state just after it. */
+    default void onOutcome(Outcome outcome) {}
+
+    /**
+     * Called after an entry whose checkpoints, as far as they were reached, match the replica's outputs.
+     *
+     * @param isWhole false if the replay has reached its last sequence, so that it may have stopped inside the entry
+     */
+    default void afterEntry(InputBatch entry, boolean isWhole) {}
+
+    /** Called instead of {@link #afterEntry} if a checkpoint shows that the group released other results. */
+    default void onMismatch(CheckpointMismatch mismatch) {}
+
+    /**
+     * Called instead of {@link #afterEntry} if the state machine threw. The replica is then unusable, so a listener that
+     * returns normally must end the replay after this entry.
+     */
+    default void onFailure(ExecutionException failure) {
+        throw failure;
+    }
+}

@@ -1,0 +1,96 @@
+package io.dsfm.ratis.stored.replay;
+
+import io.dsfm.ratis.application.version.ProviderVersions;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.StateDigests;
+import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.stored.backup.RestorePoint;
+import io.dsfm.ratis.stored.history.History;
+import io.dsfm.ratis.support.disk.KeyFile;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Rebuilds the state that the group had at a point of its {@link History}. Restores, proofs of an archive and questions
+ * about the past all use it, so they agree on what the group released:
+ *
+ * <ul>
+ *   <li>each input runs on the version, and the deployed jar, that the log names;
+ *   <li>the outputs must match the leader's checkpoints;
+ *   <li>a call that a limit fails here must be {@linkplain LimitFailures confirmed} by a checkpoint.
+ * </ul>
+ *
+ * <p>Call {@link #restoreSnapshot}, then {@link #run}, and check {@link #limits} before using the state.
+ *
+ * <p>Threading: one thread; single use.
+ *
+ * <p>Failure: {@link VersionException} if a version has no build, {@link ExecutionException} if the state machine throws,
+ * and {@link MismatchException}.
+ */
+public final class GroupReplay implements AutoCloseable {
+
+    private final History history;
+    private final ProviderVersions versions;
+    private final Replica replica;
+    private final ReleasedResultsCheck check;
+    private final ReplayEngine engine;
+
+    /** Creates a replay in which the first build that executes a version runs it. The caller closes the history. */
+    public GroupReplay(
+            History history, List<StateMachineProvider> builds, RestorePoint until, ReplayEngine.Extent extent) {
+        this.history = history;
+        versions = new ProviderVersions(builds);
+        replica = versions.replica(
+                history.identity().specificationVersion(), ReplayEngine.OUTPUT_BYTES_MAX, new KeyFile());
+        replica.digests(StateDigests.NONE);
+        check = new ReleasedResultsCheck(replica);
+        engine = new ReplayEngine(history, until, extent);
+    }
+
+    /** Restores the history's snapshot, if it has one. */
+    public void restoreSnapshot() throws IOException {
+        history.readSnapshot(replica::restoreSnapshot);
+    }
+
+    /** Whether the snapshot that was just restored is after a point, which the replay therefore cannot reach. */
+    public boolean startsAfter(RestorePoint point) {
+        return history.hasSnapshot()
+                && (replica.sequence() > point.sequence() || replica.timestampNanos() > point.timestampNanos());
+    }
+
+    public void run(EntryListener listener) throws IOException, DamagedDataException {
+        engine.add(replica, check, listener).run();
+    }
+
+    /** Returns the engine, which knows how the replay ended. */
+    public ReplayEngine engine() {
+        return engine;
+    }
+
+    public LimitFailures limits() {
+        return check.limits();
+    }
+
+    public Replica replica() {
+        return replica;
+    }
+
+    /** Returns the build that runs the replica's current version. */
+    public StateMachineProvider build() {
+        return versions.running();
+    }
+
+    /** Describes how far the replay has come, for messages. */
+    public String position() {
+        return "sequence=" + replica.sequence() + ", time=" + Instant.EPOCH.plusNanos(replica.timestampNanos());
+    }
+
+    @Override
+    public void close() {
+        replica.close();
+    }
+}

@@ -1,0 +1,161 @@
+package io.dsfm.ratis.stored.replay;
+
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.stored.backup.RestorePoint;
+import io.dsfm.ratis.stored.history.History;
+import io.dsfm.ratis.stored.history.StoredLog;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Feeds the entries of a {@link History} to one replica, or to several in lockstep. It decides which inputs are executed,
+ * and leaves their meaning to {@linkplain EntryListener listeners}.
+ *
+ * <p>A replay ends at the first of these:
+ *
+ * <ul>
+ *   <li>the last sequence, even inside an entry. Nothing more is read, so later damage does not matter;
+ *   <li>an entry after the last time;
+ *   <li>with {@link Extent#COMMITTED}, an entry that may change the state and is not known to be committed. The later
+ *       entries are only {@linkplain #omittedChanges counted};
+ *   <li>the end of the history.
+ * </ul>
+ *
+ * <p>Threading: one thread; single use.
+ *
+ * <p>Failure: {@link VersionException} if an entry needs a version that a replica has no build for.
+ */
+public final class ReplayEngine {
+
+    /** The highest limit that a node can configure, so that every released output fits. */
+    public static final int OUTPUT_BYTES_MAX = 16 << 20;
+
+    /** How far to trust the end of a data directory's log. It makes no difference to a backup or an archive. */
+    public enum Extent {
+        /** Only the entries that are known to be committed. */
+        COMMITTED,
+        /** Also the entries that the group may have discarded. */
+        ALL
+    }
+
+    private record Lane(Replica replica, List<EntryListener> listeners) {}
+
+    private final History history;
+    private final RestorePoint until;
+    private final Extent extent;
+    private final List<Lane> lanes = new ArrayList<>();
+    private long omittedChanges;
+    /** The latest time of an entry that was read, whether or not it was executed. */
+    private long readNanos;
+
+    public ReplayEngine(History history, RestorePoint until, Extent extent) {
+        this.history = history;
+        this.until = until;
+        this.extent = extent;
+    }
+
+    /**
+     * Adds a replica that is in the history's starting state. The first one's sequence decides where the replay ends.
+     *
+     * @param listeners called in this order
+     */
+    public ReplayEngine add(Replica replica, EntryListener... listeners) {
+        lanes.add(new Lane(replica, List.of(listeners)));
+        return this;
+    }
+
+    public void run() throws IOException, DamagedDataException {
+        run(entry -> true);
+    }
+
+    /** Replays, and calls {@code afterAll} whenever all replicas have executed an entry. It may end the replay early. */
+    public void run(StoredLog.BatchReader afterAll) throws IOException, DamagedDataException {
+        if (!hasReachedLastSequence()) {
+            history.readEntries(entry -> onEntry(entry, afterAll));
+        }
+    }
+
+    /** Returns whether to read another entry. */
+    private boolean onEntry(InputBatch entry, StoredLog.BatchReader afterAll) {
+        readNanos = Math.max(readNanos, entry.timestampNanos());
+        if (readNanos > until.timestampNanos()) {
+            return false;
+        }
+        if (extent == Extent.COMMITTED && !history.isCommitted(entry, sequence())) {
+            omittedChanges += changes(entry);
+        }
+        // Until a change is omitted, even uncommitted entries are executed, for their checkpoints.
+        if (omittedChanges > 0) {
+            return true;
+        }
+        for (Lane lane : lanes) {
+            execute(lane, entry);
+        }
+        boolean wantsMore = afterAll.onBatch(entry);
+        return wantsMore && !hasReachedLastSequence();
+    }
+
+    private void execute(Lane lane, InputBatch entry) {
+        List<EntryListener> listeners = lane.listeners();
+        listeners.forEach(listener -> listener.beforeEntry(entry));
+        CheckpointMismatch mismatch;
+        try {
+            mismatch = lane.replica().execute(entry, until.sequence(), outcome -> deliver(outcome, listeners));
+        } catch (ExecutionException e) {
+            listeners.forEach(listener -> listener.onFailure(e));
+            return;
+        }
+        if (mismatch != null) {
+            listeners.forEach(listener -> listener.onMismatch(mismatch));
+        } else {
+            boolean isWhole = lane.replica().sequence() < until.sequence();
+            listeners.forEach(listener -> listener.afterEntry(entry, isWhole));
+        }
+    }
+
+    private static void deliver(Outcome outcome, List<EntryListener> listeners) {
+        for (int i = 0; i < listeners.size(); i++) { // no iterator, since this runs for every input
+            listeners.get(i).onOutcome(outcome);
+        }
+    }
+
+    private long sequence() {
+        return lanes.get(0).replica().sequence();
+    }
+
+    private boolean hasReachedLastSequence() {
+        return sequence() >= until.sequence();
+    }
+
+    /** Whether the replay was to reach a sequence, and has ended before it. */
+    public boolean endedBeforeSequence() {
+        return until.hasSequence() && !hasReachedLastSequence();
+    }
+
+    /** Whether the replay was to reach a time, and the history may lack inputs before that time. */
+    public boolean endedBeforeTime() {
+        return until.hasTime() && readNanos < until.timestampNanos() && !history.reaches(until.timestampNanos());
+    }
+
+    /** Returns how many {@linkplain #changes changes} were left out, because they are not known to be committed. */
+    public long omittedChanges() {
+        return omittedChanges;
+    }
+
+    /** Counts the inputs of an entry that may change the application's state. */
+    public static long changes(InputBatch entry) {
+        return entry.inputs().stream()
+                .filter(input -> input instanceof Input.Submit
+                        || input instanceof Input.FireTimers
+                        || input instanceof Input.Activate)
+                .count();
+    }
+}
