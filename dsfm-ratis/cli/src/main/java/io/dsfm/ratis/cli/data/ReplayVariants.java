@@ -39,17 +39,26 @@ record ReplayVariants(
     List<Named> find(List<String> names) throws ConfigException, IOException {
         List<Named> found = new ArrayList<>();
         for (String name : names) {
-            InstanceProfile entry = instances().stream()
-                    .filter(each -> each.name().equals(name) || each.label().equals(name))
-                    .findFirst()
-                    .orElse(null);
-            Path jar = name.endsWith(".jar") ? PathText.onCommandLine(name) : entry == null ? null : entry.jar();
-            String variant = entry == null ? (jar == null ? name : "") : entry.variant();
-            StateMachineProvider stored = jar == null ? storedForData(variant) : null;
-            found.add(new Named(
-                    name, stored != null ? stored : jar == null ? onClassPath(variant, names) : open(jar, variant)));
+            found.add(new Named(name, resolve(name, names)));
         }
         return found;
+    }
+
+    /** Resolves one of the {@code names}. */
+    private StateMachineProvider resolve(String name, List<String> names) throws ConfigException, IOException {
+        InstanceProfile instance = instances().stream()
+                .filter(each -> each.name().equals(name) || each.label().equals(name))
+                .findFirst()
+                .orElse(null);
+        if (name.endsWith(".jar")) {
+            return open(PathText.onCommandLine(name), instance == null ? "" : instance.variant());
+        }
+        if (instance != null && instance.jar() != null) {
+            return open(instance.jar(), instance.variant());
+        }
+        String variant = instance == null ? name : instance.variant();
+        StateMachineProvider stored = storedForData(variant);
+        return stored != null ? stored : onClassPath(variant, names);
     }
 
     /**
@@ -71,7 +80,9 @@ record ReplayVariants(
                 if (Builds.executes(found.get(0).provider(), data.specificationVersion())) {
                     return found;
                 }
-                first = first.isEmpty() && !instance.isShadow() ? found : first;
+                if (first.isEmpty() && !instance.isShadow()) {
+                    first = found;
+                }
             }
         }
         return first;

@@ -137,14 +137,14 @@ public final class RecoverCommand extends DsfmCommand {
 
     private static Exception nothingLeft(List<Unusable> unusable) {
         Unusable first = unusable.get(0);
-        return unusable.size() == 1 && first.why() instanceof DamagedDataException damaged
-                ? damaged
-                : new CommandException(
-                        first.why() instanceof DamagedDataException ? ExitCode.DAMAGED_DATA : ExitCode.FAILED,
-                        unusable.stream()
-                                .map(each -> "no usable data: directory=" + each.directory() + ", " + each.why())
-                                .collect(Collectors.joining("\n")),
-                        first.why());
+        if (unusable.size() == 1 && first.why() instanceof DamagedDataException damaged) {
+            return damaged;
+        }
+        ExitCode code = first.why() instanceof DamagedDataException ? ExitCode.DAMAGED_DATA : ExitCode.FAILED;
+        String reasons = unusable.stream()
+                .map(each -> "no usable data: directory=" + each.directory() + ", " + each.why())
+                .collect(Collectors.joining("\n"));
+        return new CommandException(code, reasons, first.why());
     }
 
     private Set<Path> directories() throws Exception {

@@ -82,13 +82,19 @@ public final class RestoreCommand extends DsfmCommand {
     }
 
     private InputStream open() throws IOException, ConfigException {
-        InputStream stream = file.equals(STANDARD_INPUT)
-                ? program().input()
-                : Archive.isArchive(file)
-                        ? Archive.openWithRetries(file).backup(until, until)
-                        : Files.newInputStream(PathText.onCommandLine(file));
+        InputStream stream = openSource();
         ByteProgress progress = new ByteProgress(err(), "read", System::nanoTime);
         return new BufferedInputStream(progress.of(stream), BUFFER_BYTES);
+    }
+
+    private InputStream openSource() throws IOException, ConfigException {
+        if (file.equals(STANDARD_INPUT)) {
+            return program().input();
+        }
+        if (Archive.isArchive(file)) {
+            return Archive.openWithRetries(file).backup(until, until);
+        }
+        return Files.newInputStream(PathText.onCommandLine(file));
     }
 
     private void report(NodeConfig config, Restored restored) {

@@ -71,7 +71,7 @@ final class FixedMachine implements AutoCloseable {
             byte[] encoded = run(call);
             return Execution.of(encoded, tap.stop(), rows::isCompared);
         };
-        return new IdMatcher(call.original(), unused, attempt, rows, format).match();
+        return new IdMatcher(call.original(), unused, attempt, rows::text, format).match();
     }
 
     /** Rolls back a service's last call. */

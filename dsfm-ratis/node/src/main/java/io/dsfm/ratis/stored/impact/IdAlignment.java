@@ -34,7 +34,9 @@ final class IdAlignment {
     /** The places of an id, and the other values of the effects that contain it. */
     private record Usage(long id, Set<String> places, Set<String> traits) {}
 
+    /** The ids of each side that are not paired yet, in the order in which they were taken. */
     private final Map<Long, Usage> markers;
+
     private final Map<Long, Usage> originals;
     private final Map<Long, Long> pairs = new HashMap<>();
     private boolean isUncertain;
@@ -58,7 +60,9 @@ final class IdAlignment {
         int exactPairs = pairs.size();
         pairByUniqueTraits();
         pairInOrder(Usage::places);
-        isUncertain |= pairs.size() > exactPairs || (!markers.isEmpty() && !originals.isEmpty());
+        boolean hasGuessed = pairs.size() > exactPairs;
+        boolean haveBothIdsLeft = !markers.isEmpty() && !originals.isEmpty();
+        isUncertain |= hasGuessed || haveBothIdsLeft;
     }
 
     /** Returns the original id for each marker that has one. */
@@ -122,6 +126,7 @@ final class IdAlignment {
         Map<Set<String>, Queue<Usage>> candidates = group(originals.values(), likeness);
         group(markers.values(), likeness).forEach((key, own) -> {
             Queue<Usage> others = candidates.getOrDefault(key, new ArrayDeque<>());
+            // If a group of alike ids has another size now, nothing says which of them was added or dropped.
             isUncertain |= !others.isEmpty() && others.size() != own.size();
             while (!own.isEmpty() && !others.isEmpty()) {
                 pair(own.remove().id, others.remove().id);

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.stored.impact;
 
-import io.dsfm.ratis.stored.tables.LiveRows;
 import io.dsfm.ratis.stored.tables.RowKey;
 import io.dsfm.ratis.stored.tables.TakenIds;
 import io.dsfm.statemachine.TextFormat;
@@ -13,7 +12,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -44,7 +45,7 @@ final class IdMatcher {
     private final Execution original;
     private final UnusedIds unused;
     private final Function<IdPlan, Execution> attempt;
-    private final LiveRows rows;
+    private final BiFunction<RowKey, byte[], String> rowText;
     private final TextFormat format;
     private IdPlan plan;
     private Execution execution;
@@ -60,18 +61,18 @@ final class IdMatcher {
      * Creates a matcher.
      *
      * @param attempt rolls back the last attempt, and executes the call
-     * @param rows of the fixed build, whose schema is used for both sides
+     * @param rowText returns a key and its row as JSON. The fixed build's schema is used for both sides
      */
     IdMatcher(
             Execution original,
             UnusedIds unused,
             Function<IdPlan, Execution> attempt,
-            LiveRows rows,
+            BiFunction<RowKey, byte[], String> rowText,
             TextFormat format) {
         this.original = original;
         this.unused = unused;
         this.attempt = attempt;
-        this.rows = rows;
+        this.rowText = rowText;
         this.format = format;
     }
 
@@ -110,6 +111,7 @@ final class IdMatcher {
                 .anyMatch(counter -> execution.hasExtraIds(counter) && !unused.isEmpty(counter));
     }
 
+    /** Executes the call with markers, to learn which places of its effects hold ids. */
     private void mark() {
         IdPlan markers = IdPlan.markers(execution.ids());
         marked = attempt.apply(markers);
@@ -119,6 +121,7 @@ final class IdMatcher {
         }
     }
 
+    /** Replaces the plan's ids of these counters, of which the call takes another number than the original. */
     private void align(int[] counters) {
         if (counters.length == 0) {
             return;
@@ -147,9 +150,19 @@ final class IdMatcher {
     private void search(int counter, IdPlan inOrder) {
         int count = execution.ids().get(counter).kept();
         long[] ids = inOrder.counters().get(counter);
-        plan.fitted(counter, ids, count, trial -> attempt.apply(trial).distance(original))
-                .filter(fitted -> attempt.apply(fitted).distance(original) < execution.distance(original))
-                .ifPresent(this::use);
+        Optional<IdPlan> fitted = plan.fitted(counter, ids, count, this::distanceWith);
+        if (fitted.isEmpty()) {
+            return;
+        }
+        int distance = distanceWith(fitted.get());
+        if (distance < execution.distance(original)) {
+            use(fitted.get());
+        }
+    }
+
+    /** Executes the call with a plan, and measures how unlike the original that is. */
+    private int distanceWith(IdPlan trial) {
+        return attempt.apply(trial).distance(original);
     }
 
     /** The id of another customer's rejected hold is unused too, but the original call did not work with that hold. */
@@ -167,6 +180,7 @@ final class IdMatcher {
             isGuess |= alignment.isUncertain() && candidates.size() > 1;
         }
         Execution reused = attempt.apply(trial);
+        // Creating a row that the original call only read does not lower the distance, but shows that the id is right.
         boolean createsWhatWasRead =
                 reused.hasOutputOf(original) && !Collections.disjoint(reused.rowsUnlike(execution), read.keySet());
         if (createsWhatWasRead || reused.distance(original) < execution.distance(original)) {
@@ -193,7 +207,7 @@ final class IdMatcher {
         side.changes().forEach((row, change) -> values.put(row, change.after()));
         values.forEach((row, value) -> {
             if (value != null) {
-                effects.addAll(parse("row " + row.table(), () -> rows.text(row, value)));
+                effects.addAll(parse("row " + row.table(), () -> rowText.apply(row, value)));
             }
         });
         Given output = side.parts();

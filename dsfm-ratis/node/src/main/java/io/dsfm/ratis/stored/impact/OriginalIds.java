@@ -41,6 +41,7 @@ final class OriginalIds {
     /** Removes and returns the ids of the group's first migration, from an index on, that a change of version stands for. */
     List<TakenIds> takeMigration(long fromIndex, int fromVersion, int toVersion) {
         for (Migration each : migrations) {
+            // The fixed build may skip versions, or return to an earlier one.
             boolean isCovered = each.version == toVersion || (each.version > fromVersion && each.version < toVersion);
             if (each.index >= fromIndex && isCovered) {
                 migrations.remove(each);

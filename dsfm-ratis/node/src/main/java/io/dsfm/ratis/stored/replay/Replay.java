@@ -187,9 +187,8 @@ public final class Replay {
                 continue;
             }
             var answer = Objects.requireNonNull(step.outcome().response());
-            boolean isPastEnd =
-                    answer.sequence() > range.to() || difference != null && answer.sequence() >= difference.sequence();
-            if (isPastEnd) {
+            boolean isPastDifference = difference != null && answer.sequence() >= difference.sequence();
+            if (answer.sequence() > range.to() || isPastDifference) {
                 return;
             }
             last = new DigestPoint(answer.sequence(), answer.index(), answer.timestampNanos(), step.digest());

@@ -29,6 +29,7 @@ public record ReplayRange(long from, long to, long every) {
     }
 
     boolean isReported(long sequence) {
-        return sequence == to || sequence >= from && sequence <= to && sequence % every == 0;
+        boolean isInRange = sequence >= from && sequence <= to;
+        return sequence == to || (isInRange && sequence % every == 0);
     }
 }

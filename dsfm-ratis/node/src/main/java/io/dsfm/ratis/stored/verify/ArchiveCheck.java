@@ -103,7 +103,8 @@ public final class ArchiveCheck {
             int before = damage.size();
             Span span = new Span(snapshots.get(i), i + 1 < snapshots.size() ? snapshots.get(i + 1) : null);
             span.check(previous);
-            if (damage.size() > before && !archive.snapshots().contains(span.snapshot)) {
+            boolean hasNewDamage = damage.size() > before;
+            if (hasNewDamage && !archive.snapshots().contains(span.snapshot)) {
                 // This part has expired meanwhile, and so has all before it.
                 damage.subList(known, damage.size()).clear();
                 ranges.clear();
@@ -115,10 +116,18 @@ public final class ArchiveCheck {
                 continue;
             }
             if (span.isRestorable) {
-                boolean isJoined = previous != null && previous.reachesNext();
-                ranges.add(isJoined ? ranges.remove(ranges.size() - 1).then(span.range()) : span.range());
+                addRange(span.range(), previous != null && previous.reachesNext());
             }
             previous = span;
+        }
+    }
+
+    private void addRange(RestorableRange range, boolean continuesLast) {
+        if (continuesLast) {
+            int last = ranges.size() - 1;
+            ranges.set(last, ranges.get(last).then(range));
+        } else {
+            ranges.add(range);
         }
     }
 
@@ -141,7 +150,9 @@ public final class ArchiveCheck {
         /** Whether the intact log leads up to the snapshot. */
         private boolean followsLog;
 
+        /** Whether the log has activated a deployed jar that the archive lacks. A replay ends there. */
         private boolean lacksJar;
+        /** As in {@link RestorableRange}. */
         private boolean isUnlinked;
         /** The log's entry with which the next snapshot should end. */
         private @Nullable EntryMark atNext;
@@ -162,9 +173,11 @@ public final class ArchiveCheck {
             if (start != null) {
                 last = start.last();
                 jars = start.jars();
-                isRestorable = continues(previous, start)
-                        && read(() -> hasBuild(start.needed(), snapshot.index()))
-                                .orElse(false);
+                boolean isOfSameHistory = checkSameHistory(previous, start);
+                if (isOfSameHistory) {
+                    isRestorable = read(() -> hasBuild(start.needed(), snapshot.index()))
+                            .orElse(false);
+                }
             }
             checkLog();
             if (builds != null && isRestorable && replayableIndex > 0) {
@@ -180,7 +193,8 @@ public final class ArchiveCheck {
             }
         }
 
-        private boolean continues(@Nullable Span previous, SnapshotStart start) {
+        /** Returns false, and notes the damage, if the log leads up to the snapshot but contradicts it. */
+        private boolean checkSameHistory(@Nullable Span previous, SnapshotStart start) {
             if (previous == null || !followsLog) {
                 return true;
             }
@@ -221,8 +235,12 @@ public final class ArchiveCheck {
             try (ChunkReader reader = new ChunkReader(archive, identity, chunks)) {
                 for (LogChunk chunk : chunks) {
                     ChunkContent content = read(reader::next).orElse(null);
-                    isBroken |= content == null || chunk.afterIndex() > last.index();
-                    isBroken = isBroken || !ArchiveCheck.this.check(() -> follow(content));
+                    if (content == null || chunk.afterIndex() > last.index()) {
+                        isBroken = true;
+                    } else if (!isBroken) {
+                        boolean isFollowed = ArchiveCheck.this.check(() -> follow(content));
+                        isBroken = !isFollowed;
+                    }
                 }
             }
             // An older archiver may have put the next snapshot ahead of the log.
@@ -236,9 +254,12 @@ public final class ArchiveCheck {
 
         private void follow(ChunkContent content) throws IOException, RestoreException {
             List<BackupEntry> entries = content.after(last);
-            isUnlinked |= content.link() == EntryMark.UNKNOWN
-                    && content.chunk().afterIndex() == last.index()
-                    && (followsLog || !usable.isEmpty());
+            boolean hasPredecessor = followsLog || !usable.isEmpty();
+            // A chunk that overlaps its predecessor is tied to it by their common entries.
+            boolean isAdjacent = content.chunk().afterIndex() == last.index();
+            if (hasPredecessor && isAdjacent && content.link() == EntryMark.UNKNOWN) {
+                isUnlinked = true;
+            }
             usable.add(content.chunk());
             for (BackupEntry entry : entries) {
                 if (entry.index() == endIndex) {
@@ -324,6 +345,7 @@ public final class ArchiveCheck {
         T run() throws IOException, RestoreException;
     }
 
+    /** Returns false, and notes the damage, if an object is damaged or missing. */
     private boolean check(Check check) throws IOException, RestoreException {
         return read(() -> {
                     check.run();

@@ -31,12 +31,13 @@ public record RestorableRange(ArchivedSnapshot start, Instant end, Set<Integer> 
     public String toString() {
         boolean hasLog = !end.isBefore(Instant.ofEpochSecond(0, start.timestampNanos()));
         String versions = ownVersions.stream().sorted().map(String::valueOf).collect(Collectors.joining(" and "));
-        return (hasLog ? "from " + start + " to " + end : "only " + start)
-                + (versions.isEmpty()
-                        ? ""
-                        : "; you must supply a build of version " + versions + ", which is not archived")
-                + (isUnlinked
-                        ? "; an older DSFM wrote part of it, so only --replay proves that it is one history"
-                        : "");
+        StringBuilder text = new StringBuilder(hasLog ? "from " + start + " to " + end : "only " + start);
+        if (!versions.isEmpty()) {
+            text.append("; you must supply a build of version " + versions + ", which is not archived");
+        }
+        if (isUnlinked) {
+            text.append("; an older DSFM wrote part of it, so only --replay proves that it is one history");
+        }
+        return text.toString();
     }
 }
