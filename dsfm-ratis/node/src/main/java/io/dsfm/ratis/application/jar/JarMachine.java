@@ -1,5 +1,6 @@
 package io.dsfm.ratis.application.jar;
 
+import io.dsfm.ratis.application.jar.older.OlderServices;
 import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.application.jar;
+package io.dsfm.ratis.application.jar.older;
 
 import io.dsfm.statemachine.StateMachine;
 import java.lang.reflect.Method;
@@ -9,21 +9,21 @@ import java.util.Arrays;
  * Supplies {@link StateMachine#onHistoryLost} for a jar whose dsfm-service predates it, with the same effect on the rows.
  * Those versions no longer change, so their private methods can be relied on.
  */
-final class OlderServices {
+public final class OlderServices {
 
     private OlderServices() {}
 
-    static boolean includes(StateMachine machine) {
+    public static boolean includes(StateMachine machine) {
         return machine.getClass().getName().endsWith(".service.runtime.ServiceMachine") && !overrides(machine);
     }
 
-    static boolean overrides(StateMachine machine) {
+    public static boolean overrides(StateMachine machine) {
         return Arrays.stream(machine.getClass().getMethods())
                 .anyMatch(each ->
                         each.getName().equals("onHistoryLost") && each.getDeclaringClass() != StateMachine.class);
     }
 
-    static void raiseIds(StateMachine machine, long idFloor) {
+    public static void raiseIds(StateMachine machine, long idFloor) {
         byte[] floor = ByteBuffer.allocate(Long.BYTES)
                 .putLong(idFloor ^ Long.MIN_VALUE)
                 .array();
