@@ -113,9 +113,10 @@ final class ArchitectureTest {
             .transitivelyDependOnClassesThat(resideOutsideOfPackages(
                     "java..",
                     RATIS + "application.host",
-                    RATIS + "application.jar",
+                    RATIS + "application.jar..",
                     RATIS + "core",
                     "io.dsfm.statemachine",
+                    "io.dsfm.statemachine.internal",
                     "org.agrona..",
                     "org.jspecify..",
                     "",
