@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * An instance of a deterministic application: it executes inputs, answers queries, and saves and restores its state.
@@ -159,6 +160,14 @@ public interface StateMachine {
     /** Internal: lets a node read the tables of a service. Any other state machine returns no bytes. */
     default byte[] readTables(ByteBuffer request) {
         return new byte[0];
+    }
+
+    /**
+     * Internal: returns this machine's implementation of an interface in {@code io.dsfm.statemachine.internal}. The
+     * signature names no such interface, so that a machine with this method also loads on a node that lacks them.
+     */
+    default <T> Optional<T> internalCapability(Class<T> type) {
+        return Optional.empty();
     }
 
     /**

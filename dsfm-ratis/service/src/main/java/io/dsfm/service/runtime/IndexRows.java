@@ -25,6 +25,7 @@ final class IndexRows {
     private static final int STEP_BYTES = 1 << 20;
     private static final int FAILURE_COST_ROWS = 16;
     private static final byte[] STATUS_KEY = {1}; // the format
+    private static final int STATUS_VERSION_OFFSET = 1; // after the phase
     private static final byte[] EMPTY = {};
 
     private static final byte CLEARING = 0;
@@ -52,6 +53,13 @@ final class IndexRows {
         this.entries = rows.table(name);
         this.statusTable = rows.table(STATUS_PREFIX + name);
         this.unindexed = rows.table("$unindexed:" + name);
+    }
+
+    /** Returns a copy of a status row, in which another version maintains the index. */
+    static byte[] withVersion(byte[] status, int version) {
+        return ByteBuffer.wrap(status.clone())
+                .putInt(STATUS_VERSION_OFFSET, version)
+                .array();
     }
 
     boolean isFilled() {

@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -134,6 +135,11 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     }
 
     @Override
+    public <T> Optional<T> internalCapability(Class<T> type) {
+        return MachineTables.find(this, type);
+    }
+
+    @Override
     public long digest() {
         return rows().digest();
     }
@@ -194,10 +200,14 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
 
     @Override
     public Object state() {
+        return sharedState().export();
+    }
+
+    SharedState sharedState() {
         Rows rows = rows();
         Map<String, Long> sizesBytes = rows.rowCounts();
         sizesBytes.replaceAll((name, count) -> rows.table(name).sizeBytes);
-        return new SharedState(engine, summary(), () -> StoreBridge.export(rows.giveAway()), sizesBytes).export();
+        return new SharedState(engine, summary(), () -> StoreBridge.export(rows.giveAway()), sizesBytes);
     }
 
     @Override

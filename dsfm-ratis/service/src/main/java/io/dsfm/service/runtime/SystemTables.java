@@ -21,8 +21,10 @@ final class SystemTables {
     /** A timer that is due. */
     record Timer(Handler handler, byte[] message) {}
 
-    private static final String TIMER_PREFIX = "$timer:";
-    private static final byte[] ID_KEY = {0};
+    static final String IDS_TABLE = "$ids";
+    static final String TIMER_PREFIX = "$timer:";
+    static final byte[] ID_KEY = {0};
+
     private static final byte[] TIMER_ID_KEY = {1};
 
     private final Rows rows;
@@ -33,7 +35,7 @@ final class SystemTables {
     /** Takes the timer handlers by the full name of their message. */
     SystemTables(Rows rows, Map<String, Handler> handlers) {
         this.rows = rows;
-        this.ids = rows.table("$ids");
+        this.ids = rows.table(IDS_TABLE);
         this.handlers = handlers;
         handlers.keySet().forEach(type -> timers.put(type, rows.table(TIMER_PREFIX + type)));
     }
@@ -100,10 +102,14 @@ final class SystemTables {
     }
 
     private long last(byte[] key) {
-        byte[] last = rows.get(ids, key);
-        return last == null ? 0 : Keys.LONG.decode(last);
+        return decodeCounter(rows.get(ids, key));
     }
 
+    static long decodeCounter(byte @Nullable [] row) {
+        return row == null ? 0 : Keys.LONG.decode(row);
+    }
+
+    /** {@code dsfm impact} chooses ids by answering the read, so it must directly precede the write. */
     private long increment(byte[] key) {
         long next = last(key) + 1;
         rows.put(ids, key, Keys.LONG.encode(next));

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -29,7 +30,7 @@ public final class Catalog {
     private static final int FORMAT = 1;
 
     /** A table's key and row types, or a method's request and reply types. */
-    record Signature(String from, String to) {
+    public record Signature(String from, String to) {
         static Signature of(MethodDescriptor method) {
             return new Signature(
                     method.getInputType().getFullName(), method.getOutputType().getFullName());
@@ -68,6 +69,11 @@ public final class Catalog {
             throw new IOException("incompatible schema: " + String.join("; ", problems));
         }
         return catalog;
+    }
+
+    /** Returns the key and row types of each table and index. */
+    public SortedMap<String, Signature> tables() {
+        return Collections.unmodifiableSortedMap(tables);
     }
 
     /** Forgets a table whose rows are gone. Its row type stays, because a handler may have emitted rows as events. */

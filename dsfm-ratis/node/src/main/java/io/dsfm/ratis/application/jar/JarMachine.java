@@ -7,11 +7,13 @@ import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.Transferable;
+import io.dsfm.statemachine.internal.ServiceTables;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,11 +49,18 @@ public class JarMachine implements StateMachine, AutoCloseable {
         return any instanceof Transferable own ? own : null;
     }
 
+    /** Returns the tables of any machine in this JVM, whichever dsfm-service it has, or null if it is not a service. */
+    public static @Nullable ServiceTables tables(StateMachine any) {
+        return any.internalCapability(ServiceTables.class).orElseGet(() -> OlderServices.tables(transferable(any)));
+    }
+
     /** Whether {@link #onHistoryLost} has an effect on any machine, wrapped or not. */
     public static boolean handlesLostHistory(StateMachine any) {
-        return any instanceof JarMachine wrapper
-                ? OlderServices.overrides(wrapper.machine) || OlderServices.includes(wrapper.machine)
-                : OlderServices.overrides(any);
+        if (any instanceof JarMachine wrapper) {
+            return OlderServices.overridesOnHistoryLost(wrapper.machine)
+                    || OlderServices.lacksOnHistoryLost(wrapper.machine);
+        }
+        return OlderServices.overridesOnHistoryLost(any);
     }
 
     @Override
@@ -90,6 +99,11 @@ public class JarMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
+    public <T> Optional<T> internalCapability(Class<T> type) {
+        return contextLoader.call(() -> machine.internalCapability(type)).map(own -> contextLoader.wrap(type, own));
+    }
+
+    @Override
     public byte[] query(ByteBuffer query) {
         return query("", query);
     }
@@ -121,7 +135,7 @@ public class JarMachine implements StateMachine, AutoCloseable {
 
     @Override
     public void onHistoryLost(long idFloor) {
-        if (OlderServices.includes(machine)) {
+        if (OlderServices.lacksOnHistoryLost(machine)) {
             contextLoader.run(() -> OlderServices.raiseIds(machine, idFloor));
         } else {
             contextLoader.run(() -> machine.onHistoryLost(idFloor));

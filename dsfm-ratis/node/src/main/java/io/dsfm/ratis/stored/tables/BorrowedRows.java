@@ -3,15 +3,14 @@ package io.dsfm.ratis.stored.tables;
 import io.dsfm.ratis.application.jar.JarMachine;
 import io.dsfm.ratis.stored.tables.StoreTap.Change;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.internal.RowStore;
+import io.dsfm.statemachine.internal.TableLayout;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the thread of both machines.
  */
 public final class BorrowedRows implements AutoCloseable {
-    private static final String INDEX_STATUS_PREFIX = "$index:";
-    private static final int INDEX_VERSION_OFFSET = 1;
-
     private final LiveRows owner;
     private final Map<RowKey, Change> lastCall;
 
@@ -45,27 +41,10 @@ public final class BorrowedRows implements AutoCloseable {
         lastCall.forEach((row, change) ->
                 rowCounts.merge(row.table(), count(change.before()) - count(change.after()), Long::sum));
         rowCounts.values().removeIf(count -> count == 0);
-        StoreTap tap = new StoreTap(storeFor(version));
-        List<Object> state = new ArrayList<>(LiveRows.state(borrower).subList(0, LiveRows.STORE + 1));
-        state.set(LiveRows.ROW_COUNTS, rowCounts);
-        state.set(LiveRows.STORE, (Supplier<?>) () -> tap);
-        JarMachine.transferable(borrower).takeOver(version, state);
+        StoreTap tap = new StoreTap(new Loan(owner.tap().untapped(), owner.layout(), version), owner.layout());
+        Objects.requireNonNull(JarMachine.tables(borrower), "the borrower is not a service")
+                .borrow(version, tap, rowCounts);
         return tap;
-    }
-
-    /** The borrower cannot close the store. It also gets the owner's indexes, which name the version that may use them. */
-    private Function<Object[], Object> storeFor(int version) {
-        return call -> {
-            Object result = call[0].equals("close") ? null : owner.tap().store.apply(call);
-            if (call[0].equals("get")
-                    && ((String) call[1]).startsWith(INDEX_STATUS_PREFIX)
-                    && result instanceof byte[] status) {
-                return ByteBuffer.wrap(status.clone())
-                        .putInt(INDEX_VERSION_OFFSET, version)
-                        .array();
-            }
-            return result;
-        };
     }
 
     private static long count(byte @Nullable [] row) {
@@ -73,11 +52,41 @@ public final class BorrowedRows implements AutoCloseable {
     }
 
     private void put(RowKey row, byte @Nullable [] value) {
-        Object unused = owner.tap().store.apply(new Object[] {"put", row.table(), row.bytes(), value});
+        owner.tap().untapped().put(row.table(), row.bytes(), value);
     }
 
     @Override
     public void close() {
         lastCall.forEach((row, change) -> put(row, change.after()));
+    }
+
+    /** The owner's store as the borrower sees it. The borrower may use the owner's indexes, whatever its version. */
+    private record Loan(RowStore store, TableLayout layout, int version) implements RowStore {
+
+        @Override
+        public byte @Nullable [] get(String table, byte[] key) {
+            byte[] row = store.get(table, key);
+            return row == null ? null : layout.asWrittenBy(version, table, row);
+        }
+
+        @Override
+        public byte @Nullable [] put(String table, byte[] key, byte @Nullable [] value) {
+            return store.put(table, key, value);
+        }
+
+        @Override
+        public List<Row> scan(String table, byte[] from, byte @Nullable [] end, boolean isDescending, int rowsMax) {
+            return store.scan(table, from, end, isDescending, rowsMax);
+        }
+
+        @Override
+        public RowStore freeze() {
+            return store.freeze();
+        }
+
+        @Override
+        public void close() {
+            // The owner still uses the store.
+        }
     }
 }

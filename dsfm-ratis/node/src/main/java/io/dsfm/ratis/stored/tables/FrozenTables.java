@@ -2,13 +2,14 @@ package io.dsfm.ratis.stored.tables;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
+import io.dsfm.ratis.application.jar.older.FormatOneLayout;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.network.api.TableFormat;
 import io.dsfm.ratis.proto.TableInfo;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.proto.TableRow;
-import java.io.DataInputStream;
+import io.dsfm.statemachine.internal.TableLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,19 +17,25 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Answers requests from one state of a service.
+ * Answers requests from one state of a service. The service keeps the messages of timers in one table for each type, and
+ * the replica keeps their deadlines. This class joins the two as the table {@link TableFormat#TIMERS}.
  *
  * @param origin the state's sequence, chain digest and schema
- * @param timers the result of {@link #timers(Replica, TableRequest)} in that state
+ * @param timers the result of {@link #timers(Replica, TableRequest)} in that state: a deadline and an id for each timer
  */
 public record FrozenTables(TablePage origin, long[] timers, RowSource rows) {
     static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
 
-    /** The service keeps the messages of timers in one table for each type, and the replica keeps their deadlines. */
-    public static final String TIMER_PREFIX = "$timer:";
+    /** The rows may come from a snapshot without its jar, or from another process, so there is no service to ask. */
+    private static final FormatOneLayout LAYOUT = new FormatOneLayout();
 
+    private static final String TYPE_URL_PREFIX = "type.googleapis.com/";
+    private static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[1]);
+    private static final int LONGS_PER_TIMER = 2;
     private static final int TIMER_KEY_BYTES = 2 * Long.BYTES;
     private static final int PAGE_ROWS_MAX = 2_000;
     private static final int PAGE_BYTES_MAX = 256 << 10;
@@ -44,7 +51,14 @@ public record FrozenTables(TablePage origin, long[] timers, RowSource rows) {
     public static long[] timers(Replica replica, TableRequest request) {
         ByteBuffer from = ByteBuffer.wrap(Arrays.copyOf(request.getFrom().toByteArray(), TIMER_KEY_BYTES));
         int count = request.getTable().equals(TableFormat.TIMERS) ? limit(request) + 1 : 0;
-        return replica.timers(from.getLong() ^ Long.MIN_VALUE, from.getLong() ^ Long.MIN_VALUE, count);
+        long fromDeadline = flipSign(from.getLong());
+        long fromId = flipSign(from.getLong());
+        return replica.timers(fromDeadline, fromId, count);
+    }
+
+    /** Converts a number to or from its form in a key, whose bytes sort as the numbers do. */
+    private static long flipSign(long value) {
+        return value ^ Long.MIN_VALUE;
     }
 
     private static int limit(TableRequest request) {
@@ -66,7 +80,8 @@ public record FrozenTables(TablePage origin, long[] timers, RowSource rows) {
         long sizeBytes = 0;
         while (true) {
             int count = page.getRowsCount();
-            List<TableRow> found = isTimers ? timer(count) : rows.scan(table, from, limit(request) + 1 - count);
+            int wanted = limit(request) + 1 - count; // the extra row has the key of the next page
+            List<TableRow> found = isTimers ? timer(count) : rows.scan(table, from, wanted);
             for (TableRow row : found) {
                 if (!row.getKey().startsWith(request.getPrefix())) {
                     return page.build();
@@ -80,64 +95,74 @@ public record FrozenTables(TablePage origin, long[] timers, RowSource rows) {
             if (found.isEmpty()) {
                 return page.build();
             }
-            from = found.get(found.size() - 1).getKey().concat(ByteString.copyFrom(new byte[1]));
+            from = found.get(found.size() - 1).getKey().concat(ZERO_BYTE); // the lowest key above it
         }
     }
 
-    /** The catalog starts with its format, the names of the tables, and their types. */
-    static List<TableInfo.Builder> declared(ByteString catalog) throws IOException {
-        DataInputStream in = new DataInputStream(catalog.substring(1).newInput());
-        List<TableInfo.Builder> all = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            all.add(TableInfo.newBuilder().setName(in.readUTF()));
-        }
-        for (TableInfo.Builder table : all) {
-            table.setKeyType(in.readUTF()).setRowType(in.readUTF());
-        }
-        return all;
+    static TableInfo describe(TableLayout.Table table) {
+        return TableInfo.newBuilder()
+                .setName(table.name())
+                .setKeyType(table.keyType())
+                .setRowType(table.rowType())
+                .build();
     }
 
     private List<TableInfo> tables() throws IOException {
         TablePage summary = rows.summary();
-        List<TableInfo.Builder> all = declared(summary.getCatalog());
-        for (TableInfo.Builder table : all) {
+        List<TableInfo> all = new ArrayList<>();
+        for (TableLayout.Table declared :
+                LAYOUT.declaredTables(summary.getCatalog().toByteArray())) {
+            TableInfo.Builder table = describe(declared).toBuilder();
             summary.getTablesList().stream()
-                    .filter(size -> size.getName().equals(table.getName()))
+                    .filter(size -> size.getName().equals(declared.name()))
                     .forEach(table::mergeFrom);
-            table.setIncomplete(table.getRowType().equals("dsfm.IndexEntry") && !isComplete(table.getName()));
+            if (declared.isIndex()) {
+                table.setIncomplete(!LAYOUT.isIndexComplete(declared.name(), origin.getVersion(), this::firstValue));
+            }
+            all.add(table.build());
         }
-        return all.stream().map(TableInfo.Builder::build).toList();
+        return all;
     }
 
-    /** The service's class {@code IndexRows} defines the status: a phase, from 2 on if filled, and a version. */
-    private boolean isComplete(String index) throws IOException {
-        return rows.scan("$unindexed:" + index, ByteString.EMPTY, 1).isEmpty()
-                && rows.scan("$index:" + index, ByteString.EMPTY, 1).stream()
-                        .map(row -> row.getValue().asReadOnlyByteBuffer())
-                        .anyMatch(status -> status.get() >= 2 && status.getInt() == origin.getVersion());
+    private byte @Nullable [] firstValue(String table) throws IOException {
+        List<TableRow> first = rows.scan(table, ByteString.EMPTY, 1);
+        return first.isEmpty() ? null : first.get(0).getValue().toByteArray();
     }
 
+    /** Returns the row of one of the {@link #timers()}, counted from 0, or no row after the last. */
     private List<TableRow> timer(int number) throws IOException {
-        if (2 * number == timers.length) {
+        int offset = LONGS_PER_TIMER * number;
+        if (offset == timers.length) {
             return List.of();
         }
-        ByteString key = ByteString.copyFrom(ByteBuffer.allocate(TIMER_KEY_BYTES)
-                .putLong(timers[2 * number] ^ Long.MIN_VALUE)
-                .putLong(timers[2 * number + 1] ^ Long.MIN_VALUE)
-                .array());
-        ByteString id = key.substring(Long.BYTES);
-        Any.Builder message = Any.newBuilder();
+        long deadline = timers[offset];
+        long id = timers[offset + 1];
+        byte[] key = ByteBuffer.allocate(TIMER_KEY_BYTES)
+                .putLong(flipSign(deadline))
+                .putLong(flipSign(id))
+                .array();
+        return List.of(TableRow.newBuilder()
+                .setKey(ByteString.copyFrom(key))
+                .setValue(timerMessage(id).toByteString())
+                .build());
+    }
+
+    /** Looks for a timer's message in the table of each type. */
+    private Any timerMessage(long id) throws IOException {
+        ByteString key = ByteString.copyFrom(LAYOUT.timerKey(id));
         for (TableInfo table : rows.summary().getTablesList()) {
-            String name = table.getName();
-            List<TableRow> found = name.startsWith(TIMER_PREFIX) ? rows.scan(name, id, 1) : List.of();
-            if (!found.isEmpty() && found.get(0).getKey().equals(id)) {
-                message.setTypeUrl(name.replace(TIMER_PREFIX, "type.googleapis.com/"))
-                        .setValue(found.get(0).getValue());
+            Optional<TableLayout.Table> timerTable = LAYOUT.timerTable(table.getName());
+            if (timerTable.isEmpty()) {
+                continue;
+            }
+            List<TableRow> found = rows.scan(table.getName(), key, 1);
+            if (!found.isEmpty() && found.get(0).getKey().equals(key)) {
+                return Any.newBuilder()
+                        .setTypeUrl(TYPE_URL_PREFIX + timerTable.get().rowType())
+                        .setValue(found.get(0).getValue())
+                        .build();
             }
         }
-        return List.of(TableRow.newBuilder()
-                .setKey(key)
-                .setValue(message.build().toByteString())
-                .build());
+        return Any.getDefaultInstance();
     }
 }

@@ -1,21 +1,21 @@
 package io.dsfm.ratis.stored.tables;
 
-import java.nio.ByteBuffer;
+import io.dsfm.statemachine.internal.TableLayout;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one of a service's two id counters through a call, and can choose the ids. Every version of the service's class
- * {@code SystemTables} takes an id by reading a row of {@link #TABLE} and writing its successor, so the answer to the read
- * decides the id. An undo writes the row without reading it.
+ * Follows one of a service's id counters through a call, and can choose the ids. A service takes an id by reading the
+ * {@linkplain TableLayout#counterAt counter} and writing its successor, so the answer to the read decides the id. An undo
+ * writes the counter without reading it.
  */
 final class IdCounter {
-    static final String TABLE = "$ids";
-
     private static final long NONE = 0;
 
     private final @Nullable IntToLongFunction choice;
+    /** The id that the service takes if it writes the successor of its last read. */
     private long offered = NONE;
+
     private long first = NONE;
     private long highest = NONE;
     private int taken;
@@ -26,21 +26,22 @@ final class IdCounter {
         this.choice = choice;
     }
 
-    /** Returns the row that the service is to see. */
-    byte[] onRead(byte @Nullable [] stored) {
-        offered = choice == null ? decode(stored) + 1 : choice.applyAsLong(kept);
-        return ByteBuffer.allocate(Long.BYTES)
-                .putLong((offered - 1) ^ Long.MIN_VALUE)
-                .array();
+    /** Returns the last id that the service is to see in place of the stored one. */
+    long onRead(long storedLastId) {
+        offered = choice == null ? storedLastId + 1 : choice.applyAsLong(kept);
+        return offered - 1;
     }
 
-    void onWrite(byte @Nullable [] row) {
-        if (offered != NONE && decode(row) == offered) {
-            first = kept == 0 ? offered : first;
+    void onWrite(long lastId) {
+        boolean takesOfferedId = offered != NONE && lastId == offered;
+        if (takesOfferedId) {
+            if (kept == 0) {
+                first = offered;
+            }
             highest = Math.max(highest, offered);
             kept++;
             taken = Math.max(taken, kept);
-        } else if (kept > 0) { // otherwise, it is the jump after a restore, which precedes the call
+        } else if (kept > 0) { // an undo; otherwise, it is the jump after a restore, which precedes the call
             kept--;
         }
         offered = NONE;
@@ -48,10 +49,5 @@ final class IdCounter {
 
     TakenIds ids() {
         return new TakenIds(first, highest, taken, kept);
-    }
-
-    /** Returns the last id that a counter's row has given out. */
-    static long decode(byte @Nullable [] row) {
-        return row == null ? 0 : ByteBuffer.wrap(row).getLong() ^ Long.MIN_VALUE;
     }
 }

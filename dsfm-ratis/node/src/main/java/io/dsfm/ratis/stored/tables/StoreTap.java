@@ -1,20 +1,22 @@
 package io.dsfm.ratis.stored.tables;
 
+import io.dsfm.statemachine.internal.RowStore;
+import io.dsfm.statemachine.internal.TableLayout;
+import io.dsfm.statemachine.internal.TableLayout.Counter;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stands between a service and its store. From {@link #start} to {@link #stop}, it records the reads, the writes and the ids, and can
- * choose the ids.
+ * choose the ids. At all times, it notes the message of a timer that fires.
  *
  * <p>Threading: the machine's thread.
  */
-public final class StoreTap implements Function<Object[], Object> {
+public final class StoreTap implements RowStore {
 
     /** The values of a row before and after a call; null where the row does not exist. */
     public record Change(byte @Nullable [] before, byte @Nullable [] after) {}
@@ -24,72 +26,150 @@ public final class StoreTap implements Function<Object[], Object> {
         public static final Recording EMPTY = new Recording(Map.of(), Map.of(), TakenIds.NEITHER);
     }
 
-    final Function<Object[], Object> store;
-    private @Nullable Map<RowKey, Change> changes;
+    record TimerMessage(String type, byte[] bytes) {}
+
+    private enum Mode {
+        /** Between calls. */
+        IDLE,
+        /** Follows only the ids. */
+        IDS,
+        /** Follows the ids, the reads and the writes. */
+        IDS_AND_ROWS
+    }
+
+    private final RowStore store;
+    private final TableLayout layout;
+
+    private Mode mode = Mode.IDLE;
+    private Map<RowKey, Change> changes = new HashMap<>();
     private Map<RowKey, byte[]> reads = new HashMap<>();
+    /** The counter of ids, and then that of timer ids, as in a list of {@link TakenIds}. */
     private List<IdCounter> counters = List.of();
 
-    StoreTap(Function<Object[], Object> store) {
-        this.store = store;
+    private @Nullable TimerMessage firstTimerMessage;
+    private boolean isClosed;
+
+    /** Replaces an earlier tap, so that taps do not pile up as one version after another takes the store over. */
+    StoreTap(RowStore store, TableLayout layout) {
+        this.store = store instanceof StoreTap earlier ? earlier.store : store;
+        this.layout = layout;
     }
 
     /** Records a call that takes its ids from the service's own counters. */
     public void start() {
-        changes = new HashMap<>();
-        counters = List.of(new IdCounter(null), new IdCounter(null));
+        begin(Mode.IDS_AND_ROWS, List.of(new IdCounter(null), new IdCounter(null)));
     }
 
     /** Records a call, and gives it the id that each counter's function returns for the position in the call. */
     public void start(List<IntToLongFunction> choices) {
-        startWithoutChanges(choices);
-        changes = new HashMap<>();
+        begin(Mode.IDS_AND_ROWS, choices.stream().map(IdCounter::new).toList());
     }
 
     /** For a migration, which may write every row. */
     void startWithoutChanges(List<IntToLongFunction> choices) {
-        changes = null;
-        counters = choices.stream().map(IdCounter::new).toList();
+        begin(Mode.IDS, choices.stream().map(IdCounter::new).toList());
+    }
+
+    private void begin(Mode newMode, List<IdCounter> newCounters) {
+        mode = newMode;
+        counters = newCounters;
+        changes = new HashMap<>();
     }
 
     /** Returns an empty recording if none was started. */
     public Recording stop() {
-        if (counters.isEmpty()) {
+        if (mode == Mode.IDLE) {
             return Recording.EMPTY;
         }
-        Map<RowKey, Change> written = changes == null ? new HashMap<>() : changes;
-        written.values().removeIf(change -> Arrays.equals(change.before, change.after));
+        mode = Mode.IDLE;
+        changes.values().removeIf(change -> Arrays.equals(change.before, change.after));
         Recording recording = new Recording(
-                written, reads, List.of(counters.get(0).ids(), counters.get(1).ids()));
-        changes = null;
+                changes, reads, counters.stream().map(IdCounter::ids).toList());
         reads = new HashMap<>();
-        counters = List.of();
         return recording;
     }
 
+    /** The store behind this tap, for access that must not be recorded. */
+    RowStore untapped() {
+        return store;
+    }
+
+    /** Whether the service has closed this store, and so no longer uses it. */
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    void forgetTimerMessage() {
+        firstTimerMessage = null;
+    }
+
+    /** The first message of a timer that the service has read or replaced since {@link #forgetTimerMessage}. */
+    @Nullable
+    TimerMessage firstTimerMessage() {
+        return firstTimerMessage;
+    }
+
     @Override
-    public Object apply(Object[] call) {
-        Object result = store.apply(call);
-        boolean isWrite = call[0].equals("put");
-        if (counters.isEmpty() || !(isWrite || call[0].equals("get"))) {
-            return result;
+    public byte @Nullable [] get(String table, byte[] key) {
+        byte[] value = store.get(table, key);
+        noteTimerMessage(table, value);
+        if (mode == Mode.IDS_AND_ROWS && value != null) {
+            reads.putIfAbsent(new RowKey(table, key), value);
         }
-        String table = (String) call[1];
-        byte[] key = (byte[]) call[2];
-        if (isWrite && changes != null) {
+        IdCounter counter = followedCounter(table, key);
+        if (counter == null) {
+            return value;
+        }
+        return layout.encodeCounter(counter.onRead(layout.decodeCounter(value)));
+    }
+
+    @Override
+    public byte @Nullable [] put(String table, byte[] key, byte @Nullable [] value) {
+        byte[] before = store.put(table, key, value);
+        noteTimerMessage(table, before);
+        if (mode == Mode.IDS_AND_ROWS) {
             changes.merge(
                     new RowKey(table, key),
-                    new Change((byte[]) result, (byte[]) call[3]),
+                    new Change(before, value),
                     (first, last) -> new Change(first.before, last.after));
-        } else if (changes != null && result != null) {
-            reads.putIfAbsent(new RowKey(table, key), (byte[]) result);
         }
-        if (table.equals(IdCounter.TABLE)) {
-            IdCounter counter = counters.get(key[0]);
-            if (!isWrite) {
-                return counter.onRead((byte[]) result);
-            }
-            counter.onWrite((byte[]) call[3]);
+        IdCounter counter = followedCounter(table, key);
+        if (counter != null) {
+            counter.onWrite(layout.decodeCounter(value));
         }
-        return result;
+        return before;
+    }
+
+    private @Nullable IdCounter followedCounter(String table, byte[] key) {
+        if (mode == Mode.IDLE) {
+            return null;
+        }
+        return layout.counterAt(table, key)
+                .map(counter -> counters.get(counter == Counter.IDS ? 0 : 1))
+                .orElse(null);
+    }
+
+    private void noteTimerMessage(String table, byte @Nullable [] stored) {
+        if (firstTimerMessage == null && stored != null) {
+            firstTimerMessage = layout.timerTable(table)
+                    .map(timers -> new TimerMessage(timers.rowType(), stored))
+                    .orElse(null);
+        }
+    }
+
+    @Override
+    public List<Row> scan(String table, byte[] from, byte @Nullable [] end, boolean isDescending, int rowsMax) {
+        return store.scan(table, from, end, isDescending, rowsMax);
+    }
+
+    @Override
+    public RowStore freeze() {
+        return store.freeze();
+    }
+
+    @Override
+    public void close() {
+        store.close();
+        isClosed = true;
     }
 }

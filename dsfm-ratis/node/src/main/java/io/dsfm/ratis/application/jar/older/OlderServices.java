@@ -1,38 +1,46 @@
 package io.dsfm.ratis.application.jar.older;
 
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.Transferable;
+import io.dsfm.statemachine.internal.ServiceTables;
+import io.dsfm.statemachine.internal.TableLayout.Counter;
 import java.lang.reflect.Method;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Supplies {@link StateMachine#onHistoryLost} for a jar whose dsfm-service predates it, with the same effect on the rows.
- * Those versions no longer change, so their private methods can be relied on.
- */
+/** Supplies the capabilities that a service lacks because its dsfm-service predates them. */
 public final class OlderServices {
 
     private OlderServices() {}
 
-    public static boolean includes(StateMachine machine) {
-        return machine.getClass().getName().endsWith(".service.runtime.ServiceMachine") && !overrides(machine);
+    /** Returns the tables of a machine that does not offer {@link ServiceTables}, or null if it is not a service. */
+    public static @Nullable ServiceTables tables(@Nullable Transferable machine) {
+        return machine != null && OlderTables.isService(machine) ? new OlderTables(machine) : null;
     }
 
-    public static boolean overrides(StateMachine machine) {
+    /** Whether the machine is a service that needs {@link #raiseIds}. */
+    public static boolean lacksOnHistoryLost(StateMachine machine) {
+        boolean isService = machine.getClass().getName().endsWith(".service.runtime.ServiceMachine");
+        return isService && !overridesOnHistoryLost(machine);
+    }
+
+    public static boolean overridesOnHistoryLost(StateMachine machine) {
         return Arrays.stream(machine.getClass().getMethods())
                 .anyMatch(each ->
                         each.getName().equals("onHistoryLost") && each.getDeclaringClass() != StateMachine.class);
     }
 
+    /** Has the same effect on the rows as {@link StateMachine#onHistoryLost} in a current service. */
     public static void raiseIds(StateMachine machine, long idFloor) {
-        byte[] floor = ByteBuffer.allocate(Long.BYTES)
-                .putLong(idFloor ^ Long.MIN_VALUE)
-                .array();
+        byte[] floor = new FormatOneLayout().encodeCounter(idFloor);
         Object rows = call(machine, "rows");
-        Object ids = call(rows, "table", "$ids");
+        Object ids = call(rows, "table", FormatOneLayout.IDS_TABLE);
         call(rows, "begin");
-        for (byte[] counter : new byte[][] {{0}, {1}}) {
-            if (Arrays.compareUnsigned((byte[]) call(rows, "get", ids, counter), floor) < 0) { // null is lowest
-                call(rows, "put", ids, counter, floor);
+        for (Counter counter : Counter.values()) {
+            byte[] key = FormatOneLayout.counterKey(counter);
+            byte[] stored = (byte[]) call(rows, "get", ids, key);
+            if (Arrays.compareUnsigned(stored, floor) < 0) { // null is lowest
+                call(rows, "put", ids, key, floor);
             }
         }
         call(rows, "commit");
