@@ -77,10 +77,23 @@ final class OlderBudgetsIT {
         assertThat(fails(70, RAISED + " -Xmx80m", "restore b -c second.yaml")).contains("sequence=5", "more heap");
         assertThat(fails(2, "-Ddsfm.index-budget=1e8", "node -c first.yaml")).contains("found '1e8'");
 
+        assertOlderTablesAreRead();
+
         assertThat(dsfm(RAISED, "restore b -c second.yaml").finish()).contains("sequence=5");
         try (Program node = dsfm(RAISED, "node --no-warm-up -c first.yaml")) {
             assertThat(call("query GetAccount '{\"id\": 1}'")).as(node.output()).containsPattern("cents\\D+92");
         }
+    }
+
+    /**
+     * The older library has no typed interface to its tables. In the stored archive, version 2 counts each account's changes,
+     * so {@code impact} has to lend rows to version 1 to classify the differences.
+     */
+    private void assertOlderTablesAreRead() throws IOException, InterruptedException {
+        assertThat(dsfm("", "history accounts 1 --in archive --until 393").finish())
+                .contains("cents: 100000 -> 100005");
+        assertThat(dsfm("", "impact --with ledger-1.jar --in archive --from 2404").finish())
+                .contains("direct differences: inputs=3, rows=4", "consequences: inputs=0, rows=0");
     }
 
     /** Extracts dsfm-service from a jar that was built against it. */
