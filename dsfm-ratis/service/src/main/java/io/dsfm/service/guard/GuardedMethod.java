@@ -113,15 +113,19 @@ final class GuardedMethod {
             case "java/lang/Runtime.exit(I)V", "java/lang/Runtime.halt(I)V" ->
                 code.set(call, guard(call.name, "(Ljava/lang/Runtime;I)V"));
             default -> {
-                if (call.name.startsWith("parallel")
-                        && call.owner.startsWith("java/")
-                        && call.desc.matches(".*\\)Ljava/util/stream/\\w*Stream;")) {
+                if (returnsParallelStream(call)) {
                     String stream = Type.getReturnType(call.desc).getInternalName();
                     code.insert(call, new TypeInsnNode(Opcodes.CHECKCAST, stream));
                     code.insert(call, guard("sequential", "(" + OBJECT + ")" + OBJECT));
                 }
             }
         }
+    }
+
+    private static boolean returnsParallelStream(MethodInsnNode call) {
+        return call.name.startsWith("parallel")
+                && call.owner.startsWith("java/")
+                && call.desc.matches(".*\\)Ljava/util/stream/\\w*Stream;");
     }
 
     private static AbstractInsnNode after(AbstractInsnNode instruction) {

@@ -16,6 +16,9 @@ final class KeptMemory {
     /** A call that keeps less than this part of its limit is not to blame for a full heap. */
     private static final int SHARE_DIVISOR = 8;
 
+    /** Sampling ends if the call could add this multiple of what it keeps without making the heap tight. */
+    private static final int GROWTH_FACTOR = 2;
+
     private static final int SAMPLES_MAX = 200;
     private static final int QUIET_SAMPLES_MAX = 20;
     private static final long SAMPLE_NANOS = 1_000_000;
@@ -53,10 +56,12 @@ final class KeptMemory {
             peakBytes = Math.max(peakBytes, usedBytes);
             leastUsedBytes = Math.min(leastUsedBytes, usedBytes);
             long keptBytes = keptBytes(usedBytes);
-            if (isTooMuch(usedBytes) && isConfirmed(usedBytes)) {
+            if (isTooMuch(usedBytes) && confirm(usedBytes)) {
                 return describe(keptBytes, usedBytes);
             }
-            if (keptBytes <= limitBytes / SHARE_DIVISOR || usedBytes + 2 * keptBytes < TIGHT * Heap.MAX_BYTES) {
+            boolean keepsLittle = keptBytes <= limitBytes / SHARE_DIVISOR;
+            boolean hasRoomToGrow = usedBytes + GROWTH_FACTOR * keptBytes < TIGHT * Heap.MAX_BYTES;
+            if (keepsLittle || hasRoomToGrow) {
                 break;
             }
             LockSupport.parkNanos(SAMPLE_NANOS);
@@ -74,8 +79,11 @@ final class KeptMemory {
         return new Attempt.Limit("keeps too much memory", advice.toString());
     }
 
-    /** Large arrays bypass eden, so they look kept until the next collection even if they are garbage. */
-    private boolean isConfirmed(long usedBytes) {
+    /**
+     * Returns whether the memory is really kept, and may run a collection to find out. Large arrays bypass eden, so they
+     * look kept until the next collection even if they are garbage.
+     */
+    private boolean confirm(long usedBytes) {
         if (survivingBytes != Heap.UNKNOWN && isTooMuch(survivingBytes)) {
             return true;
         }
@@ -102,9 +110,12 @@ final class KeptMemory {
     private boolean isTooMuch(long usedBytes) {
         long keptBytes = keptBytes(usedBytes);
         boolean isFull = usedBytes > FULL * Heap.MAX_BYTES;
-        return isReplay
-                ? keptBytes > limitBytes && isFull
-                : keptBytes > limitBytes || (keptBytes > limitBytes / SHARE_DIVISOR && isFull);
+        boolean isOverLimit = keptBytes > limitBytes;
+        if (isReplay) { // its result may have been acknowledged, so it is stopped only to save the JVM
+            return isOverLimit && isFull;
+        }
+        boolean isToBlame = keptBytes > limitBytes / SHARE_DIVISOR;
+        return isOverLimit || (isToBlame && isFull);
     }
 
     private long keptBytes(long usedBytes) {

@@ -36,6 +36,16 @@ final class IndexRows {
     /** {@code version} maintains the index. The rows below {@code nextKey} are done, and have {@code checked} entries. */
     private record Status(byte phase, int version, long checked, byte[] nextKey) {}
 
+    /** What a check has found so far. */
+    private static final class Check {
+        long entryCount;
+        boolean isWrong;
+
+        Check(long entryCount) {
+            this.entryCount = entryCount;
+        }
+    }
+
     private final Rows rows;
     private final int version;
     private final TableSlot entries;
@@ -68,13 +78,21 @@ final class IndexRows {
 
     /** A library without indexes leaves the status alone, so the version in it tells whether writes were missed. */
     boolean isCompleteIn(int activeVersion) {
-        return status().phase >= CHECKING && status().version == activeVersion && unindexed.rowCount() == 0;
+        Status status = status();
+        boolean hasBeenFilled = status.phase == CHECKING || status.phase == FILLED;
+        return hasBeenFilled && status.version == activeVersion && unindexed.rowCount() == 0;
     }
 
     /** This version takes over from another one, or starts with no rows. */
     void onActivated(int fromVersion, TableSlot source) {
         boolean isEmpty = source.rowCount() + entries.rowCount() + unindexed.rowCount() == 0;
-        store(isEmpty ? FILLED : isCompleteIn(fromVersion) ? CHECKING : CLEARING, 0, Rows.FIRST_KEY);
+        if (isEmpty) {
+            enter(FILLED);
+        } else if (isCompleteIn(fromVersion)) {
+            enter(CHECKING);
+        } else {
+            enter(CLEARING);
+        }
     }
 
     /** Follows a write to a row, given its old and new entries. */
@@ -97,7 +115,10 @@ final class IndexRows {
 
     void step(StoredIndex<?, ?, ?> index, int rowsMax) {
         switch (status().phase) {
-            case CLEARING -> store(clear() ? FILLING : CLEARING, 0, Rows.FIRST_KEY);
+            case CLEARING -> {
+                boolean isCleared = clear();
+                enter(isCleared ? FILLING : CLEARING);
+            }
             case FILLING -> fill(index, rowsMax);
             case CHECKING -> check(index, rowsMax);
             default -> {}
@@ -106,12 +127,14 @@ final class IndexRows {
 
     /** Takes a step for an index that this version does not declare. */
     void stepToRemove() {
-        store(CLEARING, 0, Rows.FIRST_KEY);
-        if (clear()) {
+        enter(CLEARING);
+        boolean isCleared = clear();
+        if (isCleared) {
             rows.put(statusTable, STATUS_KEY, null);
         }
     }
 
+    /** Deletes one step's rows, and returns whether none are left. */
     private boolean clear() {
         TableSlot table = entries.rowCount() > 0 ? entries : unindexed;
         visit(table, Rows.FIRST_KEY, STEP_ROWS, (key, value) -> {
@@ -132,27 +155,32 @@ final class IndexRows {
                 return FAILURE_COST_ROWS;
             }
         });
-        store(next == null ? FILLED : FILLING, 0, next == null ? Rows.FIRST_KEY : next);
+        if (next == null) {
+            enter(FILLED);
+        } else {
+            store(FILLING, 0, next);
+        }
     }
 
     /** The index is right if it has the entry of every row, and no more entries than that. */
     private void check(StoredIndex<?, ?, ?> index, int rowsMax) {
-        long[] checked = {status().checked};
-        boolean[] isWrong = {false};
+        Check check = new Check(status().checked);
         byte[] next = visit(index.source(), status().nextKey, rowsMax, (key, value) -> {
             try {
                 byte[] entry = index.entry(key, value);
-                checked[0] += entry == null ? 0 : 1;
-                isWrong[0] = entry != null && rows.get(entries, entry) == null;
+                check.entryCount += entry == null ? 0 : 1;
+                check.isWrong = entry != null && rows.get(entries, entry) == null;
             } catch (RuntimeException e) {
-                isWrong[0] = true;
+                check.isWrong = true;
             }
-            return isWrong[0] ? rowsMax : 1;
+            return check.isWrong ? rowsMax : 1; // the full cost ends the step
         });
-        if (next != null && !isWrong[0]) {
-            store(CHECKING, checked[0], next);
+        if (check.isWrong) {
+            enter(CLEARING);
+        } else if (next != null) {
+            store(CHECKING, check.entryCount, next);
         } else {
-            store(isWrong[0] || checked[0] != entries.rowCount() ? CLEARING : FILLED, 0, Rows.FIRST_KEY);
+            enter(check.entryCount == entries.rowCount() ? FILLED : CLEARING);
         }
     }
 
@@ -193,6 +221,11 @@ final class IndexRows {
             cachedWriteCount = statusTable.writeCount();
         }
         return cached;
+    }
+
+    /** Begins a phase at the first row. */
+    private void enter(byte phase) {
+        store(phase, 0, Rows.FIRST_KEY);
     }
 
     private void store(byte phase, long checked, byte[] nextKey) {

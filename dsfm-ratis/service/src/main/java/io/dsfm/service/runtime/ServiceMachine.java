@@ -248,11 +248,15 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         Map<String, Long> rowCounts =
                 shared == null ? Map.of() : shared.summary().rowCounts();
         return rowCounts.entrySet().stream()
-                .filter(table -> !SystemTables.isSystem(table.getKey())
-                        && !rowCounts.containsKey(IndexRows.STATUS_PREFIX + table.getKey())
-                        && !definition.schema().hasTable(table.getKey()))
+                .filter(table -> isAbandoned(table.getKey(), rowCounts))
                 .map(table -> Changes.abandoned(table.getKey(), "its rows (" + table.getValue() + ")"))
                 .toList();
+    }
+
+    /** An index that this version does not declare is not abandoned, because background steps remove it. */
+    private boolean isAbandoned(String table, Map<String, Long> rowCounts) {
+        boolean isIndex = rowCounts.containsKey(IndexRows.STATUS_PREFIX + table);
+        return !SystemTables.isSystem(table) && !isIndex && !definition.schema().hasTable(table);
     }
 
     @Override

@@ -192,9 +192,12 @@ public final class Changes {
             EnumValueDescriptor printed = now.findValueByNumber(value.getNumber());
             if (printed == null) {
                 add(NOTICE, subject + " is removed, so JSON requests must not use it");
-            } else if (now.findValueByName(value.getName()) == null
-                    || !printed.getName()
-                            .equals(was.findValueByNumber(value.getNumber()).getName())) {
+                continue;
+            }
+            boolean isNameGone = now.findValueByName(value.getName()) == null;
+            // Of several aliases, JSON output has the first.
+            String printedBefore = was.findValueByNumber(value.getNumber()).getName();
+            if (isNameGone || !printed.getName().equals(printedBefore)) {
                 add(NOTICE, subject + " is now " + printed.getName() + " in JSON");
             }
         }

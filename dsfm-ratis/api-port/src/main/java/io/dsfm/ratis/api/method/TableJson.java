@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The JSON of keys and rows. A row type comes from the schema if that has it, and otherwise from the catalog. */
 public final class TableJson implements TableFormat {
-    private static final long EXACT_MAX = (1L << 53) - 1;
+    /** The largest whole number that every JSON reader keeps exactly. */
+    static final long EXACT_MAX = (1L << 53) - 1;
+
     private static final Pattern TOKEN = Pattern.compile("\\w+|.");
 
     private final Map<String, List<String>> tokens = new HashMap<>();
@@ -141,16 +143,22 @@ public final class TableJson implements TableFormat {
             String accepted = (isTuple ? array : "a value of type ") + keyType.replace("bytes", "bytes in Base64");
             throw new IllegalArgumentException(found + ", accepted: " + accepted, e);
         }
+        // Without its terminator, a string also matches the longer ones that start with it.
         boolean isOpenEnded = isPrefix && (keyType.equals("string") || keyType.equals("bytes"));
         return Arrays.copyOf(out.toByteArray(), out.size() - (isOpenEnded ? Keys.STRING.encode("").length : 0));
     }
 
+    /** Encodes one value, and consumes the tokens of its type. A prefix may end before its tuple does. */
     private static void write(Iterator<String> type, JsonElement value, boolean isPrefix, ByteArrayOutputStream out) {
         String token = type.next();
         if (token.equals("(")) {
-            for (var parts = value.getAsJsonArray().iterator(); parts.hasNext(); token = type.next()) {
-                checkArgument(!token.equals(")"));
-                write(type, parts.next(), isPrefix && !parts.hasNext(), out);
+            Iterator<JsonElement> parts = value.getAsJsonArray().iterator();
+            while (parts.hasNext()) {
+                checkArgument(!token.equals(")")); // more parts than the type has
+                JsonElement part = parts.next();
+                boolean isLast = !parts.hasNext();
+                write(type, part, isPrefix && isLast, out);
+                token = type.next(); // a comma, or the end of the tuple
             }
             checkArgument(isPrefix || token.equals(")"));
             return;

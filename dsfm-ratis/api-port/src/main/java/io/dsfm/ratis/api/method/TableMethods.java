@@ -105,11 +105,15 @@ record TableMethods(ApiHost host, Forwarder forwarder) {
                     .toList()
                     .toString();
         }
+        if (key.hasStringValue()) {
+            return JsonMessages.quote(key.getStringValue());
+        }
         double number = key.getNumberValue();
+        boolean isExactInteger = key.hasNumberValue() && Math.abs(number) <= TableJson.EXACT_MAX && number % 1 == 0;
         checkArgument(
-                key.hasStringValue() || (key.hasNumberValue() && Math.abs(number) < 0x1p53 && number % 1 == 0),
+                isExactInteger,
                 "invalid key, accepted: strings, whole numbers below 2^53, and lists; quote a larger number");
-        return key.hasStringValue() ? JsonMessages.quote(key.getStringValue()) : Long.toString((long) number);
+        return Long.toString((long) number);
     }
 
     private static Message.Builder rows(TableInfo table, TableFormat format, TablePage page) {

@@ -95,13 +95,16 @@ final class KeyLoader implements AutoCloseable {
     /** Completes, in bounded time, with whether the keys were loaded after this call. */
     CompletableFuture<Boolean> reload() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        return done.completeOnTimeout(false, waiting.offer(done) ? WAIT_SECONDS : 0, TimeUnit.SECONDS);
+        boolean isQueued = waiting.offer(done);
+        return done.completeOnTimeout(false, isQueued ? WAIT_SECONDS : 0, TimeUnit.SECONDS);
     }
 
     private void poll() {
         List<CompletableFuture<Boolean>> served = new ArrayList<>();
         long startNanos = System.nanoTime();
-        if (waiting.drainTo(served) == 0 && startNanos - dueNanos < 0) {
+        waiting.drainTo(served);
+        boolean isDue = startNanos - dueNanos >= 0;
+        if (served.isEmpty() && !isDue) {
             return;
         }
         try {
@@ -119,7 +122,8 @@ final class KeyLoader implements AutoCloseable {
 
     private KeySet load() throws IOException {
         String text = piped == null ? source.read() : piped;
-        if (isFile && Files.exists(Path.of(name)) && !Files.isRegularFile(Path.of(name))) {
+        boolean isPipe = isFile && Files.exists(Path.of(name)) && !Files.isRegularFile(Path.of(name));
+        if (isPipe) {
             piped = text;
         }
         emptyReads = isFile && KeySet.isBlank(text) ? Math.min(emptyReads + 1, EMPTY_READS) : 0;

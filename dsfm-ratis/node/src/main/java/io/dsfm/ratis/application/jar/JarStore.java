@@ -188,17 +188,23 @@ public final class JarStore {
         } catch (TimeoutException e) {
             throw new IOException("the jar's state machine did not start within " + LOAD_SECONDS + " s", e);
         } catch (ExecutionException e) {
-            Throwable root = DiskFault.rootCause(e);
-            String what = String.valueOf(root.getMessage()).matches("(?si).*class file (major )?version.*")
-                    ? "the jar needs a newer Java; compile it with '--release "
-                            + Runtime.version().feature() + "'"
-                    : e.getCause() instanceof IOException cause
-                            ? String.valueOf(cause.getMessage())
-                            : "the jar's state machine cannot be created: " + root;
-            throw new IOException(DiskFault.explain(what, e).replace("jar=" + file + ", ", ""));
+            throw new IOException(DiskFault.explain(describeTrialFailure(e), e).replace("jar=" + file + ", ", ""));
         } finally {
             trial.cancel(true);
         }
+    }
+
+    private static String describeTrialFailure(ExecutionException failure) {
+        Throwable root = DiskFault.rootCause(failure);
+        boolean needsNewerJava = String.valueOf(root.getMessage()).matches("(?si).*class file (major )?version.*");
+        if (needsNewerJava) {
+            return "the jar needs a newer Java; compile it with '--release "
+                    + Runtime.version().feature() + "'";
+        }
+        if (failure.getCause() instanceof IOException cause) {
+            return String.valueOf(cause.getMessage());
+        }
+        return "the jar's state machine cannot be created: " + root;
     }
 
     /** Checks that every instance could run the jar, and returns its version. */

@@ -14,6 +14,9 @@ import java.util.Set;
 
 /** Keeps a jar of each configured version on a node without deployment, for backups and archives. The node never loads them. */
 public final class OfflineJar {
+    /** A jar is copied only if the disk has room for it this many times, because the log needs the disk more. */
+    private static final int ROOM_FACTOR = 10;
+
     private OfflineJar() {}
 
     /** Copies the first build of each version, and deletes all other copies but those of earlier versions in the log. */
@@ -30,9 +33,8 @@ public final class OfflineJar {
             List<Path> files = isEmbedded
                     ? List.of()
                     : List.copyOf(Fingerprint.ofContents(build).keySet());
-            if (files.size() == 1
-                    && Files.isRegularFile(files.get(0))
-                    && !kept.containsKey(build.specificationVersion())) {
+            boolean isSingleJar = files.size() == 1 && Files.isRegularFile(files.get(0));
+            if (isSingleJar && !kept.containsKey(build.specificationVersion())) {
                 kept.put(build.specificationVersion(), copy(files.get(0), build.specificationVersion(), directory));
             }
         }
@@ -46,8 +48,7 @@ public final class OfflineJar {
 
     private static StoredJar copy(Path jar, int version, Path directory) throws IOException {
         StoredJar copy = StoredJar.of(directory, version, false, StoredJar.sha256(jar));
-        // The log needs the disk more.
-        if (!Files.exists(copy.file()) && directory.toFile().getUsableSpace() >= 10 * Files.size(jar)) {
+        if (!Files.exists(copy.file()) && directory.toFile().getUsableSpace() >= ROOM_FACTOR * Files.size(jar)) {
             Path partial =
                     Directories.create(directory.resolve(StoredJar.FOLDER)).resolve("configured.part");
             Files.copy(jar, partial, StandardCopyOption.REPLACE_EXISTING);

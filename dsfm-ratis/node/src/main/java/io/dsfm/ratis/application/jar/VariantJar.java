@@ -99,7 +99,9 @@ public final class VariantJar implements StateMachineProvider {
         List<String> all = found.stream().map(Variants::nameOf).toList();
         found.removeIf(each -> !each.application().equals(application)
                 || !(variant.isEmpty() || each.variant().equals(variant)));
-        if (found.size() == 1 || variant.isEmpty() && !found.isEmpty() && found.get(0).isFromSource) {
+        // The variants of a source come last, and the first of them is its default.
+        boolean hasDefault = variant.isEmpty() && !found.isEmpty() && found.get(0).isFromSource;
+        if (found.size() == 1 || hasDefault) {
             return found.get(0);
         }
         throw new IOException(

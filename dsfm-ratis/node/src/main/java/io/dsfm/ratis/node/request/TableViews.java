@@ -43,6 +43,7 @@ public final class TableViews {
 
     private static final Duration AGE_MAX = Duration.ofHours(6);
     private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final long COMMIT_POLL_NANOS = 1_000_000;
     private static final int VIEWS_MAX = 32;
     private static final int THREADS = 4;
     private static final byte[] EMPTY = {};
@@ -144,12 +145,23 @@ public final class TableViews {
                 }
                 return EMPTY;
             }));
-            for (boolean isCommitted = false; !isCommitted; LockSupport.parkNanos(isCommitted ? 0 : 1_000_000)) {
-                isCommitted = execution.feed().committed().index() >= index;
+            awaitCommit(truncations);
+        }
+
+        /** Waits until the view's state is committed. A truncation since it was frozen may have removed that state. */
+        private void awaitCommit(long truncationsAtFreeze) {
+            while (true) {
+                boolean isCommitted = execution.feed().committed().index() >= index;
                 // Checked second: the committed entry may have replaced the view's.
-                if (execution.feed().truncations() != truncations || System.nanoTime() - openedNanos > WAIT.toNanos()) {
+                boolean isTruncated = execution.feed().truncations() != truncationsAtFreeze;
+                boolean isOverdue = System.nanoTime() - openedNanos > WAIT.toNanos();
+                if (isTruncated || isOverdue) {
                     throw new RefusedException(RefusalReason.NOT_LEADER, "the view's state was not committed");
                 }
+                if (isCommitted) {
+                    return;
+                }
+                LockSupport.parkNanos(COMMIT_POLL_NANOS);
             }
         }
 

@@ -49,7 +49,8 @@ public final class SnapshotRows implements RowSource {
     private void readIndex() throws IOException {
         CodedInputStream in = at(0);
         int length = MAGIC_AND_FORMAT.size();
-        if (file.size() < length || !MAGIC_AND_FORMAT.equals(ByteString.copyFrom(in.readRawBytes(length)))) {
+        ByteString start = file.size() < length ? ByteString.EMPTY : ByteString.copyFrom(in.readRawBytes(length));
+        if (!start.equals(MAGIC_AND_FORMAT)) {
             throw new IOException("the application is not a service, or its snapshot format is too new");
         }
         summary.setCatalog(in.readBytes());
@@ -58,17 +59,21 @@ public final class SnapshotRows implements RowSource {
         for (int tables = in.readInt32(); tables > 0; tables--) {
             var table = summary.addTablesBuilder().setName(in.readString()).setRows(in.readInt64());
             var blocks = index.computeIfAbsent(table.getName(), name -> new TreeMap<>(FrozenTables.KEY_ORDER));
-            for (long left = table.getRows(); left > 0; ) {
+            long rowsLeft = table.getRows();
+            while (rowsLeft > 0) {
+                // The stream counts bytes in an int, so the count starts again with each block.
                 offset += in.getTotalBytesRead();
                 in.resetSizeCounter();
-                ByteString key = ByteString.EMPTY;
+                ByteString lastKey = ByteString.EMPTY;
                 int rows = 0;
-                for (; left > 0 && in.getTotalBytesRead() < blockBytes; left--, rows++) {
-                    key = in.readBytes();
-                    table.setSizeBytes(
-                            table.getSizeBytes() + key.size() + in.readBytes().size());
+                while (rows < rowsLeft && in.getTotalBytesRead() < blockBytes) {
+                    lastKey = in.readBytes();
+                    ByteString value = in.readBytes();
+                    table.setSizeBytes(table.getSizeBytes() + lastKey.size() + value.size());
+                    rows++;
                 }
-                blocks.put(key, new Block(offset, rows));
+                blocks.put(lastKey, new Block(offset, rows));
+                rowsLeft -= rows;
             }
         }
     }
