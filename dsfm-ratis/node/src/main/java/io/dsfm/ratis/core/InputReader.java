@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Failure: a malformed entry causes an {@link IllegalArgumentException}.
  */
-public final class InputReader {
+final class InputReader {
     private static final int INPUT_BYTES_MIN = 5;
 
     private final long index;
@@ -77,7 +77,7 @@ public final class InputReader {
     }
 
     /** Moves to the next input, or returns false at the end of the entry. */
-    public boolean next() {
+    boolean next() {
         if (remaining == 0) {
             if (in.hasRemaining()) {
                 throw damaged("trailing bytes after the last input");
@@ -210,7 +210,7 @@ public final class InputReader {
         return timestampNanos;
     }
 
-    public Input input() {
+    Input input() {
         return other != null
                 ? other
                 : new Input.Submit(
@@ -228,7 +228,7 @@ public final class InputReader {
     }
 
     /** Whether the current input is an {@link Input.Submit}. Only then are the following accessors valid. */
-    public boolean isSubmit() {
+    boolean isSubmit() {
         return other == null;
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the link's thread.
  */
-public final class ChunkInputStream extends InputStream {
+final class ChunkInputStream extends InputStream {
 
     private final Link link;
     private final Message message;
@@ -18,7 +18,7 @@ public final class ChunkInputStream extends InputStream {
     private @Nullable String failure;
 
     /** Creates a stream that receives each chunk into {@code message}. */
-    public ChunkInputStream(Link link, Message message) {
+    ChunkInputStream(Link link, Message message) {
         this.link = link;
         this.message = message;
         message.begin(MessageType.PIECE).received(MessageType.PIECE);
@@ -43,12 +43,12 @@ public final class ChunkInputStream extends InputStream {
     }
 
     /** Returns why the sender aborted the snapshot, or null if it did not. */
-    public @Nullable String failure() {
+    @Nullable String failure() {
         return failure;
     }
 
     /** Discards the rest of the snapshot, so that the link can be used again. */
-    public void drain() throws IOException {
+    void drain() throws IOException {
         while (!isExhausted()) {
             message.body().position(message.body().limit());
         }

@@ -9,14 +9,14 @@ import java.io.OutputStream;
  *
  * <p>Threading: the link's thread.
  */
-public final class ChunkOutputStream extends OutputStream {
+final class ChunkOutputStream extends OutputStream {
 
-    public static final int BYTES = 32 << 10;
+    static final int BYTES = 32 << 10;
 
     private final Link link;
     private final Message message = new Message();
 
-    public ChunkOutputStream(Link link) {
+    ChunkOutputStream(Link link) {
         this.link = link;
     }
 

@@ -12,7 +12,7 @@ import java.util.Map;
  * @param memory a shared memory file that the host may use instead of the pipes; empty for none
  * @param jar the jar or directory with the variant's classes; empty for the class path
  */
-public record Handshake(
+record Handshake(
         String application,
         String variant,
         Map<String, String> settings,
@@ -20,34 +20,34 @@ public record Handshake(
         String memory,
         String jar) {
 
-    public static final int VERSION = 1;
+    static final int VERSION = 1;
 
     /** Key in both directions: the protocol version. */
-    public static final String PROTOCOL = "protocol";
+    static final String PROTOCOL = "protocol";
 
     /** Key in the request: the shared memory file. In the response: whether the host uses it. */
-    public static final String MEMORY = "memory";
+    static final String MEMORY = "memory";
 
     /** Key in the response: the specification version that the variant implements. */
-    public static final String SPECIFICATION = "specification-version";
+    static final String SPECIFICATION = "specification-version";
 
     /** Key in the response: whether the state machine supports rollback. */
-    public static final String REVERTIBLE = "revertible";
+    static final String REVERTIBLE = "revertible";
 
     /** Key in the response: whether the host accepts {@link MessageType#REPLAY_FLAG}. */
-    public static final String REPLAY_FLAG = "replay-flag";
+    static final String REPLAY_FLAG = "replay-flag";
 
     /** Key in the response: whether the host accepts {@link MessageType#HAS_WORK}. */
-    public static final String BACKGROUND_WORK = "background-work";
+    static final String BACKGROUND_WORK = "background-work";
 
     /** Key in the response: whether the host accepts {@link MessageType#HISTORY_LOST}. */
-    public static final String HISTORY_LOST = "history-lost";
+    static final String HISTORY_LOST = "history-lost";
 
     /** Key in the response: whether the host accepts the callers of inputs and queries. */
-    public static final String CALLERS = "callers";
+    static final String CALLERS = "callers";
 
     /** Key in the response: the oldest version that the variant also executes. Optional. */
-    public static final String MIN_SPECIFICATION = "min-specification-version";
+    static final String MIN_SPECIFICATION = "min-specification-version";
 
     private static final String APPLICATION = "application";
     private static final String VARIANT = "variant";
@@ -59,7 +59,7 @@ public record Handshake(
         return new Handshake(application, variant, settings, outputBytesMax, file, jar);
     }
 
-    public Message write(Message message) {
+    Message write(Message message) {
         Map<String, String> pairs = new LinkedHashMap<>();
         pairs.put(PROTOCOL, Integer.toString(VERSION));
         pairs.put(APPLICATION, application);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread performs the handshake and then uses the link. Any thread may call {@link #link}.
  */
-public final class HostConnector {
+final class HostConnector {
 
     /** Room for the parts of a message other than the output. */
     private static final int OVERHEAD_BYTES = 64 << 10;
@@ -28,7 +28,7 @@ public final class HostConnector {
     private @Nullable SharedMemory memory;
 
     /** Creates a connector on the host's standard output ({@code in}) and standard input ({@code out}). */
-    public HostConnector(InputStream in, OutputStream out) {
+    HostConnector(InputStream in, OutputStream out) {
         this(in, out, MemoryFile.DIRECTORIES);
     }
 
@@ -41,7 +41,7 @@ public final class HostConnector {
     }
 
     /** Sends the handshake with an offer of shared memory, and returns the response. */
-    public Message handshake(Handshake handshake) throws IOException {
+    Message handshake(Handshake handshake) throws IOException {
         lengthMax = Math.max(handshake.outputBytesMax(), Host.ANSWER_BYTES_MAX) + OVERHEAD_BYTES;
         try (MemoryFile file = MemoryFile.create(memoryDirectories)) {
             memory = file.memory();
@@ -55,7 +55,7 @@ public final class HostConnector {
      *
      * @param shouldSpin whether to spend CPU time on a quicker response
      */
-    public void switchOver(Map<String, String> welcome, boolean shouldSpin) {
+    void switchOver(Map<String, String> welcome, boolean shouldSpin) {
         SharedMemory shared = memory;
         if (shared != null && Boolean.parseBoolean(welcome.get(Handshake.MEMORY))) {
             link = MemoryLink.ofNode(shared, in, out, lengthMax, shouldSpin);
@@ -65,18 +65,18 @@ public final class HostConnector {
         }
     }
 
-    public Link link() {
+    Link link() {
         return link;
     }
 
     /** Returns the host's heap usage in percent, or 0 if unknown. Only for the link's thread. */
-    public int heapPercent() {
+    int heapPercent() {
         SharedMemory shared = memory;
         return shared == null ? 0 : shared.heapPercent();
     }
 
     /** Unmaps the shared memory, after which the link must not be used. Only for the link's thread. */
-    public void unmap() {
+    void unmap() {
         SharedMemory shared = memory;
         memory = null;
         if (shared != null) {

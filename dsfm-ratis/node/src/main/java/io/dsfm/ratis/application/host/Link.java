@@ -10,7 +10,7 @@ import java.io.IOException;
  * <p>Failure: {@link IOException}, after which the link is unusable. {@link java.io.EOFException} means that the other
  * process has exited.
  */
-public interface Link {
+interface Link {
 
     /**
      * Returns the maximum length of a pipelined message. Send a longer one only when no responses are outstanding,

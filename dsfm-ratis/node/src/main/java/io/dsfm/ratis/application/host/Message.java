@@ -11,67 +11,67 @@ import java.util.Map;
  *
  * <p>Threading: one thread.
  */
-public final class Message {
+final class Message {
 
     private MessageType type = MessageType.DONE;
     private ByteBuffer body = ByteBuffer.allocate(512);
 
     /** Starts writing a message with an empty body. */
-    public Message begin(MessageType newType) {
+    Message begin(MessageType newType) {
         type = newType;
         body.clear();
         return this;
     }
 
-    public MessageType type() {
+    MessageType type() {
         return type;
     }
 
     /** Returns the body. In a received message, it is positioned at the next unread byte. */
-    public ByteBuffer body() {
+    ByteBuffer body() {
         return body;
     }
 
-    public Message putLong(long value) {
+    Message putLong(long value) {
         reserve(Long.BYTES);
         body.putLong(value);
         return this;
     }
 
-    public Message putInt(int value) {
+    Message putInt(int value) {
         reserve(Integer.BYTES);
         body.putInt(value);
         return this;
     }
 
     /** Appends the lowest byte of {@code value}. */
-    public Message putByte(int value) {
+    Message putByte(int value) {
         reserve(1);
         body.put((byte) value);
         return this;
     }
 
     /** Appends bytes without a length prefix. */
-    public Message put(byte[] bytes, int offset, int length) {
+    Message put(byte[] bytes, int offset, int length) {
         reserve(length);
         body.put(bytes, offset, length);
         return this;
     }
 
     /** Appends UTF-8 text without a length prefix. */
-    public Message putText(String text) {
+    Message putText(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         return put(bytes, 0, bytes.length);
     }
 
     /** Appends a count, then each key and value as length-prefixed UTF-8. */
-    public Message putPairs(Map<String, String> pairs) {
+    Message putPairs(Map<String, String> pairs) {
         putInt(pairs.size());
         pairs.forEach((name, text) -> putPrefixedText(name).putPrefixedText(text));
         return this;
     }
 
-    public Message putPrefixedText(String text) {
+    Message putPrefixedText(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         return putInt(bytes.length).put(bytes, 0, bytes.length);
     }
@@ -80,7 +80,7 @@ public final class Message {
         return readText(readLength());
     }
 
-    public Map<String, String> readPairs() throws IOException {
+    Map<String, String> readPairs() throws IOException {
         Map<String, String> pairs = new LinkedHashMap<>();
         for (int left = readLength(); left > 0; left--) {
             pairs.put(readPrefixedText(), readPrefixedText());
@@ -97,7 +97,7 @@ public final class Message {
     }
 
     /** Reads the remaining bytes as UTF-8. */
-    public String readText() {
+    String readText() {
         return readText(body.remaining());
     }
 
@@ -107,7 +107,7 @@ public final class Message {
         return text;
     }
 
-    public byte[] readBytes() {
+    byte[] readBytes() {
         byte[] bytes = new byte[body.remaining()];
         body.get(bytes);
         return bytes;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** The messages between a node and a host process. Their encoding is in docs/reference/process-protocol.md. */
-public enum MessageType {
+enum MessageType {
     /** To the host: the handshake, which names the variant and its settings. */
     HELLO(1),
     /** To the node: the handshake response. */
@@ -58,19 +58,19 @@ public enum MessageType {
     TABLES(41);
 
     /** In the flags of {@link #EXECUTE} and {@link #TIMER}: the output must include the state digest. */
-    public static final int DIGEST_FLAG = 1;
+    static final int DIGEST_FLAG = 1;
 
     /** In the same flags: the input is being replayed. Set only for a host that accepted it in the handshake. */
-    public static final int REPLAY_FLAG = 2;
+    static final int REPLAY_FLAG = 2;
 
     /** In the flags of {@link #OUTPUT}: the output is a fallback, and is followed by its cause in UTF-8. */
-    public static final int FALLBACK_FLAG = 4;
+    static final int FALLBACK_FLAG = 4;
 
     /** In the flags of {@link #EXECUTE}: the caller precedes the input. Set only for a host that accepted it. */
-    public static final int CALLER_FLAG = 8;
+    static final int CALLER_FLAG = 8;
 
     /** In the flags of {@link #EXECUTE} and {@link #TIMER}: the group has failed the call. Set only for a service. */
-    public static final int FAILED_FLAG = 16;
+    static final int FAILED_FLAG = 16;
 
     private static final @Nullable MessageType[] BY_CODE = new @Nullable MessageType[Byte.MAX_VALUE];
 

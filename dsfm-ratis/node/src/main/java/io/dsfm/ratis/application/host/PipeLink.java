@@ -13,7 +13,7 @@ import java.io.OutputStream;
  *
  * <p>Threading: see {@link Link}.
  */
-public final class PipeLink implements Link {
+final class PipeLink implements Link {
 
     /** Larger than any handshake, yet small enough that stray text on standard output is an invalid length. */
     private static final int HANDSHAKE_BYTES_MAX = 1 << 20;
@@ -25,7 +25,7 @@ public final class PipeLink implements Link {
     private int lengthMax = HANDSHAKE_BYTES_MAX;
     private volatile long waits;
 
-    public PipeLink(InputStream in, OutputStream out) {
+    PipeLink(InputStream in, OutputStream out) {
         this.in = new DataInputStream(in);
         this.out = new DataOutputStream(new BufferedOutputStream(out));
     }

@@ -13,7 +13,7 @@ import org.HdrHistogram.Histogram;
  * <p>Threading: the appending thread calls {@link #onAppended}, the release thread records, and any thread reads the
  * metrics.
  */
-public final class HopTimes {
+final class HopTimes {
 
     /** The append time of an entry that is no longer tracked. */
     static final long FORGOTTEN = Long.MIN_VALUE;
@@ -65,7 +65,7 @@ public final class HopTimes {
         return indices.get(slot) == index ? nanos : FORGOTTEN;
     }
 
-    public void register(MetricRegistry metrics) {
+    void register(MetricRegistry metrics) {
         register(metrics, "executed", executed);
         register(metrics, "covered", covered);
         register(metrics, "committed", committed);

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * <p>They travel as requests of type {@code PROGRESS}. Older nodes reject those with {@link PeerException#UNSUPPORTED} and keep the
  * connection open, whereas an unknown message type would close it.
  */
-public final class SnapshotMessages {
+final class SnapshotMessages {
 
     static final byte POLL = 1;
     static final byte READ = 2;
