@@ -89,7 +89,8 @@ enum MessageType {
     static MessageType of(int code) throws IOException {
         MessageType type = code < 0 || code >= BY_CODE.length ? null : BY_CODE[code];
         if (type == null) {
-            throw new IOException("unknown message type: code=" + code + ", accepted: 1 to " + HAS_WORK.code);
+            throw new IOException("unknown message type: code=" + code + ", accepted: 1 to " + HISTORY_LOST.code
+                    + ", or " + TABLES.code);
         }
         return type;
     }
