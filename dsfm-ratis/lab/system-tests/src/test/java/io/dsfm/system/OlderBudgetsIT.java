@@ -92,7 +92,8 @@ final class OlderBudgetsIT {
     private void assertOlderTablesAreRead() throws IOException, InterruptedException {
         assertThat(dsfm("", "history accounts 1 --in archive --until 393").finish())
                 .contains("cents: 100000 -> 100005");
-        assertThat(dsfm("", "impact --with ledger-1.jar --in archive --from 2404").finish())
+        assertThat(dsfm("", "impact --with ledger-1.jar --in archive --from 2404")
+                        .finish())
                 .contains("direct differences: inputs=3, rows=4", "consequences: inputs=0, rows=0");
     }
 

@@ -43,7 +43,8 @@ final class ChunkInputStream extends InputStream {
     }
 
     /** Returns why the sender aborted the snapshot, or null if it did not. */
-    @Nullable String failure() {
+    @Nullable
+    String failure() {
         return failure;
     }
 
