@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Tells which features this node's data has used, and so which {@link FeatureLevel} another node needs to share it. The
+ * Tells which features this node's data has used, and so which feature level another node needs to share it. The
  * answer is derived from the data each time, and nothing is stored for it.
  *
  * <p>Threading: any thread. The suppliers must take no lock, because the network asks while Ratis holds its own.
