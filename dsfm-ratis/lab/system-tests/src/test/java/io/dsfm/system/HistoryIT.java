@@ -110,12 +110,15 @@ final class HistoryIT {
                 call(client, "Transfer", 1, 2, 7); // 5
                 call(client, "Transfer", 1, 99, 5); // 6, rejected after the debit
                 call(client, "Transfer", 3, 2, 7); // 7
-                call(client, "Open", 3, 666); // 8, closes the account
+                byte[] close = LedgerLoad.request("Open", 3, 666);
+                SubmitOptions once = SubmitOptions.DEFAULT.withIdempotencyKey("close");
+                client.submit(close, once).get(); // 8, closes the account
                 // 9 and 10: TransferLater {"transfer": {"from": 1, "to": 4, "cents": 3}, "seconds": 1}
                 client.submit(new Envelope("TransferLater", HexFormat.of().parseHex("0a060801100418031001")).encode())
                         .get();
                 start("tail --from 10 --count 1 --deadline 2m --config n1.yaml").finish();
                 deploy("second.jar");
+                client.submit(close, once).get(); // an outcome without a call directly follows the migration
                 start("backup migrated --oldest --deadline 2m --config n1.yaml").finish();
                 deploy("third.jar");
                 call(client, "Transfer", 1, 2, 10); // 11

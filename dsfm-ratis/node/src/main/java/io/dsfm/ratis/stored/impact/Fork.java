@@ -103,9 +103,14 @@ final class Fork implements AutoCloseable {
         this.secondReplay = secondReplay;
     }
 
-    /** Starts while the replica is about to execute a migration or an input, such as a timer that it has already removed. */
-    void start(Replica replica, Timer next) {
+    /**
+     * Starts while the replica is about to execute a migration or an input, such as a timer that it has already removed.
+     *
+     * @param replicaRows needed before the first {@link #advance}, since an outcome without a call may follow a migration
+     */
+    void start(Replica replica, Timer next, LiveRows replicaRows) {
         actual = replica;
+        actualRows = replicaRows;
         version = actual.version();
         startIndex = actual.lastIndex();
         executor.copyTimers(actual);

@@ -198,7 +198,7 @@ public final class Impact {
         int version = fixed.specificationVersion();
         note("version " + version + " was activated just before --from, so the fixed build starts"
                 + " with its own migration from version " + replica.version());
-        fork.start(replica, nextTimer);
+        fork.start(replica, nextTimer, replay.rows());
         fork.use(fixed, version);
         replacedVersion = version;
         groupVersion = version;
@@ -209,7 +209,7 @@ public final class Impact {
             note("any migration to version " + replica.version() + " just before --from is not"
                     + " compared; for that, give the fixed jar that version's number");
         }
-        fork.start(replica, nextTimer);
+        fork.start(replica, nextTimer, replay.rows());
         replacedVersion = Math.max(fixed.specificationVersion(), replica.version());
         if (fixed.specificationVersion() != replica.version()) {
             note("the fixed build migrates from version " + replica.version() + " to " + fixed.specificationVersion()
