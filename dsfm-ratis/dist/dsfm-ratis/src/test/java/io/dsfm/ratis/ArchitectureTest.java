@@ -120,6 +120,7 @@ final class ArchitectureTest {
                     "org.agrona..",
                     "org.jspecify..",
                     "",
+                    "javax..",
                     "jdk..",
                     "sun.."));
 
