@@ -1,9 +1,9 @@
 package io.dsfm.maelstrom.node;
 
-import io.dsfm.ratis.network.peer.PeerException;
-import io.dsfm.ratis.network.peer.PeerMessage;
-import io.dsfm.ratis.network.peer.PeerNetwork;
-import io.dsfm.ratis.network.peer.PeerReceiver;
+import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.peer.PeerReceiver;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Locale;

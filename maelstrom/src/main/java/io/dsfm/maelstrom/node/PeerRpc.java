@@ -3,7 +3,7 @@ package io.dsfm.maelstrom.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.protocol.Message;
-import io.dsfm.ratis.network.peer.PeerException;
+import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.time.Duration;

@@ -162,7 +162,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule theWallKnowsNoNode = knowsNothingOf(
-            "raft", "node..", "client..", "network.gateway..", "proto..", "network.peer.socket", "cli..", "bench..");
+            "raft", "node..", "client..", "network.gateway..", "proto..", "network.peer", "cli..", "bench..");
 
     /** Elsewhere a name that cannot be looked up would hold up an event loop. */
     @ArchTest
@@ -248,7 +248,7 @@ final class ArchitectureTest {
             "cli..",
             "bench..",
             "cluster..",
-            "network.peer..");
+            "peer..");
 
     @ArchTest
     static final ArchRule reportsKnowNothingOfTheProduct = classes()
@@ -260,15 +260,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule peerKnowsOnlyTheNetwork = knowsNothingOf(
-            "network.peer",
-            "client..",
-            "network.gateway..",
-            "node..",
-            "core..",
-            "config..",
-            "cli..",
-            "bench..",
-            "cluster..");
+            "peer", "client..", "network.gateway..", "node..", "core..", "config..", "cli..", "bench..", "cluster..");
 
     @ArchTest
     static final ArchRule nodeKnowsNoCommand = knowsNothingOf("node", "cli..", "bench..");
@@ -324,7 +316,8 @@ final class ArchitectureTest {
                     RATIS + "stored..",
                     RATIS + "core",
                     RATIS + "network.gateway",
-                    RATIS + "network.peer.."));
+                    RATIS + "network.peer",
+                    RATIS + "peer.."));
 
     @ArchTest
     static final ArchRule nobodyKnowsTheExporter = noClasses()
@@ -360,7 +353,7 @@ final class ArchitectureTest {
     /** The diagram in {@code docs/internals/architecture.md}. */
     @ArchTest
     static void theNodeModuleIsLayered(JavaClasses classes) {
-        assertLayers(classes, RATIS, "embedded node cluster stored application raft network support core");
+        assertLayers(classes, RATIS, "embedded node cluster stored application raft network peer support core");
     }
 
     @ArchTest
@@ -423,7 +416,7 @@ final class ArchitectureTest {
                     RATIS + "client..",
                     RATIS + "node..",
                     RATIS + "bench..",
-                    RATIS + "network.peer.socket..",
+                    RATIS + "network.peer..",
                     RATIS + "tls..")
             .should()
             .dependOnClassesThat(resideInAPackage("io.netty.."));

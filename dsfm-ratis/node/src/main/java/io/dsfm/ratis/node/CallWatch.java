@@ -1,7 +1,6 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.group.coordination.LimitProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.instance.LastCalls;
@@ -10,6 +9,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.LimitAgent;
 import io.dsfm.ratis.node.release.ResultTraces;
 import io.dsfm.ratis.node.release.SkipAgent;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

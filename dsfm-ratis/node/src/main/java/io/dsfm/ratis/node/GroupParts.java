@@ -1,8 +1,5 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.ratis.network.peer.FeatureRequirement;
-import io.dsfm.ratis.network.peer.Introduction;
-import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
@@ -14,6 +11,9 @@ import io.dsfm.ratis.node.monitoring.LearnerProgress;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.request.input.LogClock;
 import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.peer.FeatureRequirement;
+import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.server.RatisReplica;

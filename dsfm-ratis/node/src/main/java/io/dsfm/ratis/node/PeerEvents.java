@@ -2,7 +2,6 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Watermark;
-import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.group.coordination.FallbackMessages;
 import io.dsfm.ratis.node.group.coordination.LimitProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
@@ -14,6 +13,7 @@ import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.upgrade.JarProtocol;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.PeerListener;

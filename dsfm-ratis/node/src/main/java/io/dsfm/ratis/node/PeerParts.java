@@ -2,7 +2,6 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.group.coordination.FallbackProtocol;
 import io.dsfm.ratis.node.group.coordination.JoinProtocol;
@@ -28,6 +27,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.snapshot.SnapshotProtocol;
 import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.AppendGate;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.Raft;

@@ -2,8 +2,8 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.ReplicationDelay;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.stored.backup.ArchiveHolds;

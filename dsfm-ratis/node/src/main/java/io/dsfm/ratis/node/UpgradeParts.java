@@ -1,7 +1,6 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.node.upgrade.Deployment;
@@ -9,6 +8,7 @@ import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.JarKeeper;
 import io.dsfm.ratis.node.upgrade.JarProtocol;
 import io.dsfm.ratis.node.upgrade.shadow.Shadows;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import java.util.concurrent.CompletableFuture;
 

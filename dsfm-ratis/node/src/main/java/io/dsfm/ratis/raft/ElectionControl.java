@@ -1,7 +1,7 @@
 package io.dsfm.ratis.raft;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.network.peer.PeerException;
+import io.dsfm.ratis.peer.PeerException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

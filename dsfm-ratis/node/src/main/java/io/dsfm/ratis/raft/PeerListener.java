@@ -1,7 +1,7 @@
 package io.dsfm.ratis.raft;
 
-import io.dsfm.ratis.network.peer.PeerException;
-import io.dsfm.ratis.network.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.peer.PeerMessage;
 import java.util.concurrent.CompletableFuture;
 
 /**

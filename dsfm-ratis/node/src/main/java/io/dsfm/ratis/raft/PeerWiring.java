@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft;
 
-import io.dsfm.ratis.network.peer.PeerNetwork;
+import io.dsfm.ratis.peer.PeerNetwork;
 
 /**
  * The collaborators of a Ratis server's RPC layer.

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft;
 
-import io.dsfm.ratis.network.peer.PeerException;
+import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.support.metrics.Exposition;
 import java.io.IOException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.faults;
 
-import io.dsfm.ratis.network.peer.MemoryLinks;
-import io.dsfm.ratis.network.peer.MemoryLinks.Connection;
-import io.dsfm.ratis.network.peer.MemoryLinks.Message;
-import io.dsfm.ratis.network.peer.MemoryLinks.Part;
+import io.dsfm.ratis.peer.MemoryLinks;
+import io.dsfm.ratis.peer.MemoryLinks.Connection;
+import io.dsfm.ratis.peer.MemoryLinks.Message;
+import io.dsfm.ratis.peer.MemoryLinks.Part;
 import io.dsfm.ratis.wire.LocalTransport;
 import io.dsfm.ratis.wire.Transport;
 import io.dsfm.ratis.wire.WireProtocol;

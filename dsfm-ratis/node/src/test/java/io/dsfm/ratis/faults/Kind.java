@@ -2,11 +2,11 @@ package io.dsfm.ratis.faults;
 
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.network.peer.MemoryLinks.Message;
-import io.dsfm.ratis.network.peer.MemoryLinks.Part;
 import io.dsfm.ratis.node.group.coordination.LimitProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.upgrade.JarProtocol;
+import io.dsfm.ratis.peer.MemoryLinks.Message;
+import io.dsfm.ratis.peer.MemoryLinks.Part;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.NodeFrame;
 import java.io.IOException;

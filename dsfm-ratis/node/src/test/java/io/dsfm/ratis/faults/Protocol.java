@@ -28,7 +28,7 @@ import static io.dsfm.ratis.faults.Stage.NEW;
 import io.dsfm.ratis.application.jar.Fingerprint;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.faults.SlowCall.Step;
-import io.dsfm.ratis.network.peer.MemoryLinks.Cut;
+import io.dsfm.ratis.peer.MemoryLinks.Cut;
 import io.dsfm.ratis.proto.Status;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.dsfm.ratis.faults;
 
 import io.dsfm.ratis.core.LimitVote.Standing;
 import io.dsfm.ratis.core.LimitVote.Vote;
-import io.dsfm.ratis.network.peer.MemoryLinks.Message;
-import io.dsfm.ratis.network.peer.PeerMessage;
 import io.dsfm.ratis.node.group.coordination.LimitProtocol;
+import io.dsfm.ratis.peer.MemoryLinks.Message;
+import io.dsfm.ratis.peer.PeerMessage;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;

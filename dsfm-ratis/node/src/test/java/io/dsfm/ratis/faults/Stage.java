@@ -4,7 +4,7 @@ import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.client.Result;
-import io.dsfm.ratis.network.peer.MemoryLinks.Cut;
+import io.dsfm.ratis.peer.MemoryLinks.Cut;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;

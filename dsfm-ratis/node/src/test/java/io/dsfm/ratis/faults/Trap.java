@@ -1,9 +1,9 @@
 package io.dsfm.ratis.faults;
 
-import io.dsfm.ratis.network.peer.MemoryLinks;
-import io.dsfm.ratis.network.peer.MemoryLinks.Cut;
-import io.dsfm.ratis.network.peer.MemoryLinks.Message;
-import io.dsfm.ratis.network.peer.MemoryLinks.Part;
+import io.dsfm.ratis.peer.MemoryLinks;
+import io.dsfm.ratis.peer.MemoryLinks.Cut;
+import io.dsfm.ratis.peer.MemoryLinks.Message;
+import io.dsfm.ratis.peer.MemoryLinks.Part;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.faults;
 
-import io.dsfm.ratis.network.peer.MemoryLinks.Message;
+import io.dsfm.ratis.peer.MemoryLinks.Message;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;

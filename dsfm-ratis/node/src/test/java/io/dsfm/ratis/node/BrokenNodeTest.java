@@ -2,7 +2,7 @@ package io.dsfm.ratis.node;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.network.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerMessage;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.ratis.network.peer.FeatureLevel;
-import io.dsfm.ratis.network.peer.Introduction;
-import io.dsfm.ratis.network.peer.PeerException;
-import io.dsfm.ratis.network.peer.PeerMessage;
-import io.dsfm.ratis.network.peer.PeerNetwork;
-import io.dsfm.ratis.network.peer.PeerReceiver;
+import io.dsfm.ratis.peer.FeatureLevel;
+import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.peer.PeerReceiver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;

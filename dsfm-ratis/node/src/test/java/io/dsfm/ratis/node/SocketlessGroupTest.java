@@ -7,7 +7,7 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.network.peer.MemoryNetwork;
+import io.dsfm.ratis.peer.MemoryNetwork;
 import io.dsfm.ratis.wire.LocalTransport;
 import java.net.ServerSocket;
 import java.nio.file.Path;

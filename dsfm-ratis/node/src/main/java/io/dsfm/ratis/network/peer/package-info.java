@@ -1,6 +1,6 @@
 /**
- * The network between nodes, which carries Raft's RPCs and DSFM's own messages as bytes. Knows nothing of Ratis,
- * execution, release, clients or Netty.
+ * The peer network over TCP. Each node opens one connection to every other node for its requests and one-way messages;
+ * replies return on the same connection. Independent of Raft.
  */
 @NullMarked
 package io.dsfm.ratis.network.peer;

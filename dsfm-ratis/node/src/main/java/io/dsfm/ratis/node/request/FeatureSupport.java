@@ -3,7 +3,7 @@ package io.dsfm.ratis.node.request;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.config.DurableFile;
-import io.dsfm.ratis.network.peer.FeatureLevel;
+import io.dsfm.ratis.peer.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

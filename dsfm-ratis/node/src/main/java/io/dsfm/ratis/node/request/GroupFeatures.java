@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.request;
 
-import io.dsfm.ratis.network.peer.FeatureLevel;
-import io.dsfm.ratis.network.peer.PeerNetwork;
+import io.dsfm.ratis.peer.FeatureLevel;
+import io.dsfm.ratis.peer.PeerNetwork;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.request;
 
-import io.dsfm.ratis.network.peer.FeatureLevel;
+import io.dsfm.ratis.peer.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -3,7 +3,7 @@ package io.dsfm.ratis.node.request;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.Network;
 import io.dsfm.ratis.network.gateway.RefusedException;
-import io.dsfm.ratis.network.peer.ClientAddresses;
+import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.proto.Member;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.dsfm.ratis.core.Eras;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.SkipKind;
 import io.dsfm.ratis.core.Skips;
-import io.dsfm.ratis.network.peer.FeatureRequirement;
+import io.dsfm.ratis.peer.FeatureRequirement;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

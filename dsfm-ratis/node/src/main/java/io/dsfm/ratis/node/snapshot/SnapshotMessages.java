@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.network.peer.PeerException;
 import io.dsfm.ratis.node.release.stream.StateDigests;
 import io.dsfm.ratis.node.snapshot.SnapshotTurns.Phase;
+import io.dsfm.ratis.peer.PeerException;
 import java.nio.ByteBuffer;
 
 /**

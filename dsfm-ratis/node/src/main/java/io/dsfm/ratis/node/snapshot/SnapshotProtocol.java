@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.network.peer.PeerException;
-import io.dsfm.ratis.network.peer.PeerMessage;
-import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.group.membership.FollowerTracker;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.SnapshotTurns.Phase;
+import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft.rpc;
 
-import io.dsfm.ratis.network.peer.PeerNetwork;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.PeerWiring;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.rpc.RpcFactory;

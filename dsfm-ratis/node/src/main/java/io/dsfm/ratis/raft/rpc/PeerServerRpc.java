@@ -1,8 +1,8 @@
 package io.dsfm.ratis.raft.rpc;
 
-import io.dsfm.ratis.network.peer.PeerException;
-import io.dsfm.ratis.network.peer.PeerMessage;
-import io.dsfm.ratis.network.peer.PeerNetwork;
+import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.GroupTime;
 import io.dsfm.ratis.raft.PeerWiring;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft.rpc;
 
-import io.dsfm.ratis.network.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.raft.rpc.FollowerWindow.Sent;
 import io.dsfm.ratis.support.thread.DutyCycle;
 import io.dsfm.ratis.wire.RateLimitedWarning;

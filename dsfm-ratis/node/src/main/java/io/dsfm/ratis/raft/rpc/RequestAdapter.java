@@ -1,9 +1,9 @@
 package io.dsfm.ratis.raft.rpc;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.network.peer.PeerException;
-import io.dsfm.ratis.network.peer.PeerMessage;
-import io.dsfm.ratis.network.peer.PeerReceiver;
+import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerReceiver;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.GroupTime;
 import io.dsfm.ratis.raft.PeerListener;

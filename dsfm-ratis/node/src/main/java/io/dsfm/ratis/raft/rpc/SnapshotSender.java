@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft.rpc;
 
-import io.dsfm.ratis.network.peer.PeerException;
+import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.raft.SnapshotListener;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;

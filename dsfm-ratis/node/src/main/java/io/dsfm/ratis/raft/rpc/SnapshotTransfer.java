@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft.rpc;
 
-import io.dsfm.ratis.network.peer.PeerException;
+import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.util.ArrayDeque;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.raft.server;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.network.peer.PeerMessage;
-import io.dsfm.ratis.network.peer.PeerNetwork;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.ElectionControl;
 import io.dsfm.ratis.raft.rpc.Ballot;
 import io.dsfm.ratis.raft.rpc.RatisState;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.network.peer.FeatureLevel;
+import io.dsfm.ratis.peer.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

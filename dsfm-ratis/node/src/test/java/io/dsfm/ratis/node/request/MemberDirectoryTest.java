@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.Network;
-import io.dsfm.ratis.network.peer.ClientAddresses;
+import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.proto.Member;
 import java.util.List;
 import java.util.Map;

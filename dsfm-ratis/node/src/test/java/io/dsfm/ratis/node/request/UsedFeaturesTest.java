@@ -7,7 +7,7 @@ import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.SkipKind;
 import io.dsfm.ratis.core.Skips;
-import io.dsfm.ratis.network.peer.FeatureRequirement;
+import io.dsfm.ratis.peer.FeatureRequirement;
 import org.junit.jupiter.api.Test;
 
 /** Which feature level a node's data needs of its peers. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.network.peer.PeerException;
+import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.stored.snapshot.SnapshotSource;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.raft.rpc;
 
-import io.dsfm.ratis.network.peer.PeerMessage;
-import io.dsfm.ratis.network.peer.PeerNetwork;
-import io.dsfm.ratis.network.peer.PeerReceiver;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.peer.PeerReceiver;
 import io.dsfm.ratis.raft.AppendGate;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.LeaderLease;

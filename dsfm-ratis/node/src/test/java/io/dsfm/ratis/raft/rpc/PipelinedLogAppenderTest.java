@@ -2,7 +2,7 @@ package io.dsfm.ratis.raft.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.network.peer.PeerException;
+import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.raft.ReplicationDelay;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.dsfm.ratis.raft.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.network.peer.PeerException;
+import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.raft.SnapshotListener;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft.rpc;
 
-import io.dsfm.ratis.network.peer.PeerNetwork;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.AppendGate;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.GroupTime;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.raft.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.network.peer.MemoryNetwork;
+import io.dsfm.ratis.peer.MemoryNetwork;
 import io.dsfm.ratis.raft.AppendGate;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.LeaderLease;

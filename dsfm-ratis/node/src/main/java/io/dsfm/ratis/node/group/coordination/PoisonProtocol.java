@@ -3,12 +3,12 @@ package io.dsfm.ratis.node.group.coordination;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.dsfm.ratis.core.Skips;
-import io.dsfm.ratis.network.peer.PeerMessage;
-import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.QueryBans;
 import io.dsfm.ratis.node.release.QueryBans.Ban;
 import io.dsfm.ratis.node.release.SkipAgent;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.dsfm.ratis.node.group.coordination;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.network.peer.PeerMessage;
-import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.group.coordination.ProgressMessage.Executed;
 import io.dsfm.ratis.node.group.coordination.ProgressMessage.Header;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.util.List;
 import java.util.function.BiFunction;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.group.election;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.network.peer.PeerNetwork;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.support.thread.Fatal;
 import java.io.IOException;

@@ -2,13 +2,13 @@ package io.dsfm.ratis.node.group.election;
 
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.network.gateway.RefusedException;
-import io.dsfm.ratis.network.peer.PeerException;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.lifecycle.NodeState;
 import io.dsfm.ratis.node.group.membership.FollowerTracker;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;

@@ -3,7 +3,7 @@ package io.dsfm.ratis.node.group.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.config.DurableFile;
-import io.dsfm.ratis.network.peer.Claim;
+import io.dsfm.ratis.peer.Claim;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.dsfm.ratis.node.group.membership;
 
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Member;
-import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.LeaderLease;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.group.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.network.peer.Claim;
+import io.dsfm.ratis.peer.Claim;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import io.dsfm.ratis.config.Bootstrap;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
-import io.dsfm.ratis.network.peer.Claim;
+import io.dsfm.ratis.peer.Claim;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,98 @@
+package io.dsfm.ratis.network.peer;
+
+import io.dsfm.ratis.peer.PeerBody;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Keeps one connection's outbound frames in order. In Netty, a write from the event loop overtakes writes queued by
+ * other threads, and a follower rejects entries that arrive out of order.
+ *
+ * <p>Threading: any thread sends without blocking; the channel's event loop writes all queued frames with one flush.
+ *
+ * <p>Failure: frames that cannot be written are dropped.
+ */
+final class SendQueue {
+
+    private final Channel channel;
+    private final Queue<ByteBuf> frames = new ConcurrentLinkedQueue<>();
+    /** Whether a write task is queued on the event loop. */
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    /** Calls of {@link #sendTogether} in progress. */
+    private final AtomicInteger holds = new AtomicInteger();
+
+    SendQueue(Channel channel) {
+        this.channel = channel;
+    }
+
+    Channel channel() {
+        return channel;
+    }
+
+    void send(int kind, int message, long correlationId, byte[] body) {
+        send(Frame.encode(channel.alloc(), kind, message, correlationId, body));
+    }
+
+    void send(int kind, int message, long correlationId, PeerBody body) {
+        send(Frame.encode(channel.alloc(), kind, message, correlationId, body));
+    }
+
+    /** Runs {@code sends} and starts no write until it returns, so that its frames can share one. */
+    void sendTogether(Runnable sends) {
+        holds.incrementAndGet();
+        try {
+            sends.run();
+        } finally {
+            holds.decrementAndGet();
+            startWrite();
+        }
+    }
+
+    private void send(ByteBuf frame) {
+        frames.add(frame);
+        if (holds.get() == 0) { // read after adding, so that a hold that is ending writes this frame
+            startWrite();
+        }
+    }
+
+    private void startWrite() {
+        if (channel.eventLoop().inEventLoop()) {
+            write();
+        } else if (!isScheduled.getAndSet(true)) {
+            try {
+                channel.eventLoop().execute(this::onScheduled);
+            } catch (RejectedExecutionException e) {
+                drop();
+            }
+        }
+    }
+
+    private void onScheduled() {
+        isScheduled.set(false); // cleared before draining, so that later frames schedule another write
+        write();
+    }
+
+    private void write() {
+        boolean isWritten = false;
+        for (ByteBuf frame = frames.poll(); frame != null; frame = frames.poll()) {
+            channel.write(frame, channel.voidPromise());
+            isWritten = true;
+        }
+        if (isWritten) {
+            channel.flush();
+        }
+    }
+
+    /** Releases the queued frames after the event loop has shut down. */
+    private void drop() {
+        isScheduled.set(false);
+        for (ByteBuf frame = frames.poll(); frame != null; frame = frames.poll()) {
+            frame.release();
+        }
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The peer network over TCP. Each node opens one connection to every other node for its requests and one-way messages;
- * replies return on the same connection. Independent of Raft.
- */
-@NullMarked
-package io.dsfm.ratis.network.peer.socket;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,72 @@
+package io.dsfm.ratis.peer;
+
+/**
+ * What a version of DSFM can read and execute. Each feature level includes the lower ones. A node declares its own in the
+ * handshake. The leader starts to use a feature only once every member supports it, and from then on the group refuses
+ * nodes that do not ({@link FeatureRequirement}).
+ *
+ * <p>A change that an earlier version would misread, or execute differently, needs a new constant here, and a row in
+ * {@code docs/reference/feature-levels.md}.
+ */
+public enum FeatureLevel {
+    /** Version 0.1, whose handshake declares no features. Its number is never sent. */
+    LEGACY(-1),
+    /** Membership changes, version changes, the owners of client ids, and closing a session. */
+    MEMBER_CHANGES(0),
+    /** Idempotency keys. */
+    KEYS(1),
+    /** The compact form of idempotency keys. */
+    COMPACT_KEYS(2),
+    /** Deployed jars, and the caller of an input. */
+    JARS_AND_CALLERS(3),
+    /** The expiry of stored replies. It is also the first to guarantee eras and skipped inputs, which have no number. */
+    REPLY_EXPIRY(4),
+    /** Votes on calls that exceed a limit, and skips that cover a request's retries. */
+    LIMIT_VOTES(5);
+
+    /** The feature level of this build. */
+    public static final FeatureLevel LATEST = LIMIT_VOTES;
+
+    private final int number;
+
+    FeatureLevel(int number) {
+        this.number = number;
+    }
+
+    /** Returns the highest known feature level that a node with this number supports. The node may be newer than this one. */
+    public static FeatureLevel of(int number) {
+        FeatureLevel highest = LEGACY;
+        for (FeatureLevel level : values()) {
+            if (level.number <= number) {
+                highest = level;
+            }
+        }
+        return highest;
+    }
+
+    /** The number in the handshake, in file names and in messages. */
+    public int number() {
+        return number;
+    }
+
+    public boolean isAtLeast(FeatureLevel other) {
+        return number >= other.number;
+    }
+
+    public boolean supportsMemberChanges() {
+        return isAtLeast(MEMBER_CHANGES);
+    }
+
+    /** Whether the node reads the inputs that name the owner of a client id, or close a session. */
+    public boolean supportsOwners() {
+        return isAtLeast(MEMBER_CHANGES);
+    }
+
+    public boolean supportsCallers() {
+        return isAtLeast(JARS_AND_CALLERS);
+    }
+
+    public boolean supportsLimitVotes() {
+        return isAtLeast(LIMIT_VOTES);
+    }
+}

@@ -1,0 +1,61 @@
+package io.dsfm.ratis.peer;
+
+/** Why a group's data needs a {@link FeatureLevel}. A node exchanges no messages with a peer below that feature level. */
+public enum FeatureRequirement {
+    /** Every version can share the data. */
+    NONE(FeatureLevel.LEGACY, Harm.STOPS, "uses no later feature"),
+    OWNERS(FeatureLevel.MEMBER_CHANGES, Harm.STOPS, "closes sessions or records the owners of client ids"),
+    KEYS(FeatureLevel.KEYS, Harm.STOPS, "has idempotency keys"),
+    COMPACT_KEYS(FeatureLevel.COMPACT_KEYS, Harm.STOPS, "has compact idempotency keys"),
+    JARS_OR_CALLERS(FeatureLevel.JARS_AND_CALLERS, Harm.STOPS, "has a deployed jar or records callers"),
+    SKIP(FeatureLevel.REPLY_EXPIRY, Harm.DIVERGES, "has skipped an input"),
+    LOST_HISTORY(FeatureLevel.REPLY_EXPIRY, Harm.DIVERGES, "was restored or force-recovered"),
+    SKIP_WITH_KEY(FeatureLevel.LIMIT_VOTES, Harm.DIVERGES, "has skipped an input and its retries"),
+    FAILED_CALL(FeatureLevel.LIMIT_VOTES, Harm.DIVERGES, "has failed a call that exceeded a limit");
+
+    /** What would happen to a node below the feature level if it received the data. */
+    private enum Harm {
+        /** It stops at an entry or a snapshot that it cannot read. */
+        STOPS,
+        /** It reads everything, but computes other results. */
+        DIVERGES
+    }
+
+    private final FeatureLevel level;
+    private final Harm harm;
+    /** Completes "the group ...". */
+    private final String cause;
+
+    FeatureRequirement(FeatureLevel level, Harm harm, String cause) {
+        this.level = level;
+        this.harm = harm;
+        this.cause = cause;
+    }
+
+    public FeatureLevel level() {
+        return level;
+    }
+
+    /** Whether a node that is too old would diverge unnoticed, instead of stopping. */
+    public boolean preventsDivergence() {
+        return harm == Harm.DIVERGES;
+    }
+
+    /** Explains the refusal of a node that has declared too low a feature level. Both nodes log this text. */
+    public String refusal(String node, FeatureLevel declared) {
+        return "feature level too low: node=" + node + ", featureLevel=" + declared.number() + ", required="
+                + level.number() + "; " + consequence() + ". Upgrade dsfm on " + node + ", and restart it";
+    }
+
+    /** Explains the refusal of a node that has not declared a feature level. */
+    public String refusalOfUnknown(String node) {
+        return "feature level unknown: node=" + node + ", required=" + level.number() + "; " + consequence() + ". "
+                + node + " runs an earlier version and does not connect to this node. Upgrade dsfm on " + node
+                + ", or check that it lists this node as a member and can reach it";
+    }
+
+    private String consequence() {
+        return "the group " + cause + ", so a node below the required feature level "
+                + (preventsDivergence() ? "would diverge" : "cannot read its data");
+    }
+}
