@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * It has no log and no sessions. The caller supplies each call's context and chooses which timer fires, so a call keeps its
  * sequence even if this side has fired other timers.
  *
- * <p>A call that a limit aborts is failed at once, as a group would fail it.
+ * <p>A call that a limit aborts is failed immediately, as a group would fail it.
  *
  * <p>Threading: one thread.
  *

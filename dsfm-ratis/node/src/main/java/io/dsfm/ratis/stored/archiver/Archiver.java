@@ -57,7 +57,7 @@ public final class Archiver {
     private boolean hasStarted;
 
     /**
-     * Creates an archiver, which starts to poll the nodes at once.
+     * Creates an archiver, which starts to poll the nodes immediately.
      *
      * @param nodes the addresses to start with; the other members are learned from these nodes
      * @param expectedId the id that the group must have; empty for any
