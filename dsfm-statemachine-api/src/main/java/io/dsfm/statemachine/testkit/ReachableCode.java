@@ -24,6 +24,18 @@ public final class ReachableCode {
         return List.copyOf(fields);
     }
 
+    /**
+     * Internal: describes each place where the variant's code uses a clock, unseeded random numbers, threads, files, the
+     * network, the environment or the order of a hash table.
+     *
+     * @param allowed prefixes of the names that are exempt
+     */
+    public static List<String> nondeterminism(StateMachineProvider provider, List<String> allowed) {
+        return CodeScan.of(provider, allowed).findings().stream()
+                .map(CodeScan.Finding::toString)
+                .toList();
+    }
+
     private static void addIfStatic(Reference member, ClassLoader loader, Set<Field> fields) {
         try {
             for (Class<?> type = Class.forName(member.owner(), false, loader);

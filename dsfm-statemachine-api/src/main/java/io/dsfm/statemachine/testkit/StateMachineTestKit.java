@@ -1,5 +1,7 @@
 package io.dsfm.statemachine.testkit;
 
+import io.dsfm.statemachine.internal.CheckPlan;
+import java.util.Optional;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -32,7 +34,7 @@ import java.util.function.Supplier;
  * <p>Failure: {@link #run} throws {@link TestKitFailure}. An invalid setting throws {@link IllegalArgumentException}, which
  * names the value.
  */
-public final class StateMachineTestKit {
+public final class StateMachineTestKit implements TestKit {
 
     private static final long DEFAULT_COUNT = 10_000;
     private static final int DEFAULT_OUTPUT_BYTES = 256 * 1024;
@@ -41,9 +43,11 @@ public final class StateMachineTestKit {
 
     private static final int MAX_OUTPUT_BYTES = 16 << 20;
 
+    private static final Supplier<InputSource> RANDOM_BYTES = () -> random -> random.bytes(random.below(64));
+
     private final List<StateMachineProvider> providers;
     private final String discovered;
-    private Supplier<? extends InputSource> inputs = () -> random -> random.bytes(random.below(64));
+    private Supplier<? extends InputSource> inputs = RANDOM_BYTES;
     private Supplier<? extends InputSource> queries = () -> random -> null;
     private Predicate<byte[]> isRejection = LogRunner.NO_REJECTIONS;
     private Recording recording = Recording.of();
@@ -202,6 +206,17 @@ public final class StateMachineTestKit {
     public StateMachineTestKit repeatedBy(String commandLine) {
         repeatedBy = commandLine;
         return this;
+    }
+
+    @Override
+    public CheckPlan plan() {
+        return new KitPlan(
+                providers.get(0),
+                inputs.equals(RANDOM_BYTES) ? Optional.empty() : Optional.of(inputs),
+                queries,
+                isRejection.equals(LogRunner.NO_REJECTIONS) ? Optional.empty() : Optional.of(isRejection),
+                List.copyOf(invariants),
+                List.copyOf(allowed));
     }
 
     /**
