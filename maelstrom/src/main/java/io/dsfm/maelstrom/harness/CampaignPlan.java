@@ -1,7 +1,7 @@
 package io.dsfm.maelstrom.harness;
 
 import io.dsfm.maelstrom.harness.fault.FaultKind;
-import io.dsfm.maelstrom.harness.fault.ShuffledCycle;
+import io.dsfm.ratis.harness.fault.ShuffledCycle;
 import io.dsfm.maelstrom.harness.net.NetworkOptions;
 import java.util.ArrayList;
 import java.util.List;

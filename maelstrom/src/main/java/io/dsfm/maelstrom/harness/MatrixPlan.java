@@ -1,7 +1,7 @@
 package io.dsfm.maelstrom.harness;
 
 import io.dsfm.maelstrom.harness.fault.FaultKind;
-import io.dsfm.maelstrom.harness.fault.ShuffledCycle;
+import io.dsfm.ratis.harness.fault.ShuffledCycle;
 import io.dsfm.maelstrom.harness.net.Latency;
 import io.dsfm.maelstrom.harness.net.Latency.Shape;
 import io.dsfm.maelstrom.harness.net.NetworkOptions;

@@ -1,7 +1,7 @@
 package io.dsfm.maelstrom.harness;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dsfm.maelstrom.harness.process.NodeDisk;
+import io.dsfm.ratis.harness.fault.NodeDisk;
 import io.dsfm.maelstrom.protocol.Message;
 import io.dsfm.ratis.harness.report.ReportFiles;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.dsfm.maelstrom.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dsfm.maelstrom.check.HistoryEvent;
-import io.dsfm.maelstrom.harness.fault.WriteGate;
+import io.dsfm.ratis.harness.fault.WriteGate;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.net.RpcClient;
 import io.dsfm.maelstrom.harness.net.RpcException;

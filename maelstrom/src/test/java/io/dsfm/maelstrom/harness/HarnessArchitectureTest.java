@@ -2,7 +2,6 @@ package io.dsfm.maelstrom.harness;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
@@ -17,21 +16,13 @@ final class HarnessArchitectureTest {
     private static final String HARNESS = "io.dsfm.maelstrom.harness";
 
     @ArchTest
-    static final ArchRule AGENT_NEEDS_ONLY_THE_JDK_AND_ASM = classes()
-            .that()
-            .resideInAPackage(HARNESS + ".agent")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", "org.jspecify..", "org.objectweb.asm", HARNESS + ".agent");
-
-    @ArchTest
     static final ArchRule NETWORK_KNOWS_NOBODY = noClasses()
             .that()
             .resideInAPackage(HARNESS + ".net")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
-                    HARNESS, HARNESS + ".process", HARNESS + ".operation", HARNESS + ".fault", HARNESS + ".agent");
+                    HARNESS, HARNESS + ".process", HARNESS + ".operation", HARNESS + ".fault");
 
     @ArchTest
     static final ArchRule WORKLOADS_KNOW_NO_PROCESSES_AND_FAULTS = noClasses()
@@ -39,7 +30,7 @@ final class HarnessArchitectureTest {
             .resideInAPackage(HARNESS + ".operation")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(HARNESS, HARNESS + ".process", HARNESS + ".fault", HARNESS + ".agent");
+            .resideInAnyPackage(HARNESS, HARNESS + ".process", HARNESS + ".fault");
 
     @ArchTest
     static final ArchRule HARNESS_SEES_THE_GROUP_ONLY_THROUGH_THE_PROTOCOL = noClasses()

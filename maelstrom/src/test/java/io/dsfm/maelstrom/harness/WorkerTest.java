@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.check.HistoryEvent;
-import io.dsfm.maelstrom.harness.fault.WriteGate;
+import io.dsfm.ratis.harness.fault.WriteGate;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.net.NetworkOptions;
 import io.dsfm.maelstrom.harness.operation.Workload;

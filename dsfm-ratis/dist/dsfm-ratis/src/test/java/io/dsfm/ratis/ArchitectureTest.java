@@ -259,6 +259,14 @@ final class ArchitectureTest {
             .resideInAnyPackage("java..", RATIS + "harness.report", "com.fasterxml.jackson..", "org.jspecify..");
 
     @ArchTest
+    static final ArchRule agentNeedsOnlyTheJdkAndAsm = classes()
+            .that()
+            .resideInAPackage(RATIS + "harness.agent")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage("java..", "org.jspecify..", "org.objectweb.asm", RATIS + "harness.agent");
+
+    @ArchTest
     static final ArchRule peerKnowsOnlyTheNetwork = knowsNothingOf(
             "peer", "client..", "network.gateway..", "node..", "core..", "config..", "cli..", "bench..", "cluster..");
 

@@ -1,7 +1,10 @@
 package io.dsfm.maelstrom.harness.fault;
 
+import io.dsfm.ratis.harness.fault.WriteGate;
+import io.dsfm.ratis.harness.fault.FaultListener;
+import io.dsfm.ratis.harness.fault.Healer;
 import io.dsfm.maelstrom.harness.net.Network;
-import io.dsfm.maelstrom.harness.net.Partition;
+import io.dsfm.ratis.harness.fault.Partition;
 import io.dsfm.maelstrom.harness.net.SlowLinks;
 import io.dsfm.maelstrom.harness.process.NodeAdmin;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.dsfm.maelstrom.harness.fault;
 
+import io.dsfm.ratis.harness.fault.FaultListener;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.net.RpcException;
 import io.dsfm.maelstrom.harness.net.SlowLinks;

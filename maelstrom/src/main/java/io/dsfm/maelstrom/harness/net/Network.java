@@ -1,5 +1,6 @@
 package io.dsfm.maelstrom.harness.net;
 
+import io.dsfm.ratis.harness.fault.Partition;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.protocol.ErrorCode;
 import io.dsfm.maelstrom.protocol.MalformedMessageException;

@@ -3,7 +3,7 @@ package io.dsfm.maelstrom.harness.process;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.harness.net.Network;
-import io.dsfm.maelstrom.harness.net.Partition;
+import io.dsfm.ratis.harness.fault.Partition;
 import io.dsfm.maelstrom.harness.net.RpcClient;
 import io.dsfm.maelstrom.harness.net.RpcException;
 import io.dsfm.maelstrom.protocol.Message;

@@ -1,7 +1,8 @@
 package io.dsfm.maelstrom.harness.process;
 
+import io.dsfm.ratis.harness.fault.NodeDisk;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dsfm.maelstrom.harness.agent.SyncAgent;
+import io.dsfm.ratis.harness.agent.SyncAgent;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.net.RpcClient;
 import io.dsfm.maelstrom.harness.net.RpcException;

@@ -1,5 +1,6 @@
 package io.dsfm.maelstrom.harness.net;
 
+import io.dsfm.ratis.harness.fault.Partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

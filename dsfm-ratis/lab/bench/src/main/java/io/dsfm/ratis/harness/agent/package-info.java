@@ -6,6 +6,6 @@
  * and may depend only on the JDK and ASM.
  */
 @NullMarked
-package io.dsfm.maelstrom.harness.agent;
+package io.dsfm.ratis.harness.agent;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,8 @@
-package io.dsfm.maelstrom.harness.net;
+package io.dsfm.ratis.harness.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.maelstrom.harness.net.Partition.Shape;
+import io.dsfm.ratis.harness.fault.Partition.Shape;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

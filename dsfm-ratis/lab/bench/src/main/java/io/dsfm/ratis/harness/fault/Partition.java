@@ -1,4 +1,4 @@
-package io.dsfm.maelstrom.harness.net;
+package io.dsfm.ratis.harness.fault;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.dsfm.maelstrom.harness.process;
+package io.dsfm.ratis.harness.fault;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 

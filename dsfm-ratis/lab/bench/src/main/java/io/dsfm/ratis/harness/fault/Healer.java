@@ -1,10 +1,10 @@
-package io.dsfm.maelstrom.harness.fault;
+package io.dsfm.ratis.harness.fault;
 
 import java.io.IOException;
 
 /** Heals an injected fault. */
 @FunctionalInterface
-interface Healer {
+public interface Healer {
 
     void heal() throws IOException, InterruptedException;
 }

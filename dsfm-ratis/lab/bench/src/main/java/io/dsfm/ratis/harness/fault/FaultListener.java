@@ -1,4 +1,4 @@
-package io.dsfm.maelstrom.harness.fault;
+package io.dsfm.ratis.harness.fault;
 
 /** Receives the nemesis's actions. */
 @FunctionalInterface

@@ -1,4 +1,4 @@
-package io.dsfm.maelstrom.harness.agent;
+package io.dsfm.ratis.harness.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

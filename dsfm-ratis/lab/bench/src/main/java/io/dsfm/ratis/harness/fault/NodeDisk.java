@@ -1,6 +1,6 @@
-package io.dsfm.maelstrom.harness.process;
+package io.dsfm.ratis.harness.fault;
 
-import io.dsfm.maelstrom.harness.agent.DiskControl;
+import io.dsfm.ratis.harness.agent.DiskControl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ public record NodeDisk(Path data, Path journal) {
     }
 
     /** Drops all unsynced data, and describes the loss. */
-    String dropUnsynced() throws IOException {
+    public String dropUnsynced() throws IOException {
         return new UnsyncedBytes(data, journal).drop();
     }
 

@@ -1,4 +1,4 @@
-package io.dsfm.maelstrom.harness.agent;
+package io.dsfm.ratis.harness.agent;
 
 import java.lang.instrument.ClassFileTransformer;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,7 @@ import org.objectweb.asm.Opcodes;
  */
 final class CallPatcher implements ClassFileTransformer {
 
-    private static final String AGENT_PACKAGE = "io/dsfm/maelstrom/harness/agent/";
+    private static final String AGENT_PACKAGE = "io/dsfm/ratis/harness/agent/";
     private static final String CHANNELS = "java/nio/channels/";
     private static final Set<String> REDIRECTED = Set.of(
             CHANNELS

@@ -1,4 +1,4 @@
-package io.dsfm.maelstrom.harness.agent;
+package io.dsfm.ratis.harness.agent;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 

@@ -1,4 +1,4 @@
-package io.dsfm.maelstrom.harness.process;
+package io.dsfm.ratis.harness.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.dsfm.maelstrom.harness.fault;
+package io.dsfm.ratis.harness.fault;
 
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.dsfm.maelstrom.harness.agent;
+package io.dsfm.ratis.harness.agent;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

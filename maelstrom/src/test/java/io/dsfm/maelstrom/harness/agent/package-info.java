@@ -1,5 +1,0 @@
-/** Tests of this package. */
-@NullMarked
-package io.dsfm.maelstrom.harness.agent;
-
-import org.jspecify.annotations.NullMarked;
