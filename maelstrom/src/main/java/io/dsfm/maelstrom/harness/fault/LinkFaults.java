@@ -1,6 +1,6 @@
 package io.dsfm.maelstrom.harness.fault;
 
-import io.dsfm.ratis.harness.fault.WriteGate;
+import io.dsfm.ratis.harness.fault.GroupFaults;
 import io.dsfm.ratis.harness.fault.FaultListener;
 import io.dsfm.ratis.harness.fault.Healer;
 import io.dsfm.maelstrom.harness.net.Network;
@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Injects network faults: silent and closed partitions, slow links and flapping links. */
-record LinkFaults(Network network, NodeAdmin admin, WriteGate writes, Targets targets, FaultListener listener) {
+record LinkFaults(Network network, NodeAdmin admin, GroupFaults faults, Targets targets, FaultListener listener) {
 
     /** Keeps a round trip within the clients' timeout. */
     private static final int MAX_DELAY_MILLIS = 200;
@@ -21,9 +21,6 @@ record LinkFaults(Network network, NodeAdmin admin, WriteGate writes, Targets ta
     private static final int MIN_DELAY_MILLIS = 20;
     private static final int MIN_FLAPPING_MILLIS = 20;
     private static final int MAX_FLAPPING_MILLIS = 1_000;
-
-    /** Long enough for the last write and its checkpoint to commit, and for a few reads to follow. */
-    private static final int READ_ONLY_MILLIS = 600;
 
     private static final int LEADER_POLLS = 30;
     private static final int POLL_MILLIS = 100;
@@ -35,23 +32,17 @@ record LinkFaults(Network network, NodeAdmin admin, WriteGate writes, Targets ta
 
     Healer partition(boolean isClosed) {
         Partition.Shape shape = targets.oneOf(Partition.shapes(targets.nodes()));
-        return cut(Partition.of(shape, targets.nodes(), targets.random()), isClosed, "");
+        return faults.partition(Partition.of(shape, targets.nodes(), targets.random()), isClosed);
     }
 
-    /**
-     * Cuts off a leader that has nothing to commit, and keeps it so. Such a leader has no reason to hold back its answers, so
-     * only the query protocol stands between its clients and a stale read.
-     */
+    /** Cuts off a leader that has nothing to commit, and keeps it so. */
     Healer isolateIdleLeader() throws InterruptedException {
         NodeAdmin.Leader leader = admin.leader(targets.roster().members());
         for (int polls = 0; leader == null && polls < LEADER_POLLS; polls++) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             leader = admin.leader(targets.roster().members());
         }
-        listener.onFault("start-reads-only", targets.nodes().toString());
-        writes.closeOnly(targets.nodes());
-        TimeUnit.MILLISECONDS.sleep(READ_ONLY_MILLIS);
-        listener.onFault("stop-reads-only", "");
+        faults.idleLeader(targets.nodes());
         return isolate(leader == null ? targets.one() : leader.node());
     }
 
@@ -62,27 +53,7 @@ record LinkFaults(Network network, NodeAdmin admin, WriteGate writes, Targets ta
                 .distinct()
                 .toList();
         boolean isClosed = targets.random().nextInt(3) > 0;
-        Healer partition = cut(Partition.around(side, targets.nodes()), isClosed, ", only reads on the leader's side");
-        writes.closeOnly(side);
-        return () -> {
-            partition.heal();
-            writes.closeOnly(List.of());
-        };
-    }
-
-    private Healer cut(Partition partition, boolean isClosed, String remark) {
-        network.partition(partition);
-        if (isClosed) {
-            admin.closeLinks(partition);
-        }
-        listener.onFault("start-partition", partition.description() + (isClosed ? ", closed" : "") + remark);
-        return () -> {
-            network.partition(Partition.NONE);
-            if (isClosed) {
-                admin.closeLinks(Partition.NONE);
-            }
-            listener.onFault("stop-partition", "");
-        };
+        return faults.isolate(side, targets.nodes(), isClosed);
     }
 
     /** Closes the links to nodes that have exited, as their operating system would, until {@code restart} has run. */

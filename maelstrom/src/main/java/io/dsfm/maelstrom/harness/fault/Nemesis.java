@@ -1,5 +1,6 @@
 package io.dsfm.maelstrom.harness.fault;
 
+import io.dsfm.ratis.harness.fault.GroupFaults;
 import io.dsfm.ratis.harness.fault.WriteGate;
 import io.dsfm.ratis.harness.fault.FaultListener;
 import io.dsfm.ratis.harness.fault.Healer;
@@ -39,7 +40,8 @@ public final class Nemesis {
     private final WriteGate writes = new WriteGate();
     private final MemberFaults members;
     private final Targets targets;
-    private final ProcessFaults processes;
+    private final GroupFaults faults;
+    private final ClockFaults clocks;
     private final LinkFaults links;
     private final DiskFaults disks;
     private final SnapshotFaults snapshots;
@@ -72,8 +74,9 @@ public final class Nemesis {
         this.targets = new Targets(List.copyOf(nodes), roster, random);
         NodeAdmin admin = new NodeAdmin(network, nodes);
         this.members = new MemberFaults(cluster, network, admin, targets, roster, listener, minVoters);
-        this.processes = new ProcessFaults(cluster, targets, listener);
-        this.links = new LinkFaults(network, admin, writes, targets, listener);
+        this.faults = new GroupFaults(new SimulatedGroup(cluster, network, admin), writes, listener);
+        this.clocks = new ClockFaults(cluster, targets, listener);
+        this.links = new LinkFaults(network, admin, faults, targets, listener);
         this.disks = new DiskFaults(cluster, targets, listener);
         this.snapshots = new SnapshotFaults(cluster, targets, listener);
         this.kinds = kinds.stream()
@@ -132,7 +135,7 @@ public final class Nemesis {
     }
 
     private Healer kill(List<String> nodes) throws IOException, InterruptedException {
-        Healer restart = processes.kill(nodes);
+        Healer restart = faults.kill(nodes);
         return kinds.contains(FaultKind.CLOSED_LINKS) ? links.closeLinksTo(nodes, restart) : restart;
     }
 
@@ -170,11 +173,11 @@ public final class Nemesis {
             case SLOW_LINK -> links.slow();
             case FLAPPING_LINK -> links.flap();
             case KILL -> kill(targets.minority());
-            case RESTART_ALL -> processes.kill(roster.members());
-            case POWER -> processes.cutPower(List.of(targets.one()));
-            case POWER_ALL -> processes.cutPower(roster.members());
-            case PAUSE -> processes.pause(targets.minority());
-            case CLOCK -> processes.jumpClock(targets.one());
+            case RESTART_ALL -> faults.kill(roster.members());
+            case POWER -> faults.cutPower(List.of(targets.one()));
+            case POWER_ALL -> faults.cutPower(roster.members());
+            case PAUSE -> faults.pause(targets.minority());
+            case CLOCK -> clocks.jumpClock(targets.one());
             case DISK_FULL -> disks.failWrites(targets.one(), DiskControl.Fault.FULL, kind.label());
             case DISK_SLOW -> disks.slow(targets.one());
             case DISK_ERROR -> disks.failWrites(targets.one(), DiskControl.Fault.ERROR, kind.label());

@@ -230,23 +230,6 @@ public final class NodeCluster implements AutoCloseable {
         process(node).kill();
     }
 
-    /**
-     * Simulates a power cut: sends SIGKILL, then drops all data that was not fsynced.
-     *
-     * @return a description of the dropped data
-     */
-    public String cutPower(List<String> nodes) throws IOException, InterruptedException {
-        if (!options.hasAgent()) {
-            throw new IllegalStateException("a power cut requires the fsync agent");
-        }
-        kill(nodes);
-        List<String> dropped = new ArrayList<>();
-        for (String node : nodes) {
-            dropped.add(node + ": " + disk(node).dropUnsynced());
-        }
-        return String.join("; ", dropped);
-    }
-
     /** Sends SIGSTOP. */
     public void suspend(List<String> nodes) throws IOException, InterruptedException {
         forAll(nodes, node -> process(node).process().suspend());

@@ -57,7 +57,8 @@ final class NodeClusterIT {
             write(client, 5);
             Path unsynced = folder.resolve("data").resolve("n0").resolve("unsynced");
             Files.writeString(unsynced, "nobody has synced this");
-            assertThat(cluster.cutPower(List.of("n0"))).contains("22 bytes of 1 files");
+            cluster.kill(List.of("n0"));
+            assertThat(cluster.disk("n0").dropUnsynced()).contains("22 bytes of 1 files");
             assertThat(unsynced).isEmptyFile();
             cluster.startAll(List.of("n0"));
             assertThat(read(client, "n1")).isEqualTo(5);
@@ -71,7 +72,8 @@ final class NodeClusterIT {
                 RpcClient client = new RpcClient(network)) {
             cluster.startAll();
             write(client, 5);
-            cluster.cutPower(List.of("n0"));
+            cluster.kill(List.of("n0"));
+            cluster.disk("n0").dropUnsynced();
             cluster.startAll(List.of("n0"));
             assertThatThrownBy(() -> read(client, "n0")).hasMessageContaining("no such key");
         }

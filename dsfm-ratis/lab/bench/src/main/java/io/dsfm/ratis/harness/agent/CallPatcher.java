@@ -36,7 +36,9 @@ final class CallPatcher implements ClassFileTransformer {
             @Nullable Class<?> redefined,
             @Nullable ProtectionDomain domain,
             byte[] classFile) {
+        // An application's own class loader may not see the agent.
         boolean isTarget = name != null
+                && ClassLoader.getSystemClassLoader().equals(loader)
                 && (name.startsWith("org/apache/ratis/") || name.startsWith("io/dsfm/"))
                 && !name.startsWith(AGENT_PACKAGE);
         return isTarget ? patch(classFile) : null;
