@@ -35,7 +35,8 @@ final class CheckProcess {
             process = builder.start();
         } catch (IOException e) {
             throw new AssertionError(
-                    "cannot start '" + command.get(0) + "'; set " + HOME + " to the directory of an unpacked DSFM archive",
+                    "cannot start '" + command.get(0) + "'; set " + HOME
+                            + " to the directory of an unpacked DSFM archive",
                     e);
         }
         try {
@@ -76,7 +77,10 @@ final class CheckProcess {
 
     private static Path location(Class<?> type) {
         try {
-            return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI())
+            return Path.of(type.getProtectionDomain()
+                            .getCodeSource()
+                            .getLocation()
+                            .toURI())
                     .normalize();
         } catch (URISyntaxException e) {
             throw new AssertionError("cannot tell where a class comes from: class=" + type.getName(), e);

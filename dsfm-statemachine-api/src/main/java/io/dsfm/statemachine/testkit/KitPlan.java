@@ -43,7 +43,8 @@ record KitPlan(
 
         @Override
         public Call next(long nowNanos) {
-            Optional<Call> query = random.chance(1, QUERY_ONE_IN) ? queries.next(true, nowNanos, random) : Optional.empty();
+            Optional<Call> query =
+                    random.chance(1, QUERY_ONE_IN) ? queries.next(true, nowNanos, random) : Optional.empty();
             return query.or(() -> inputs.next(false, nowNanos, random))
                     .orElseThrow(() -> new IllegalStateException("the kit's input source has no inputs"));
         }

@@ -1,14 +1,14 @@
 package io.dsfm.statemachine.testkit;
 
-import io.dsfm.statemachine.internal.CheckPlan;
-import java.util.Optional;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.internal.CheckPlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -43,7 +43,7 @@ public final class StateMachineTestKit implements TestKit {
 
     private static final int MAX_OUTPUT_BYTES = 16 << 20;
 
-    private static final Supplier<InputSource> RANDOM_BYTES = () -> random -> random.bytes(random.below(64));
+    private static final Supplier<InputSource> RANDOM_BYTES = RandomBytes::new;
 
     private final List<StateMachineProvider> providers;
     private final String discovered;
@@ -298,5 +298,14 @@ public final class StateMachineTestKit implements TestKit {
             settings.append(".inThisProcessOnly()");
         }
         return settings.toString();
+    }
+
+    /** The default inputs. */
+    private static final class RandomBytes implements InputSource {
+
+        @Override
+        public byte[] next(SeededRandom random) {
+            return random.bytes(random.below(64));
+        }
     }
 }
