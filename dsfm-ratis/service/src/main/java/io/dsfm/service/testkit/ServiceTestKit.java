@@ -7,12 +7,12 @@ import io.dsfm.service.Services;
 import io.dsfm.service.State;
 import io.dsfm.service.runtime.ServiceMachine;
 import io.dsfm.service.runtime.ServiceProvider;
-import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.internal.CheckPlan;
 import io.dsfm.statemachine.testkit.Recording;
 import io.dsfm.statemachine.testkit.StateMachineTestKit;
+import io.dsfm.statemachine.testkit.TestKit;
 import io.dsfm.statemachine.testkit.TestKitReport;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +38,7 @@ import java.util.function.Predicate;
  *
  * <p>Failure: {@link #run} throws {@link AssertionError}. An invalid setting throws {@link IllegalArgumentException}.
  */
-public final class ServiceTestKit {
+public final class ServiceTestKit implements TestKit {
 
     private static final int DEFAULT_COUNT = 2_000;
     private static final int WEIGHT_MAX = 1_000;
@@ -48,7 +48,7 @@ public final class ServiceTestKit {
     private final List<StateMachineProvider> providers;
     private final ServiceProvider heap;
     private final Map<String, Integer> weights = new HashMap<>();
-    private final List<Workload.Example> examples = new ArrayList<>();
+    private final List<CallGenerator.Example> examples = new ArrayList<>();
     private final List<String> allowed = new ArrayList<>();
     private final List<Consumer<StateMachineTestKit>> settings = new ArrayList<>();
     private final List<String> callers = new ArrayList<>();
@@ -99,14 +99,14 @@ public final class ServiceTestKit {
     /** Adds an example request. The run starts with the examples in order, and later repeats and varies them. */
     public ServiceTestKit example(String method, Message request) {
         MethodDescriptor rpc = heap.model().requireMethod(method);
-        examples.add(Workload.Example.of(rpc, exampleCaller, Calls.encode(rpc, request)));
+        examples.add(CallGenerator.Example.of(rpc, exampleCaller, Calls.encode(rpc, request)));
         return this;
     }
 
     /** Like {@link #example(String, Message)}, with the request in JSON. */
     public ServiceTestKit example(String method, String json) {
         MethodDescriptor rpc = heap.model().requireMethod(method);
-        examples.add(Workload.Example.of(rpc, exampleCaller, Calls.encode(heap, rpc, json)));
+        examples.add(CallGenerator.Example.of(rpc, exampleCaller, Calls.encode(heap, rpc, json)));
         return this;
     }
 
@@ -161,13 +161,21 @@ public final class ServiceTestKit {
         return this;
     }
 
+    @Override
+    public CheckPlan plan() {
+        StateMachineTestKit kit = StateMachineTestKit.of(heap).rejections(ServiceCalls::isRejection);
+        settings.forEach(setting -> setting.accept(kit));
+        return new ServicePlan(heap, new CallGenerator.Settings(weights, examples, callers), kit.plan());
+    }
+
     /** Runs the test. If a method never succeeded, it prints a warning. */
     public ServiceTestReport run() {
         Workload workload = Workload.generate(
                 heap,
                 isReplay
-                        ? new Workload.Plan(seed, 0, weights, List.of(), allowed, callers)
-                        : new Workload.Plan(seed, count, weights, examples, allowed, callers));
+                        ? new Workload.Plan(seed, 0, new CallGenerator.Settings(weights, List.of(), callers), allowed)
+                        : new Workload.Plan(
+                                seed, count, new CallGenerator.Settings(weights, examples, callers), allowed));
         // The heap engine goes first and alone, since shrinking a counterexample creates thousands of instances.
         workload.throwIfFailed(kit(workload, List.of(heap), count));
         TestKitReport checks = kit(workload, List.of(heap), count).run();
@@ -193,7 +201,7 @@ public final class ServiceTestKit {
         StateMachineTestKit kit = StateMachineTestKit.of(variants.toArray(StateMachineProvider[]::new))
                 .inputs(workload::commands)
                 .queries(workload::queries)
-                .rejections(reply -> Reply.decode(ByteBuffer.wrap(reply)).code() != null)
+                .rejections(ServiceCalls::isRejection)
                 .outputBytes(heap.hostedClass().getAnnotation(Service.class).outputBytes())
                 .seed(seed)
                 // The last tenth is for malformed inputs.

@@ -1,13 +1,10 @@
 package io.dsfm.service.testkit;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
-import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.Message;
 import io.dsfm.service.runtime.ServiceMachine;
 import io.dsfm.service.runtime.ServiceProvider;
 import io.dsfm.service.schema.Schema;
-import io.dsfm.service.wire.Envelope;
-import io.dsfm.service.wire.GeneratedTypes;
+import io.dsfm.service.testkit.CallGenerator.Choice;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.testkit.InputSource;
 import io.dsfm.statemachine.testkit.ReachableCode;
@@ -31,24 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Workload {
 
-    record Plan(
-            long seed,
-            int count,
-            Map<String, Integer> weights,
-            List<Example> examples,
-            List<String> allowed,
-            List<String> callers) {}
-
-    record Example(MethodDescriptor method, String caller, Message request) {
-
-        static Example of(MethodDescriptor method, String caller, byte[] call) {
-            byte[] body = Envelope.decode(ByteBuffer.wrap(call)).body();
-            return new Example(
-                    method,
-                    caller,
-                    GeneratedTypes.parse(DynamicMessage.getDefaultInstance(method.getInputType()), body));
-        }
-    }
+    record Plan(long seed, int count, CallGenerator.Settings settings, List<String> allowed) {}
 
     private record Call(byte[] bytes, long clientId, String caller, long stepNanos) {}
 
@@ -64,7 +44,7 @@ final class Workload {
     private final Plan plan;
     private final ServiceDriver driver;
     private final SeededRandom random;
-    private final MessageGenerator messages;
+    private final CallGenerator generator;
     private final FieldWatch fields;
     private final List<Call> commands = new ArrayList<>();
     private final List<Call> queries = new ArrayList<>();
@@ -79,7 +59,7 @@ final class Workload {
         this.plan = plan;
         this.driver = driver;
         this.random = new SeededRandom(plan.seed());
-        this.messages = new MessageGenerator(random);
+        this.generator = new CallGenerator(driver.provider().model().service(), plan.settings(), random);
         this.fields = new FieldWatch(
                 driver.machine().service(), ReachableCode.staticFields(driver.provider()), plan.allowed());
     }
@@ -94,52 +74,34 @@ final class Workload {
     }
 
     private void generate(List<MethodDescriptor> methods) {
-        List<MethodDescriptor> commandDraws = new ArrayList<>();
-        List<MethodDescriptor> queryDraws = new ArrayList<>();
         for (MethodDescriptor method : methods) {
-            int weight = plan.weights().getOrDefault(method.getName(), 1);
-            for (int i = 0; i < weight; i++) {
+            if (plan.settings().weight(method) > 0) {
                 successes.put(method.getName(), 0L);
-                (Schema.isQuery(method) ? queryDraws : commandDraws).add(method);
             }
         }
-        plan.examples().forEach(example -> call(example.method(), example.caller(), example.request()));
+        generator.examples().forEach(this::call);
         for (int i = 0; i < plan.count() && failure == null; i++) {
-            callAny(commandDraws);
-            if (commandDraws.isEmpty() || random.chance(1, QUERY_ONE_IN)) {
-                callAny(queryDraws);
+            if (generator.hasCommands()) {
+                call(generator.nextCommand(driver.nowNanos()));
+            }
+            boolean isQueryDue = !generator.hasCommands() || random.chance(1, QUERY_ONE_IN);
+            if (isQueryDue && generator.hasQueries()) {
+                call(generator.nextQuery(driver.nowNanos()));
             }
         }
     }
 
-    private void callAny(List<MethodDescriptor> draws) {
-        if (draws.isEmpty()) {
-            return;
-        }
-        MethodDescriptor method = draws.get(random.below(draws.size()));
-        List<Example> examples = plan.examples().stream()
-                .filter(example -> example.method().equals(method))
-                .toList();
-        String caller = plan.callers().isEmpty()
-                ? ""
-                : plan.callers().get(random.below(plan.callers().size()));
-        if (examples.isEmpty() || random.chance(1, 3)) {
-            call(method, caller, messages.next(method.getInputType(), driver.nowNanos()));
-        } else {
-            Message example = examples.get(random.below(examples.size())).request();
-            call(method, caller, random.chance(1, 4) ? example : messages.vary(example, driver.nowNanos()));
-        }
-    }
-
-    private void call(MethodDescriptor method, String caller, Message request) {
-        byte[] bytes = Calls.encode(method, request);
+    private void call(Choice choice) {
+        MethodDescriptor method = choice.method();
+        String caller = choice.caller();
+        byte[] bytes = Calls.encode(method, choice.request());
         long clientId = USUAL.clientId(random);
         long endNanos = driver.nowNanos();
         if (Schema.isQuery(method)) {
             queries.add(new Call(bytes, clientId, caller, 0));
         } else {
             // The examples come first, and no timer should get between them.
-            boolean isJump = commands.size() > plan.examples().size()
+            boolean isJump = commands.size() > plan.settings().examples().size()
                     && random.chance(1, DEADLINE_ONE_IN)
                     && driver.nextDeadlineNanos() < LAST_NANOS;
             endNanos = Math.max(endNanos + USUAL.stepNanos(random), isJump ? driver.nextDeadlineNanos() : 0);
@@ -154,7 +116,7 @@ final class Workload {
         }
         driver.moveTo(endNanos);
         boolean hadFailed = failure != null;
-        watch(() -> learn(method, request, driver.call(method, bytes, clientId, caller)), bytes);
+        watch(() -> learn(choice, driver.call(method, bytes, clientId, caller)), bytes);
         if (Schema.isQuery(method) && !hadFailed && failure != null) {
             failedQuery = queries.get(queries.size() - 1);
         }
@@ -166,12 +128,11 @@ final class Workload {
         }
     }
 
-    private void learn(MethodDescriptor method, Message request, Reply reply) {
+    private void learn(Choice choice, Reply reply) {
         if (reply.code() == null) {
+            MethodDescriptor method = choice.method();
             successes.merge(method.getName(), 1L, Long::sum);
-            messages.remember(request);
-            driver.events().forEach(messages::remember);
-            messages.remember(driver.parse(method.getOutputType(), reply.response()));
+            generator.onSuccess(choice, driver.parse(method.getOutputType(), reply.response()), driver.events());
         }
         driver.events().clear();
     }
