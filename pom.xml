@@ -48,6 +48,7 @@
         <module>dsfm-ratis/dist/bom</module>
         <module>sample-matching-engine</module>
         <module>dsfm-ratis/lab/demo</module>
+        <module>dsfm-ratis/lab/check</module>
         <module>dsfm-ratis/dist/package</module>
         <module>dsfm-ratis/lab/system-tests</module>
         <module>maelstrom</module>
@@ -167,6 +168,11 @@
             <dependency>
                 <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-bench</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-check</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -21,8 +21,8 @@
         <!-- The deployment tests mostly wait for probes and name servers. -->
         <it.forks>2</it.forks>
         <lib.directory>${project.build.directory}/lib</lib.directory>
-        <!-- Only `dsfm demo` and `dsfm bench` load these. -->
-        <lab.artifacts>asm,dsfm-bench,dsfm-demo,ratis-grpc,ratis-netty</lab.artifacts>
+        <!-- Only `dsfm demo`, `dsfm bench` and `dsfm check` load these. -->
+        <lab.artifacts>asm,dsfm-bench,dsfm-check,dsfm-demo,ratis-grpc,ratis-netty</lab.artifacts>
         <!-- Only a node with an API port loads these. -->
         <api.artifacts>dsfm-api-port-unshaded,dsfm-service,failureaccess,grpc-api,grpc-context,grpc-core,grpc-netty,grpc-protobuf,grpc-protobuf-lite,grpc-services,grpc-stub,grpc-util,gson,guava,netty-codec-http2,netty-codec-socks,netty-handler-proxy,nimbus-jose-jwt,perfmark-api,proto-google-common-protos,protobuf-java-util</api.artifacts>
         <!-- Only `dsfm export` loads these. -->
@@ -46,6 +46,10 @@
         <dependency>
             <groupId>io.dsfm</groupId>
             <artifactId>dsfm-demo</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-check</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class CheckProcess {
 
     private static final String HOME = "DSFM_HOME";
-    /** The line with which the command's report starts, after its progress messages. */
+    /** Starts the verdict, which ends the command's output. */
     private static final String REPORT = "FAILED";
 
     private CheckProcess() {}

@@ -1,8 +1,8 @@
 package io.dsfm.maelstrom.harness;
 
 import io.dsfm.maelstrom.harness.fault.FaultKind;
-import io.dsfm.ratis.harness.fault.ShuffledCycle;
 import io.dsfm.maelstrom.harness.net.NetworkOptions;
+import io.dsfm.ratis.harness.fault.ShuffledCycle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

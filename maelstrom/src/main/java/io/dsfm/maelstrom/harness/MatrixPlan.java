@@ -1,10 +1,10 @@
 package io.dsfm.maelstrom.harness;
 
 import io.dsfm.maelstrom.harness.fault.FaultKind;
-import io.dsfm.ratis.harness.fault.ShuffledCycle;
 import io.dsfm.maelstrom.harness.net.Latency;
 import io.dsfm.maelstrom.harness.net.Latency.Shape;
 import io.dsfm.maelstrom.harness.net.NetworkOptions;
+import io.dsfm.ratis.harness.fault.ShuffledCycle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -1,8 +1,8 @@
 package io.dsfm.maelstrom.harness;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dsfm.ratis.harness.fault.NodeDisk;
 import io.dsfm.maelstrom.protocol.Message;
+import io.dsfm.ratis.harness.fault.NodeDisk;
 import io.dsfm.ratis.harness.report.ReportFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;

@@ -2,7 +2,6 @@ package io.dsfm.maelstrom.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dsfm.maelstrom.check.HistoryEvent;
-import io.dsfm.ratis.harness.fault.WriteGate;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.net.RpcClient;
 import io.dsfm.maelstrom.harness.net.RpcException;
@@ -11,6 +10,7 @@ import io.dsfm.maelstrom.harness.operation.NodeRpc;
 import io.dsfm.maelstrom.harness.operation.Workload;
 import io.dsfm.maelstrom.harness.operation.WorkloadClient;
 import io.dsfm.maelstrom.protocol.ErrorCode;
+import io.dsfm.ratis.harness.fault.WriteGate;
 import io.dsfm.ratis.harness.load.Pace;
 import java.time.Duration;
 import java.util.List;

@@ -41,7 +41,8 @@ public record RunReport(
         HistoryEdn.write(directory.resolve("history.edn"), history);
         Files.writeString(directory.resolve("latency.svg"), latency.svg());
         Files.writeString(directory.resolve("availability.svg"), availability.svg());
-        Files.writeString(directory.resolve("timeline.html"), TimelinePage.page(history, findings, Math.max(1, clients)));
+        Files.writeString(
+                directory.resolve("timeline.html"), TimelinePage.page(history, findings, Math.max(1, clients)));
         Report page = new Report(title, "")
                 .verdict(isExpected, isExpected ? "✓ as expected" : "✗ not as expected")
                 .section("Verdict", "", Text.verdict(isExpected, verdict), Block.Items.of(Tone.PLAIN, findings))

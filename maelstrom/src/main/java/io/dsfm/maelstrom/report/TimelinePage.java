@@ -1,19 +1,19 @@
 package io.dsfm.maelstrom.report;
 
-import io.dsfm.ratis.harness.report.Timeline;
-import java.util.stream.IntStream;
 import io.dsfm.maelstrom.check.HistoryEvent;
 import io.dsfm.maelstrom.check.Operation;
 import io.dsfm.ratis.harness.report.Block;
 import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.harness.report.Report;
 import io.dsfm.ratis.harness.report.Text;
+import io.dsfm.ratis.harness.report.Timeline;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The timeline of a history. Operations that a finding mentions are outlined in red. */
 final class TimelinePage {
@@ -58,8 +58,9 @@ final class TimelinePage {
     }
 
     private static Block draw(List<HistoryEvent> history, List<Operation> shown, Set<Long> mentioned, int clients) {
-        List<String> columns =
-                IntStream.range(0, clients).mapToObj(client -> "client " + client).toList();
+        List<String> columns = IntStream.range(0, clients)
+                .mapToObj(client -> "client " + client)
+                .toList();
         List<Timeline.Band> faults = FaultWindow.of(history).stream()
                 .map(fault -> new Timeline.Band(fault.kind(), fault.detail(), fault.fromNanos(), fault.toNanos()))
                 .toList();

@@ -21,8 +21,7 @@ final class HarnessArchitectureTest {
             .resideInAPackage(HARNESS + ".net")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(
-                    HARNESS, HARNESS + ".process", HARNESS + ".operation", HARNESS + ".fault");
+            .resideInAnyPackage(HARNESS, HARNESS + ".process", HARNESS + ".operation", HARNESS + ".fault");
 
     @ArchTest
     static final ArchRule WORKLOADS_KNOW_NO_PROCESSES_AND_FAULTS = noClasses()

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.check.HistoryEvent;
-import io.dsfm.ratis.harness.fault.WriteGate;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.net.NetworkOptions;
 import io.dsfm.maelstrom.harness.operation.Workload;
 import io.dsfm.maelstrom.harness.operation.Workloads;
 import io.dsfm.maelstrom.protocol.Message;
+import io.dsfm.ratis.harness.fault.WriteGate;
 import io.dsfm.ratis.harness.load.Pace;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -17,8 +17,8 @@ public enum ExitCode {
     DAMAGED_DATA(3, "Stored data is damaged, was abandoned, or does not fit the jar"),
     /** No node or no leader answered in time. The message says if an input may have been executed. */
     UNREACHABLE(4, "No node or no leader answered in time"),
-    /** Two variants diverged, or a variant diverged from the released results. */
-    DIVERGENCE(5, "Variants differ from each other or from the released results"),
+    /** Two variants diverged, a variant diverged from the released results, or {@code dsfm check} found a fault. */
+    DIVERGENCE(5, "Variants differ from each other or from the released results, or a check failed"),
     /** The client's certificate lacks a right. The message names the certificate and the right. */
     NOT_PERMITTED(6, "The client lacks the required permission, or its token is refused"),
     /** A bug in DSFM or in a state machine. */

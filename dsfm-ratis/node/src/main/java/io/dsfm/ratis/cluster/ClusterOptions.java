@@ -17,7 +17,8 @@ import java.util.function.UnaryOperator;
  * @param heapMegabytes the maximum heap of each node, 64 to 65,536, default 512
  * @param startTimeout how long a node may take to start serving clients, default 2 minutes
  * @param configure applied to each node's configuration
- * @param flags JVM flags for each node, added after the flags inherited from this process
+ * @param flags JVM flags for each node, added after the flags inherited from this process. With {@code -cp}, they
+ *     replace its class path
  * @param isWatched whether each node opens an HTTP port for the live page and metrics
  */
 public record ClusterOptions(

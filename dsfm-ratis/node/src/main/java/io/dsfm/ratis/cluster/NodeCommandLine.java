@@ -155,7 +155,10 @@ public final class NodeCommandLine {
             command.add(LINGER_ON_ERROR);
         }
         command.addAll(flags); // last, so that they take precedence
-        command.addAll(List.of("-cp", classPath, program.getName()));
+        if (!flags.contains("-cp")) {
+            command.addAll(List.of("-cp", classPath));
+        }
+        command.add(program.getName());
         command.addAll(arguments);
         return command;
     }

@@ -1,8 +1,8 @@
 package io.dsfm.maelstrom.harness.fault;
 
+import io.dsfm.maelstrom.harness.process.NodeCluster;
 import io.dsfm.ratis.harness.fault.FaultListener;
 import io.dsfm.ratis.harness.fault.Healer;
-import io.dsfm.maelstrom.harness.process.NodeCluster;
 
 /** Injects clock jumps. */
 record ClockFaults(NodeCluster cluster, Targets targets, FaultListener listener) {

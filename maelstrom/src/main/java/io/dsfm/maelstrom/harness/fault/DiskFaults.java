@@ -1,9 +1,9 @@
 package io.dsfm.maelstrom.harness.fault;
 
+import io.dsfm.maelstrom.harness.process.NodeCluster;
+import io.dsfm.ratis.harness.agent.DiskControl;
 import io.dsfm.ratis.harness.fault.FaultListener;
 import io.dsfm.ratis.harness.fault.Healer;
-import io.dsfm.ratis.harness.agent.DiskControl;
-import io.dsfm.maelstrom.harness.process.NodeCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.dsfm.maelstrom.harness.fault;
 
-import io.dsfm.ratis.harness.fault.GroupFaults;
-import io.dsfm.ratis.harness.fault.FaultListener;
-import io.dsfm.ratis.harness.fault.Healer;
 import io.dsfm.maelstrom.harness.net.Network;
-import io.dsfm.ratis.harness.fault.Partition;
 import io.dsfm.maelstrom.harness.net.SlowLinks;
 import io.dsfm.maelstrom.harness.process.NodeAdmin;
+import io.dsfm.ratis.harness.fault.FaultListener;
+import io.dsfm.ratis.harness.fault.GroupFaults;
+import io.dsfm.ratis.harness.fault.Healer;
+import io.dsfm.ratis.harness.fault.Partition;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

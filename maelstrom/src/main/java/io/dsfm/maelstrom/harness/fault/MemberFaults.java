@@ -1,12 +1,12 @@
 package io.dsfm.maelstrom.harness.fault;
 
-import io.dsfm.ratis.harness.fault.FaultListener;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.net.RpcException;
 import io.dsfm.maelstrom.harness.net.SlowLinks;
 import io.dsfm.maelstrom.harness.process.NodeAdmin;
 import io.dsfm.maelstrom.harness.process.NodeAdmin.Leader;
 import io.dsfm.maelstrom.harness.process.NodeCluster;
+import io.dsfm.ratis.harness.fault.FaultListener;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.dsfm.maelstrom.harness.fault;
 
-import io.dsfm.ratis.harness.fault.GroupFaults;
-import io.dsfm.ratis.harness.fault.WriteGate;
-import io.dsfm.ratis.harness.fault.FaultListener;
-import io.dsfm.ratis.harness.fault.Healer;
-import io.dsfm.ratis.harness.fault.ShuffledCycle;
-import io.dsfm.ratis.harness.agent.DiskControl;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.process.NodeAdmin;
 import io.dsfm.maelstrom.harness.process.NodeCluster;
+import io.dsfm.ratis.harness.agent.DiskControl;
+import io.dsfm.ratis.harness.fault.FaultListener;
+import io.dsfm.ratis.harness.fault.GroupFaults;
+import io.dsfm.ratis.harness.fault.Healer;
+import io.dsfm.ratis.harness.fault.ShuffledCycle;
+import io.dsfm.ratis.harness.fault.WriteGate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package io.dsfm.maelstrom.harness.net;
 
-import io.dsfm.ratis.harness.fault.Partition;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.protocol.ErrorCode;
 import io.dsfm.maelstrom.protocol.MalformedMessageException;
 import io.dsfm.maelstrom.protocol.Message;
+import io.dsfm.ratis.harness.fault.Partition;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,12 +1,12 @@
 package io.dsfm.maelstrom.harness.process;
 
-import io.dsfm.ratis.harness.fault.NodeDisk;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dsfm.ratis.harness.agent.SyncAgent;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.net.RpcClient;
 import io.dsfm.maelstrom.harness.net.RpcException;
 import io.dsfm.maelstrom.protocol.Message;
+import io.dsfm.ratis.harness.agent.SyncAgent;
+import io.dsfm.ratis.harness.fault.NodeDisk;
 import io.dsfm.ratis.harness.process.LineProcess;
 import java.io.IOException;
 import java.nio.file.Files;

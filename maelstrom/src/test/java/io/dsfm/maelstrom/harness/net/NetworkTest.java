@@ -1,12 +1,12 @@
 package io.dsfm.maelstrom.harness.net;
 
-import io.dsfm.ratis.harness.fault.Partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.harness.net.Latency.Shape;
 import io.dsfm.maelstrom.protocol.Message;
+import io.dsfm.ratis.harness.fault.Partition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

@@ -118,8 +118,8 @@ public final class VariantJar implements StateMachineProvider {
         return contextLoader.loader();
     }
 
-    Class<?> providerClass() {
-        return provider.getClass();
+    StateMachineProvider provider() {
+        return provider;
     }
 
     @Override

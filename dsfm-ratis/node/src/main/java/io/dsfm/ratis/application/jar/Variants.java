@@ -83,7 +83,12 @@ public final class Variants {
 
     /** Returns the class that the application wrote for a provider. */
     public static Class<?> classOf(StateMachineProvider provider) {
-        return provider instanceof VariantJar wrapper ? wrapper.providerClass() : provider.getClass();
+        return unwrap(provider).getClass();
+    }
+
+    /** Returns the application's own provider, whose machines are not wrapped and set no context class loader. */
+    public static StateMachineProvider unwrap(StateMachineProvider provider) {
+        return provider instanceof VariantJar wrapper ? wrapper.provider() : provider;
     }
 
     /**

@@ -86,7 +86,7 @@ public final class OutputText {
     }
 
     /** Calls application code for a line of text. If it throws, the exception becomes the text. */
-    static String line(Supplier<String> text) {
+    public static String line(Supplier<String> text) {
         String line;
         try {
             line = CONTROL.matcher(text.get()).replaceAll(" ");

@@ -42,7 +42,7 @@ final class Frame {
     /** The handshake timeout, on both sides. */
     static final long HANDSHAKE_MILLIS = 3_000;
 
-    private static final int HEADER_BYTES = 1 + 1 + 8;
+    static final int HEADER_BYTES = 1 + 1 + 8;
 
     private static final int READ_BYTES_MIN = 4 << 10;
     private static final int READ_BYTES_MAX = 64 << 10;

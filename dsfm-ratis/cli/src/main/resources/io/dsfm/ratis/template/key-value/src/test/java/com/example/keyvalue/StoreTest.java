@@ -2,10 +2,7 @@ package com.example.keyvalue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.dsfm.statemachine.testkit.SeededRandom;
-import io.dsfm.statemachine.testkit.StateMachineTestKit;
 import io.dsfm.statemachine.testkit.TwoVariants;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -78,21 +75,6 @@ final class StoreTest {
 
     @Test
     void variantsKeepTheContractAndAgree() {
-        StateMachineTestKit.of(new TreeStoreProvider(), new HashStoreProvider())
-                .inputs(() -> StoreTest::anyCommand)
-                .queries(() -> random -> key(random).getBytes(StandardCharsets.UTF_8))
-                .rejections(reply -> reply[0] != Reply.OK)
-                .count(50_000)
-                .run();
-    }
-
-    private static byte[] anyCommand(SeededRandom random) {
-        return random.chance(1, 3)
-                ? new Command(false, key(random), 0, new byte[0]).toBytes()
-                : new Command(true, key(random), random.below(4) * 50L, random.bytes(random.below(4))).toBytes();
-    }
-
-    private static String key(SeededRandom random) {
-        return "k" + random.below(20);
+        new StoreCheck().kit().count(50_000).run();
     }
 }

@@ -1,0 +1,180 @@
+package io.dsfm.ratis.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.archive.Programs.Run;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code dsfm check} from the unpacked archive, on projects from {@code dsfm new}. */
+@Timeout(900)
+final class CheckIT {
+
+    private static final Path NODE_MODULE = Path.of("../../node").toAbsolutePath();
+    private static final int FAILED = 5;
+    /** A stale read needs a failover before the old leader steps down, which a busy machine does not always manage. */
+    private static final int STALE_READ_ATTEMPTS = 8;
+
+    private static final String LEDGER_TABLE = "private final Table<Long, Account> accounts;";
+    private static final String LEDGER_OPENS = "setCents(request.getCents()).build();\n        accounts.put";
+
+    @TempDir
+    private static Path elsewhere;
+
+    private static Path home;
+    private static SampleProject ledger;
+    private static SampleProject counter;
+
+    @BeforeAll
+    @Timeout(900)
+    static void createProjects() throws Exception {
+        home = Programs.unpackInto(elsewhere);
+        ledger = SampleProject.create(home, "ledger");
+        counter = SampleProject.create(home, "counter");
+        for (SampleProject project : List.of(ledger, counter)) {
+            Run built = project.maven("package", "-DskipTests");
+            assertThat(built.exitCode()).as(built.output()).isZero();
+        }
+    }
+
+    @Test
+    void theLedgerPassesAllFaultsAsAJUnitTest() throws Exception {
+        Run test = ledger.maven("test", "-Dtest=LedgerCheck");
+
+        assertThat(test.exitCode()).as(test.output()).isZero();
+        assertThat(test.output())
+                .containsPattern("PASSED: [\\d,]+ calls under 7 faults .* all 3 instances")
+                .containsPattern("invariants +'no overdraft'")
+                .containsPattern("(?m)^Transfer +[1-9]")
+                .doesNotContain("warning:");
+        assertThat(timeline(ledger, test)).content().contains("PASSED", "power cut on all nodes", "class=\"op ok\"");
+    }
+
+    @Test
+    void theMatchingEnginePassesWithBothVariants() throws Exception {
+        Run check = counter.check(
+                "--jar", library(home, "sample-matching-engine").toString(), "--faults", "partition,power");
+
+        assertThat(check.exitCode()).as(check.output()).isZero();
+        assertThat(check.output()).contains("all 6 instances").containsPattern("(?m)^cancel +[1-9]");
+    }
+
+    @Test
+    void aDeployFromAnEarlierJarPassesWithCallsFromAFile() throws Exception {
+        Path next = ledger.jarWith(
+                "next.jar",
+                "Ledger",
+                "version = 1",
+                "version = 2",
+                "cents must be positive",
+                "cents must be above zero");
+        Path calls = Files.writeString(elsewhere.resolve("calls.txt"), """
+                Open {"id": 1, "cents": 1000000}
+                Open {"id": 2}
+                Transfer {"from": 1, "to": 2, "cents": 1}
+                Transfer {"from": 1, "to": 2}
+                query GetAccount {"id": 2}
+                """);
+
+        Run check = ledger.check(
+                "--jar",
+                next.toString(),
+                "--from",
+                ledger.jar().toString(),
+                "--calls",
+                calls.toString(),
+                "--faults",
+                "power");
+
+        assertThat(check.exitCode()).as(check.output()).isZero();
+        assertThat(timeline(ledger, check).resolveSibling("calls.txt"))
+                .content()
+                .containsSubsequence("cents must be positive", "cents must be above zero");
+    }
+
+    @Test
+    void findsAHandlerThatReadsTheClock() throws Exception {
+        Path jar = ledger.jarWith(
+                "clock.jar", "Ledger", LEDGER_OPENS, "setCents(System.currentTimeMillis()).build(); accounts.put");
+
+        assertFails(ledger, jar, "Open", "reads the clock", "Ledger.open uses java.lang.System.currentTimeMillis");
+    }
+
+    @Test
+    void findsStateInAField() throws Exception {
+        Path jar = ledger.jarWith(
+                "field.jar",
+                "Ledger",
+                LEDGER_TABLE,
+                LEDGER_TABLE + " private long opened;",
+                LEDGER_OPENS,
+                "setCents(++opened).build(); accounts.put");
+
+        assertFails(ledger, jar, "Open", "keeps state in a field", "com.example.ledger.Ledger.opened");
+    }
+
+    @Test
+    void findsASnapshotThatOmitsSomething() throws Exception {
+        Path jar = counter.jarWith("omits.jar", "LongCounter", "writeLong(value)", "writeLong(0)");
+
+        assertFails(counter, jar, "add", "the snapshot omits", "another digest once it is restored");
+    }
+
+    @Test
+    void findsAVariantThatDiffers() throws Exception {
+        Path jar = counter.jarWith("differs.jar", "LongCounter", "if (added != 0)", "if (added > 0)");
+
+        assertFails(counter, jar, "add", "a variant differs", "add -");
+    }
+
+    @Test
+    void findsTheInjectedStaleReadInANode(@TempDir Path folder) throws Exception {
+        SampleProject onBuggyNodes = new SampleProject(Programs.unpackInto(folder), counter.folder(), counter.name());
+        Matcher bug = Pattern.compile("bug: stale-read\nclass: (.*)\nfind: (.*)\nreplace: (.*)\n")
+                .matcher(Files.readString(NODE_MODULE.resolve("src/test/resources/injected-bugs.txt")));
+        assertThat(bug.find()).isTrue();
+        Path source = NODE_MODULE.resolve(
+                "src/main/java/io/dsfm/ratis/" + bug.group(1).replace('.', '/') + ".java");
+        SampleProject.patch(
+                library(onBuggyNodes.home(), "dsfm-node"), source, counter.libraries(), bug.group(2), bug.group(3));
+
+        String[] options = {"--jar", counter.jar().toString(), "--faults", "isolated-leader", "--rounds", "3"};
+        Run check = onBuggyNodes.check(options);
+        for (int attempts = 1; check.isGood() && attempts < STALE_READ_ATTEMPTS; attempts++) {
+            check = onBuggyNodes.check(options);
+        }
+
+        assertThat(check.exitCode()).as(check.output()).isEqualTo(FAILED);
+        assertThat(check.output()).contains("FAILED: stale read", "a fault in DSFM, not in your application");
+    }
+
+    private static void assertFails(SampleProject project, Path jar, String method, String... texts) throws Exception {
+        Run check = project.check("--jar", jar.toString(), "--faults", "snapshot", "--seed", "1");
+
+        assertThat(check.exitCode()).as(check.output()).isEqualTo(FAILED);
+        assertThat(check.output()).containsPattern("method +" + method + "\n").contains(texts);
+        assertThat(timeline(project, check)).content().contains("FAILED", "first wrong call");
+    }
+
+    private static Path timeline(SampleProject project, Run check) {
+        Matcher path = Pattern.compile("timeline +(.*\\.html)").matcher(check.output());
+        assertThat(path.find()).as(check.output()).isTrue();
+        return project.folder().resolve(path.group(1));
+    }
+
+    private static Path library(Path installation, String prefix) throws Exception {
+        try (Stream<Path> jars = Files.list(installation.resolve("lib"))) {
+            return jars.filter(jar -> jar.getFileName().toString().startsWith(prefix))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+}

@@ -1,0 +1,227 @@
+package io.dsfm.check.judge;
+
+import io.dsfm.check.observed.Call;
+import io.dsfm.ratis.application.version.ProviderVersions;
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.KeyStorage;
+import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.OutcomeKind;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.Response;
+import io.dsfm.ratis.core.StateDigests;
+import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.stored.backup.RestorePoint;
+import io.dsfm.ratis.stored.history.History;
+import io.dsfm.ratis.stored.replay.EntryListener;
+import io.dsfm.ratis.stored.replay.ReplayEngine;
+import io.dsfm.ratis.stored.replay.ReplayedInput;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replays the log once, and records a {@link Transcript}. Unlike a restore, it goes on if the outputs differ from the
+ * released results, since the differences are what a check looks for.
+ *
+ * <p>Threading: single use. The replay has a thread of its own, which is abandoned if the application hangs.
+ */
+final class Recorder implements EntryListener {
+
+    private static final String APPLICATION_LOADER = "application";
+    private static final int FRAMES_SHOWN = 3;
+    /** As much as a call has on a node. */
+    private static final long STACK_BYTES = 32 << 20;
+
+    private final Logs.Log log;
+    private final List<StateMachineProvider> builds;
+    private final Probe probe;
+    /** The queries that are still to be asked, by the earliest sequence that they could have seen. */
+    private final Queue<QueryWindow> queries;
+
+    private final List<Transcript.Step> steps = Collections.synchronizedList(new ArrayList<>());
+    private final List<Transcript.Answer> answers = Collections.synchronizedList(new ArrayList<>());
+    /** The requests of the current entry that have no outcome yet. */
+    private final Deque<ReplayedInput> requests = new ArrayDeque<>();
+
+    private Replica replica;
+    private long mismatchSequence;
+    private int version;
+    private volatile @Nullable Call asking;
+    /** Counts the calls into the application that have returned. Reading it also publishes the fields above. */
+    private final AtomicLong progress = new AtomicLong();
+
+    @SuppressWarnings("NullAway.Init") // the replica is created on the replay's thread
+    Recorder(Logs.Log log, List<StateMachineProvider> builds, List<QueryWindow> queries, Probe probe) {
+        this.log = log;
+        this.builds = builds;
+        this.queries = new ArrayDeque<>(queries);
+        this.probe = probe;
+    }
+
+    /** Replays the log. A call that takes longer than {@code patience} counts as a hang. */
+    Transcript run(Duration patience) throws IOException, InterruptedException {
+        FutureTask<Optional<Transcript.Stop>> replay = new FutureTask<>(this::replay);
+        Thread thread = new Thread(null, replay, "check-replay", STACK_BYTES);
+        thread.setDaemon(true);
+        thread.start();
+        while (true) {
+            long before = progress.get();
+            try {
+                return transcript(
+                        replay.get(patience.toNanos(), TimeUnit.NANOSECONDS).orElse(null));
+            } catch (TimeoutException e) {
+                if (progress.get() == before) {
+                    String where = "no return within " + patience.toSeconds() + " s" + frames(thread.getStackTrace());
+                    return transcript(stop(Transcript.Cause.HANG, where));
+                }
+            } catch (java.util.concurrent.ExecutionException e) {
+                if (e.getCause() instanceof RuntimeException unchecked) {
+                    throw unchecked;
+                }
+                throw new IOException("cannot replay the log: " + e.getCause(), e.getCause());
+            }
+        }
+    }
+
+    private Transcript transcript(Transcript.@Nullable Stop stop) {
+        return new Transcript(List.copyOf(steps), List.copyOf(answers), stop, mismatchSequence);
+    }
+
+    private Optional<Transcript.Stop> replay() throws IOException, ConfigException, DamagedDataException {
+        try (History history = log.open();
+                Replica created = new ProviderVersions(builds)
+                        .replica(
+                                history.identity().specificationVersion(),
+                                ReplayEngine.OUTPUT_BYTES_MAX,
+                                KeyStorage.HEAP)) {
+            replica = created;
+            replica.digests(StateDigests.NONE);
+            history.readSnapshot(replica::restoreSnapshot);
+            if (replica.sequence() > 0) {
+                throw new IOException("the node has deleted the start of its log: sequence=" + replica.sequence());
+            }
+            try {
+                onState();
+                new ReplayEngine(history, RestorePoint.END, ReplayEngine.Extent.ALL)
+                        .add(replica, this)
+                        .run();
+                return Optional.empty();
+            } catch (ExecutionException | Probe.Found e) {
+                return Optional.of(stop(e));
+            }
+        }
+    }
+
+    private Transcript.Stop stop(RuntimeException thrown) {
+        // The replica wraps whatever its listener throws, as if the state machine had thrown it.
+        Throwable cause = thrown instanceof ExecutionException ? Objects.requireNonNull(thrown.getCause()) : thrown;
+        if (cause instanceof Probe.Found) {
+            return stop(Transcript.Cause.PROBE, String.valueOf(cause.getMessage()));
+        }
+        return stop(Transcript.Cause.EXCEPTION, describe(cause));
+    }
+
+    private Transcript.Stop stop(Transcript.Cause cause, String description) {
+        long sequence = replica == null ? 0 : replica.sequence();
+        return new Transcript.Stop(cause, sequence, inputAt(sequence), asking, description);
+    }
+
+    /** Returns the last input, or the one that the replica has begun and that has no step yet. */
+    private @Nullable ReplayedInput inputAt(long sequence) {
+        if (sequence <= steps.size()) {
+            return sequence == 0 ? null : steps.get((int) sequence - 1).input();
+        }
+        boolean isTimer = replica.context().clientId() == InputContext.NO_CLIENT;
+        return isTimer ? ReplayedInput.timer(0) : requests.peek(); // a report does not show a timer's id
+    }
+
+    /** Returns an exception and where it was thrown. */
+    static String describe(Throwable thrown) {
+        return thrown + frames(thrown.getStackTrace());
+    }
+
+    /** Returns the innermost frames outside the JDK and DSFM. */
+    private static String frames(StackTraceElement[] stack) {
+        return Stream.of(stack)
+                .filter(frame -> APPLICATION_LOADER.equals(frame.getClassLoaderName()))
+                .filter(frame -> !frame.getClassName().startsWith("io.dsfm.service."))
+                .limit(FRAMES_SHOWN)
+                .map(frame -> ", at " + frame.getClassName() + "." + frame.getMethodName() + "(" + frame.getFileName()
+                        + ":" + frame.getLineNumber() + ")")
+                .collect(Collectors.joining());
+    }
+
+    @Override
+    public void beforeEntry(InputBatch entry) {
+        if (replica.version() != version) {
+            onState();
+        }
+        requests.clear();
+        ReplayedInput.requests(entry).forEachRemaining(requests::add);
+        if (entry.versionBefore() == Versions.ANY) {
+            probe.beforeEntry(replica, entry);
+        }
+        progress.incrementAndGet();
+    }
+
+    @Override
+    public void onOutcome(Outcome outcome) {
+        boolean isTimer = outcome.clientId() == InputContext.NO_CLIENT;
+        boolean isStep = outcome.kind() == OutcomeKind.EXECUTED || outcome.kind() == OutcomeKind.TIMER_FIRED;
+        if (isStep) {
+            Response response = Objects.requireNonNull(outcome.response());
+            steps.add(new Transcript.Step(
+                    response.sequence(),
+                    isTimer ? ReplayedInput.timer(outcome.number()) : requests.element(),
+                    response.output(),
+                    replica.resultDigest(),
+                    outcome.isFallback() ? replica.fallbackCause() : null));
+        }
+        if (!isTimer) {
+            requests.remove();
+        }
+        if (isStep) {
+            onState();
+        }
+    }
+
+    private void onState() {
+        version = replica.version();
+        progress.incrementAndGet();
+        while (!queries.isEmpty() && queries.element().firstSequence() <= replica.sequence()) {
+            QueryWindow window = queries.remove();
+            asking = window.query();
+            answers.add(new Transcript.Answer(window.query(), replica.sequence(), window.ask(replica)));
+            asking = null;
+            progress.incrementAndGet();
+        }
+        probe.onState(replica);
+    }
+
+    @Override
+    public void onMismatch(CheckpointMismatch mismatch) {
+        if (mismatchSequence == 0) {
+            mismatchSequence = mismatch.sequence();
+        }
+    }
+}

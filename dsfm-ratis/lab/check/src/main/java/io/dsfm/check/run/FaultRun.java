@@ -1,0 +1,158 @@
+package io.dsfm.check.run;
+
+import io.dsfm.check.observed.Observations;
+import io.dsfm.check.project.Application;
+import io.dsfm.check.project.Calls;
+import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.cluster.ClusterException;
+import io.dsfm.ratis.harness.fault.GroupFaults;
+import io.dsfm.ratis.harness.fault.Healer;
+import io.dsfm.ratis.harness.fault.WriteGate;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Starts the group and its clients, injects the scheduled faults one at a time, and stops everything again. The first
+ * problem that a node reports ends the run, since the group may not survive further faults.
+ *
+ * <p>Threading: one thread calls {@link #run}, once.
+ */
+public final class FaultRun {
+
+    /** The calls between two faults. They are counted, so that a slow machine also has state for each fault to strike. */
+    private static final int CALM_CALLS = 100;
+
+    private static final Duration CALM_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
+    /** How long a group with a problem gets to answer the calls in flight. */
+    private static final Duration LAST_REPLIES_TIMEOUT = Duration.ofSeconds(1);
+
+    private final Application application;
+    private final Calls calls;
+    private final Schedule schedule;
+    private final Path directory;
+    private final Consumer<String> progress;
+    private final WriteGate writes = new WriteGate();
+    private final List<Observations.InjectedFault> injected = new ArrayList<>();
+    private long originNanos;
+
+    public FaultRun(
+            Application application, Calls calls, Schedule schedule, Path directory, Consumer<String> progress) {
+        this.application = application;
+        this.calls = calls;
+        this.schedule = schedule;
+        this.directory = directory;
+        this.progress = progress;
+    }
+
+    public Observations run() throws CommandException, IOException, InterruptedException {
+        CallerTokens tokens = new CallerTokens(calls.callers(), directory);
+        progress.accept("starting three nodes in " + directory);
+        try (Links links = new Links(Schedule.NODES);
+                RealGroup group = RealGroup.start(application, tokens, links, directory)) {
+            GroupWatch watch = new GroupWatch(group.cluster());
+            if (!watch.awaitReady(RECOVERY_TIMEOUT)) {
+                throw CommandException.failed("the group did not start: " + String.join("; ", watch.problems()));
+            }
+            group.keepWholeLog(watch);
+            originNanos = System.nanoTime();
+            Clients clients = new Clients(calls, group, links, tokens, writes, this::now, schedule.seed());
+            List<Observations.InstanceState> instances = List.of();
+            try (clients) {
+                clients.start();
+                injectAll(group, watch, clients);
+                boolean isComplete = clients.finish(watch.hasProblem() ? LAST_REPLIES_TIMEOUT : RECOVERY_TIMEOUT);
+                if (!isComplete && !watch.hasProblem()) {
+                    watch.report("calls got no reply within " + RECOVERY_TIMEOUT.toSeconds() + " s of the last fault");
+                }
+                instances = watch.committedStates(clients.lastSequence(), RECOVERY_TIMEOUT);
+            }
+            return new Observations(
+                    clients.columns(), clients.calls(), injected, watch.problems(), instances, group.dataDirectories());
+        }
+    }
+
+    private void injectAll(RealGroup group, GroupWatch watch, Clients clients)
+            throws CommandException, IOException, InterruptedException {
+        clients.awaitCalls(0, watch::poll, RECOVERY_TIMEOUT);
+        for (Schedule.Strike strike : schedule.strikes()) {
+            group.lead(strike.leader());
+            clients.awaitCalls(CALM_CALLS, watch::poll, CALM_TIMEOUT);
+            clients.requireGenerating();
+            if (!watch.awaitReady(RECOVERY_TIMEOUT)) {
+                break;
+            }
+            progress.accept("fault " + (injected.size() + 1) + " of "
+                    + schedule.strikes().size() + ": " + strike.describe());
+            try {
+                endure(strike, group, watch);
+            } catch (ClusterException e) {
+                watch.report(String.valueOf(e.getMessage()));
+            }
+            if (!watch.awaitReady(RECOVERY_TIMEOUT)) {
+                break;
+            }
+        }
+        if (watch.hasProblem()) {
+            progress.accept("no more faults, since the group has a problem");
+        } else {
+            clients.awaitCalls(CALM_CALLS, watch::poll, CALM_TIMEOUT);
+        }
+    }
+
+    /** Injects a fault, lets it last, and heals it. */
+    private void endure(Schedule.Strike strike, RealGroup group, GroupWatch watch)
+            throws CommandException, IOException, InterruptedException {
+        Deploy deploy = null;
+        if (strike.prelude() == Schedule.Prelude.DEPLOY) {
+            deploy = Deploy.begin(
+                    application.current().classPath().get(0), group.cluster().clientAddresses());
+        } else if (strike.prelude() == Schedule.Prelude.SNAPSHOT) {
+            group.beginSnapshot(strike.target());
+        }
+        TimeUnit.MILLISECONDS.sleep(strike.preludeMillis());
+        long fromNanos = now();
+        try {
+            Healer healer = inject(strike, group);
+            TimeUnit.MILLISECONDS.sleep(strike.durationMillis());
+            healer.heal();
+        } finally {
+            injected.add(new Observations.InjectedFault(strike.fault().label(), strike.describe(), fromNanos, now()));
+        }
+        if (deploy != null && watch.awaitReady(RECOVERY_TIMEOUT)) {
+            deploy.complete(watch, RECOVERY_TIMEOUT);
+        }
+    }
+
+    private Healer inject(Schedule.Strike strike, RealGroup group) throws IOException, InterruptedException {
+        // Standard error is the check's log meanwhile.
+        GroupFaults faults =
+                new GroupFaults(group, writes, (event, detail) -> System.err.println(event + " " + detail));
+        List<String> target = List.of(strike.target());
+        return switch (strike.fault()) {
+            case PARTITION -> faults.partition(strike.partition(), false);
+            case ISOLATED_LEADER -> {
+                faults.idleLeader(Schedule.NODES);
+                // With closed links, the others elect a new leader while this one still believes that it leads.
+                yield faults.isolate(List.of(strike.leader()), Schedule.NODES, true);
+            }
+            case KILL -> faults.kill(target);
+            case PAUSE -> faults.pause(target);
+            case POWER -> faults.cutPower(target);
+            case POWER_ALL -> faults.cutPower(Schedule.NODES);
+            case SNAPSHOT -> {
+                Schedule.NODES.forEach(group::beginSnapshot);
+                yield group::awaitSnapshots;
+            }
+        };
+    }
+
+    private long now() {
+        return System.nanoTime() - originNanos;
+    }
+}

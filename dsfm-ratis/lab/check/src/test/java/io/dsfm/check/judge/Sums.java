@@ -1,0 +1,299 @@
+package io.dsfm.check.judge;
+
+import io.dsfm.statemachine.Digest64;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.Revertible;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.TextFormat;
+import io.dsfm.statemachine.testkit.FaultCheck;
+import io.dsfm.statemachine.testkit.StateMachineTestKit;
+import io.dsfm.statemachine.testkit.TestKit;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+
+/** Applications that add up numbers, each with one mistake. Most mistakes show only once {@link #TRIGGER} is added. */
+public final class Sums implements io.dsfm.statemachine.VariantSource {
+
+    static final long TRIGGER = 7;
+
+    @Override
+    public List<StateMachineProvider> variants(ClassLoader loader) {
+        return List.of(
+                new Provider("correct", "a", Sum.class),
+                new Provider("correct", "b", Undoing.class),
+                new Provider("clock", "a", Clock.class),
+                new Provider("clock-in-query", "a", ClockInQuery.class),
+                new Provider("harmless-clock", "a", HarmlessClock.class),
+                new Provider("static", "a", Static.class),
+                new Provider("omits", "a", Omits.class),
+                new Provider("omits-twice", "a", OmitsFromDigestToo.class),
+                new Provider("differs", "a", Sum.class),
+                new Provider("differs", "b", Differs.class),
+                new Provider("answers-differ", "a", Sum.class),
+                new Provider("answers-differ", "b", AnswersDiffer.class),
+                new Provider("one-throws", "a", Sum.class),
+                new Provider("one-throws", "b", Throws.class),
+                new Provider("other-format", "a", Sum.class),
+                new Provider("other-format", "b", OtherFormat.class),
+                new Provider("query-writes", "a", QueryWrites.class),
+                new Provider("bad-undo", "a", BadUndo.class),
+                new Provider("throws", "a", Throws.class),
+                new Provider("hangs", "a", Hangs.class));
+    }
+
+    static byte[] bytes(long number) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    }
+
+    /** Creates machines by reflection, so that the scan of one does not reach the others. */
+    record Provider(String application, String variant, Class<? extends Sum> type)
+            implements StateMachineProvider, TextFormat {
+
+        @Override
+        public int specificationVersion() {
+            return 1;
+        }
+
+        @Override
+        public StateMachine create() {
+            try {
+                return type.getDeclaredConstructor().newInstance();
+            } catch (ReflectiveOperationException e) {
+                throw new LinkageError(type.getName(), e);
+            }
+        }
+
+        @Override
+        public TextFormat textFormat() {
+            return this;
+        }
+
+        @Override
+        public String formatInput(ByteBuffer input) {
+            return "add " + input.getLong();
+        }
+
+        @Override
+        public String formatReply(ByteBuffer reply) {
+            return "<b>sum " + reply.getLong();
+        }
+
+        @Override
+        public String formatAnswer(ByteBuffer answer) {
+            return formatReply(answer);
+        }
+    }
+
+    /** Has the invariant that the sum stays below 20. */
+    static final class SmallSum implements FaultCheck {
+
+        @Override
+        public TestKit kit() {
+            return StateMachineTestKit.of(new Provider("correct", "a", Sum.class))
+                    .invariant("small", machine -> ((Sum) machine).sum < 20);
+        }
+    }
+
+    static class Sum implements StateMachine {
+
+        long sum;
+
+        /** Returns what the reply adds to the sum. */
+        long bonus(long added) {
+            return 0;
+        }
+
+        @Override
+        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+            long added = input.getLong();
+            sum += added;
+            outputs.reply(bytes(sum + bonus(added)));
+        }
+
+        @Override
+        public byte[] query(ByteBuffer query) {
+            return bytes(sum);
+        }
+
+        @Override
+        public void writeSnapshot(OutputStream out) throws IOException {
+            out.write(bytes(sum));
+        }
+
+        @Override
+        public void restoreSnapshot(InputStream in) throws IOException {
+            sum = new DataInputStream(in).readLong();
+        }
+
+        @Override
+        public long digest() {
+            return sum;
+        }
+    }
+
+    static class Undoing extends Sum implements Revertible {
+
+        private final Map<Long, Long> marks = new TreeMap<>();
+
+        @Override
+        public void mark(long point) {
+            marks.put(point, sum);
+        }
+
+        @Override
+        public void revertTo(long point) {
+            sum = marks.getOrDefault(point, 0L);
+        }
+
+        @Override
+        public void forgetBefore(long point) {
+            marks.keySet().removeIf(marked -> marked < point);
+        }
+    }
+
+    static final class BadUndo extends Undoing {
+
+        private long last;
+
+        @Override
+        long bonus(long added) {
+            last = added;
+            return 0;
+        }
+
+        @Override
+        public void revertTo(long point) {
+            if (last != TRIGGER) {
+                super.revertTo(point);
+            }
+        }
+    }
+
+    static final class Clock extends Sum {
+
+        @Override
+        long bonus(long added) {
+            return added == TRIGGER ? System.nanoTime() : 0;
+        }
+    }
+
+    static final class ClockInQuery extends Sum {
+
+        @Override
+        public byte[] query(ByteBuffer query) {
+            return bytes(System.nanoTime());
+        }
+    }
+
+    static final class HarmlessClock extends Sum {
+
+        @Override
+        long bonus(long added) {
+            return System.currentTimeMillis() < 0 ? 1 : 0;
+        }
+    }
+
+    static final class Static extends Sum {
+
+        private static final AtomicLong TRIGGERS = new AtomicLong();
+
+        @Override
+        long bonus(long added) {
+            return added == TRIGGER ? TRIGGERS.incrementAndGet() : 0;
+        }
+    }
+
+    /** Its snapshot and its digest lack the bonus. */
+    static class OmitsFromDigestToo extends Sum {
+
+        long bonus;
+
+        @Override
+        long bonus(long added) {
+            bonus += added == TRIGGER ? 1 : 0;
+            return bonus;
+        }
+    }
+
+    static final class Omits extends OmitsFromDigestToo {
+
+        @Override
+        public long digest() {
+            return Digest64.append(sum, bonus);
+        }
+    }
+
+    static final class Differs extends Sum {
+
+        @Override
+        long bonus(long added) {
+            return added == TRIGGER ? 1 : 0;
+        }
+    }
+
+    static final class AnswersDiffer extends Sum {
+
+        @Override
+        public byte[] query(ByteBuffer query) {
+            return bytes(sum + 1);
+        }
+    }
+
+    static final class OtherFormat extends Sum {
+
+        @Override
+        public void writeSnapshot(OutputStream out) throws IOException {
+            out.write(bytes(-sum));
+        }
+
+        @Override
+        public void restoreSnapshot(InputStream in) throws IOException {
+            sum = -new DataInputStream(in).readLong();
+        }
+    }
+
+    static final class QueryWrites extends Sum {
+
+        private long queries;
+
+        @Override
+        public byte[] query(ByteBuffer query) {
+            queries++;
+            return super.query(query);
+        }
+
+        @Override
+        long bonus(long added) {
+            return added == TRIGGER ? queries : 0;
+        }
+    }
+
+    static final class Throws extends Sum {
+
+        @Override
+        long bonus(long added) {
+            return 0 / (added - TRIGGER);
+        }
+    }
+
+    static final class Hangs extends Sum {
+
+        @Override
+        long bonus(long added) {
+            while (added == TRIGGER) {
+                LockSupport.park();
+            }
+            return 0;
+        }
+    }
+}
