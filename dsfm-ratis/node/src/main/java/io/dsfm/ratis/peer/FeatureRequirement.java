@@ -47,11 +47,15 @@ public enum FeatureRequirement {
                 + level.number() + "; " + consequence() + ". Upgrade dsfm on " + node + ", and restart it";
     }
 
-    /** Explains the refusal of a node that has not declared a feature level. */
+    /**
+     * Explains the refusal of a node that has not declared a feature level. Editing that node's {@code members} is no
+     * remedy, because a node with data takes its peers from its log.
+     */
     public String refusalOfUnknown(String node) {
         return "feature level unknown: node=" + node + ", required=" + level.number() + "; " + consequence() + ". "
                 + node + " runs an earlier version and does not connect to this node. Upgrade dsfm on " + node
-                + ", or check that it lists this node as a member and can reach it";
+                + ". Or, if it has missed a membership change, transfer the leadership to a member that it knows;"
+                + " otherwise check that it can reach this node";
     }
 
     private String consequence() {
