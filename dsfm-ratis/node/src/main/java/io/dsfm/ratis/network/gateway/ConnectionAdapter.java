@@ -66,7 +66,8 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
         sink = new Connection(channel, publisher, gate, guard);
         requests = new RequestAdapter(gateway, publisher, sink, gate, channel.alloc());
         subscriptions = new Subscriptions(gateway, publisher, sink);
-        token = new ConnectionToken(gateway, sink, guard, this::welcomeAgain, this::goodbye);
+        token = new ConnectionToken(
+                gateway.node()::tokens, gateway.warning(), sink, guard, this::welcomeAgain, this::goodbye);
     }
 
     @Override

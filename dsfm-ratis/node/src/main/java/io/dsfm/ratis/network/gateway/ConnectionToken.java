@@ -7,8 +7,10 @@ import io.dsfm.ratis.network.access.TokenVerifier.Verification;
 import io.dsfm.ratis.proto.GoodbyeReason;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.tls.Caller;
+import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +35,10 @@ final class ConnectionToken {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionToken.class);
     private static final Caller UNVERIFIED = new Caller("", Set.of(), "the token is not verified yet");
 
-    private final GatewayContext gateway;
+    /** Supplies null if the node accepts no tokens. */
+    private final Supplier<@Nullable TokenVerifier> verifiers;
+
+    private final RateLimitedWarning warning;
     private final Connection connection;
     private final AccessGuard guard;
     private final Runnable welcome;
@@ -41,12 +46,14 @@ final class ConnectionToken {
     private @Nullable TokenGrant grant;
 
     ConnectionToken(
-            GatewayContext gateway,
+            Supplier<@Nullable TokenVerifier> verifiers,
+            RateLimitedWarning warning,
             Connection connection,
             AccessGuard guard,
             Runnable welcome,
             BiConsumer<GoodbyeReason, String> goodbye) {
-        this.gateway = gateway;
+        this.verifiers = verifiers;
+        this.warning = warning;
         this.connection = connection;
         this.guard = guard;
         this.welcome = welcome;
@@ -55,13 +62,13 @@ final class ConnectionToken {
 
     /** Returns the welcome with its fields about tokens. */
     Welcome.Builder describe(Welcome.Builder reply) {
-        return reply.setAcceptsTokens(gateway.node().tokens() != null)
+        return reply.setAcceptsTokens(verifiers.get() != null)
                 .setTokenCaller(grant == null ? "" : grant.caller().identity());
     }
 
     /** Handles a {@code Hello} with a token, which is answered once the token is verified. */
     void onToken(String token, boolean hasSessions) {
-        TokenVerifier verifier = gateway.node().tokens();
+        TokenVerifier verifier = verifiers.get();
         if (verifier == null) {
             goodbye.accept(GoodbyeReason.UNAUTHENTICATED, "this node accepts no tokens");
         } else if (grant == null && hasSessions) {
@@ -93,7 +100,7 @@ final class ConnectionToken {
 
     private void onDenied(Denial denial) {
         String text = "refused a token: " + connection.describeCaller() + ", " + denial.reason();
-        gateway.warning().log(LOG, Level.WARN, "token", text);
+        warning.log(LOG, Level.WARN, "token", text);
         if (grant != null) {
             welcome.run(); // a bad renewal must not end a backup that the previous token can finish
         } else {
