@@ -22,6 +22,10 @@ enum JsonForm {
     /** The member that holds, in hexadecimal, the fields that the schema does not know. */
     static final String UNKNOWN = "@unknown";
 
+    // The field numbers in the entry of a map.
+    static final int MAP_KEY = 1;
+    static final int MAP_VALUE = 2;
+
     static JsonForm of(Descriptor type) {
         return switch (type.getFile().getName()) {
             case "google/protobuf/any.proto" -> ANY;

@@ -6,6 +6,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -70,8 +71,9 @@ final class MessageParser {
     private @Nullable Message stringForm(Descriptor type, JsonElement json, String path) {
         if (json instanceof JsonObject object) {
             Message message = fields(type, object, path);
-            // A list is the only way to send a path such as line_1.
-            return type.getName().equals("FieldMask") || StringForms.format(message) != null ? message : null;
+            // A list is the only way to send a path such as line_1, so a field mask needs no string form.
+            boolean isValid = type.getName().equals("FieldMask") || StringForms.format(message) != null;
+            return isValid ? message : null;
         }
         return json instanceof JsonPrimitive text && text.isString()
                 ? StringForms.parse(type, text.getAsString())
@@ -94,10 +96,12 @@ final class MessageParser {
             for (int i = 0; i < array.size(); i++) {
                 requireStorable(array.get(i), path + "[" + i + "]");
             }
-        } else if (json instanceof JsonPrimitive value) {
-            if (value.isNumber() ? !Double.isFinite(value.getAsDouble()) : !Scalars.isUnicode(value.getAsString())) {
-                throw invalid(path, json, value.isNumber() ? "a number that fits a double" : "Unicode text");
+        } else if (json instanceof JsonPrimitive number && number.isNumber()) {
+            if (!Double.isFinite(number.getAsDouble())) {
+                throw invalid(path, json, "a number that fits a double");
             }
+        } else if (json instanceof JsonPrimitive text && !Scalars.isUnicode(text.getAsString())) {
+            throw invalid(path, json, "Unicode text");
         }
     }
 
@@ -147,8 +151,8 @@ final class MessageParser {
         if (!(json instanceof JsonObject object)) {
             throw invalid(path, json, "an object");
         }
-        FieldDescriptor keyField = field.getMessageType().findFieldByNumber(1);
-        FieldDescriptor valueField = field.getMessageType().findFieldByNumber(2);
+        FieldDescriptor keyField = field.getMessageType().findFieldByNumber(JsonForm.MAP_KEY);
+        FieldDescriptor valueField = field.getMessageType().findFieldByNumber(JsonForm.MAP_VALUE);
         Set<Object> keys = new HashSet<>();
         for (Map.Entry<String, JsonElement> member : object.entrySet()) {
             String at = child(path, member.getKey());
@@ -185,14 +189,17 @@ final class MessageParser {
         }
         JsonObject rest = new JsonObject();
         object.asMap().forEach(rest::add);
-        String url = rest.remove(JsonForm.TYPE) instanceof JsonPrimitive name ? name.getAsString() : "";
+        JsonElement typeMember = rest.remove(JsonForm.TYPE);
+        String url = typeMember instanceof JsonPrimitive name ? name.getAsString() : "";
+        boolean isUrl = url.contains("/");
         Descriptor type = types.find(url);
+        // The first two cases accept what MessagePrinter shows for a type that it cannot decode.
         ByteString content;
         if (rest.size() == 1 && rest.has(JsonForm.UNKNOWN)) {
             content = hex(rest.get(JsonForm.UNKNOWN), child(path, JsonForm.UNKNOWN));
-        } else if (type == null && rest.size() == 0 && url.contains("/")) {
+        } else if (type == null && rest.size() == 0 && isUrl) {
             content = ByteString.EMPTY;
-        } else if (type == null || !url.contains("/")) {
+        } else if (type == null || !isUrl) {
             throw invalid(
                     child(path, JsonForm.TYPE),
                     new JsonPrimitive(url),
@@ -201,15 +208,17 @@ final class MessageParser {
             content = content(type, rest, path);
         }
         return DynamicMessage.newBuilder(any)
-                .setField(any.findFieldByNumber(1), url)
-                .setField(any.findFieldByNumber(2), content)
+                .setField(any.findFieldByNumber(Any.TYPE_URL_FIELD_NUMBER), url)
+                .setField(any.findFieldByNumber(Any.VALUE_FIELD_NUMBER), content)
                 .build();
     }
 
     private ByteString content(Descriptor type, JsonObject members, String path) {
         JsonForm form = JsonForm.of(type);
         boolean isWrapped = form != JsonForm.FIELDS && members.has("value");
-        if (isWrapped ? members.size() > 1 : type.getFullName().equals(VALUE)) {
+        boolean hasExtraMembers = isWrapped && members.size() > 1;
+        boolean lacksValue = !isWrapped && type.getFullName().equals(VALUE);
+        if (hasExtraMembers || lacksValue) {
             throw invalid(path, members, "\"@type\" and \"value\"");
         }
         Message content = message(type, isWrapped ? members.get("value") : members, path);

@@ -28,6 +28,7 @@ import java.util.List;
  */
 final class MessagePrinter {
 
+    /** The largest whole number that JavaScript reads exactly. */
     private static final long EXACT_MAX = (1L << 53) - 1;
 
     private final AnyTypes types;
@@ -72,7 +73,7 @@ final class MessagePrinter {
             return JsonNull.INSTANCE;
         }
         if (value.getField(kind) instanceof Double number) {
-            if (Math.abs(number) < 0x1p63 && number.equals((double) number.longValue())) {
+            if (isLong(number)) {
                 return new JsonPrimitive(number.longValue());
             }
             if (!Double.isFinite(number)) {
@@ -80,6 +81,11 @@ final class MessagePrinter {
             }
         }
         return field(value, kind, depth);
+    }
+
+    /** Whether a long has exactly this value. A long has neither -0.0 nor 2^63, to which its maximum is rounded. */
+    private static boolean isLong(Double number) {
+        return Math.abs(number) < 0x1p63 && number.equals((double) number.longValue());
     }
 
     private JsonObject fields(Message message, int depth) {
@@ -107,8 +113,8 @@ final class MessagePrinter {
     }
 
     private JsonObject map(FieldDescriptor field, List<?> entries, int depth) {
-        FieldDescriptor key = field.getMessageType().findFieldByNumber(1);
-        FieldDescriptor value = field.getMessageType().findFieldByNumber(2);
+        FieldDescriptor key = field.getMessageType().findFieldByNumber(JsonForm.MAP_KEY);
+        FieldDescriptor value = field.getMessageType().findFieldByNumber(JsonForm.MAP_VALUE);
         JsonObject object = new JsonObject();
         for (Object each : entries) {
             Message entry = (Message) each;

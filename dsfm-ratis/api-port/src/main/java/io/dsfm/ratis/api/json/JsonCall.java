@@ -94,6 +94,7 @@ public final class JsonCall {
     public void run(byte[] body, Executor eventLoop, Consumer<Response> respond) {
         // A health check is answered immediately. Under overload it must still be, or a probe would remove the node.
         boolean isProbe = name.startsWith("grpc.health.v1.Health/") && isInline(body);
+        // A probe therefore gets an admission of its own, which has room for exactly this call.
         Admission admission = isProbe ? new Admission(1, Integer.MAX_VALUE) : api.admission();
         try {
             new Admitted(admission.admit(body.length), eventLoop, respond).authenticate(body);
@@ -163,7 +164,9 @@ public final class JsonCall {
 
         private void onAnswer(Answer answer) {
             int sizeBytes = answer.response().length;
-            if (type.isJson() && sizeBytes > INLINE_BYTES_MAX && permit.tryReserve(sizeBytes)) {
+            boolean isSlowToEncode = type.isJson() && sizeBytes > INLINE_BYTES_MAX;
+            boolean isReserved = isSlowToEncode && permit.tryReserve(sizeBytes);
+            if (isReserved) {
                 api.worker().execute(() -> {
                     Response response = encode(answer);
                     onEventLoop(() -> finish(answer, response));
@@ -213,11 +216,7 @@ public final class JsonCall {
             return Response.success(answer, ContentType.PROTO, answer.response());
         }
         try {
-            // A retry shows the first result with the fields of the version that produced it.
-            UnaryMethod earlier = options.key() == null || answer.index() == 0
-                    ? null
-                    : api.methods().findAt(name, answer.index());
-            UnaryMethod source = earlier != null ? earlier : Objects.requireNonNull(called);
+            UnaryMethod source = sourceOf(answer);
             String json = source.json().format(source.descriptor().getOutputType(), answer.response());
             return Response.success(answer, ContentType.JSON, (json + "\n").getBytes(UTF_8));
         } catch (InvalidProtocolBufferException | RuntimeException e) {
@@ -227,5 +226,12 @@ public final class JsonCall {
                             + e.getMessage(),
                     answer.sequence()));
         }
+    }
+
+    /** A retry shows the first result with the fields of the version that produced it. */
+    private UnaryMethod sourceOf(Answer answer) {
+        boolean mayBeRetry = options.key() != null && answer.index() != Answer.NO_INDEX;
+        UnaryMethod earlier = mayBeRetry ? api.methods().findAt(name, answer.index()) : null;
+        return earlier != null ? earlier : Objects.requireNonNull(called);
     }
 }

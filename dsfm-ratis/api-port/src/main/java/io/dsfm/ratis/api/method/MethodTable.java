@@ -127,12 +127,13 @@ public final class MethodTable implements Methods {
             return new Refusal(Code.UNIMPLEMENTED, "streaming method, use gRPC: " + Refusal.quote(fullName));
         }
         Refusal unknown = Methods.super.unknown(fullName);
-        return host.isSchemaInDoubt()
-                ? new Refusal(
-                        Code.UNAVAILABLE,
-                        "this node may not have reached the active version, retry on another node: "
-                                + unknown.getMessage())
-                : unknown;
+        if (host.isSchemaInDoubt()) {
+            return new Refusal(
+                    Code.UNAVAILABLE,
+                    "this node may not have reached the active version, retry on another node: "
+                            + unknown.getMessage());
+        }
+        return unknown;
     }
 
     @Override
@@ -143,12 +144,14 @@ public final class MethodTable implements Methods {
         }
         UnaryMethod method =
                 earlier.computeIfAbsent(encoded, this::build).byName().get(fullName);
-        return method == null
-                        || builtIn.contains(method)
-                        || method.descriptor().getService().equals(GroupMethods.SERVICE)
-                        || Schema.isQuery(method.descriptor())
-                ? null
-                : method;
+        return method != null && isServiceCommand(method) ? method : null;
+    }
+
+    /** Only the application's commands leave a result whose encoding depends on the version. */
+    private boolean isServiceCommand(UnaryMethod method) {
+        boolean isOfPort =
+                builtIn.contains(method) || method.descriptor().getService().equals(GroupMethods.SERVICE);
+        return !isOfPort && !Schema.isQuery(method.descriptor());
     }
 
     @Override
@@ -164,7 +167,7 @@ public final class MethodTable implements Methods {
         // Only a known key may be forwarded: the active version would execute a new call without the fields it lacks.
         return host.indexOfKey(options.caller().keyOwner(), options.key())
                 .thenCompose(index -> {
-                    UnaryMethod method = index == 0 ? null : findAt(fullName, index);
+                    UnaryMethod method = index == Answer.NO_INDEX ? null : findAt(fullName, index);
                     return method == null
                             ? completedFuture(answer)
                             : repeat.apply(method).thenApply(MethodTable::orKeyReused);
@@ -177,10 +180,11 @@ public final class MethodTable implements Methods {
 
     /** A request that does not fit the version that executed its key is not the first one, whatever else is wrong. */
     private static Answer orKeyReused(Answer answer) {
-        return answer.fate() == Fate.NOT_EXECUTED && answer.code() == Code.INVALID_ARGUMENT
-                ? Answer.notExecuted(
-                        answer.code(), "the idempotency key was already used for a different request; use a new key")
-                : answer;
+        if (answer.fate() == Fate.NOT_EXECUTED && answer.code() == Code.INVALID_ARGUMENT) {
+            return Answer.notExecuted(
+                    answer.code(), "the idempotency key was already used for a different request; use a new key");
+        }
+        return answer;
     }
 
     @Override
@@ -188,6 +192,7 @@ public final class MethodTable implements Methods {
         metrics.accept(answer, elapsedNanos);
     }
 
+    /** Compares the schemas by identity, which costs a call nothing: the host returns one array for each version. */
     private Version current() {
         Version known = version;
         return known.encoded() == host.schema() ? known : refresh();

@@ -17,6 +17,7 @@ import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -94,16 +95,17 @@ final class ReplayText implements ReplayListener {
             return;
         }
         long nanos = nanoClock.getAsLong() - startNanos;
-        err.println(
-                end.executed() + " inputs executed in " + nanos / 1_000_000 + " ms (" + perSecond(end.executed(), nanos)
-                        + " inputs/s); checked against the released results at " + end.checkpoints() + " checkpoints");
+        long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
+        err.println(end.executed() + " inputs executed in " + millis + " ms (" + perSecond(end.executed(), nanos)
+                + " inputs/s); checked against the released results at " + end.checkpoints() + " checkpoints");
         long settled = end.settledSequence();
         long open = end.last().sequence() - settled;
-        err.println(
-                open == 0
-                        ? "all of them are known to be committed"
-                        : "known to be committed: up to sequence " + settled + "; the " + open
-                                + " after it are in this node's log, but may not be committed");
+        if (open == 0) {
+            err.println("all of them are known to be committed");
+        } else {
+            err.println("known to be committed: up to sequence " + settled + "; the " + open
+                    + " after it are in this node's log, but may not be committed");
+        }
     }
 
     private void show(Difference difference) {

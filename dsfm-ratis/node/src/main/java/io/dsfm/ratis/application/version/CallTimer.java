@@ -44,7 +44,10 @@ public final class CallTimer implements AutoCloseable {
     private void check(long progress) {
         Watched now = watched;
         long nowNanos = System.nanoTime();
-        if (now == null || progress != lastProgress || now.machine.watchCall()) {
+        boolean isSameCall = now != null && progress == lastProgress;
+        // This also makes a service check the call's memory, and abort the call if necessary.
+        boolean isAborting = isSameCall && now.machine.watchCall();
+        if (!isSameCall || isAborting) {
             lastProgress = progress;
             sinceNanos = nowNanos;
         } else if (nowNanos - sinceNanos > now.limit.toNanos()) {

@@ -30,6 +30,17 @@ public record MinimalCounterexample(ComparedVersions versions, int outputBytesMa
 
     private static final String INPUT = "input";
     private static final String DEADLINE = "deadline";
+    private static final String EMPTY = "-";
+    private static final String CALLER_PREFIX = "as=";
+
+    // The places of the words in a line of a recording.
+    private static final int VERB = 0;
+    private static final int TIME = 2;
+    private static final int TIMER_LIMIT = 3;
+    private static final int CLIENT = 3;
+    private static final int PAYLOAD = 4;
+    private static final int CALLER = 5;
+
     /** Shorter than the session timeout. */
     private static final long SESSION_NANOS = 600_000_000_000L;
     /** An arbitrary start time, far from overflow. */
@@ -64,7 +75,18 @@ public record MinimalCounterexample(ComparedVersions versions, int outputBytesMa
 
     /** Returns the step's payload, or null if the step fires timers. */
     private static byte @Nullable [] input(String[] words) {
-        return words[0].equals(INPUT) ? HexFormat.of().parseHex(words[4].equals("-") ? "" : words[4]) : null;
+        if (!words[VERB].equals(INPUT)) {
+            return null;
+        }
+        return words[PAYLOAD].equals(EMPTY) ? new byte[0] : HexFormat.of().parseHex(words[PAYLOAD]);
+    }
+
+    /** Returns the caller of an input; empty for an anonymous one. */
+    private static String caller(String[] words) {
+        if (words.length <= CALLER) {
+            return "";
+        }
+        return URLDecoder.decode(words[CALLER].substring(CALLER_PREFIX.length()), UTF_8);
     }
 
     private boolean isReproducedBy(Recording recording) {
@@ -101,17 +123,17 @@ public record MinimalCounterexample(ComparedVersions versions, int outputBytesMa
 
         /** Executes one step in the format of {@link Recording}. */
         private void execute(String[] words) {
-            advance(words[2]);
+            advance(words[TIME]);
             byte[] input = input(words);
             if (input == null) {
-                int limit = Integer.parseInt(words[3]);
+                int limit = Integer.parseInt(words[TIMER_LIMIT]);
                 pair.execute(batch(new Input.FireTimers(limit), new byte[0]));
                 return;
             }
-            long client = Long.parseLong(words[3]);
+            long client = Long.parseLong(words[CLIENT]);
             long session = sessions.computeIfAbsent(client, this::open);
             long number = numbers.merge(client, 1L, Long::sum);
-            String caller = words.length > 5 ? URLDecoder.decode(words[5].substring("as=".length()), UTF_8) : "";
+            String caller = caller(words);
             Input submit = new Input.Submit(
                     client, session, number, number - 1, false, 0, input.length, LOCAL, Owner.NONE, null, caller);
             pair.execute(batch(submit, input));

@@ -30,7 +30,7 @@ final class PairedMachine implements StateMachine {
     private @Nullable Execution last;
 
     /** Whether the last timer was a step of the first machine's background work, which is not mirrored. */
-    boolean wasStep;
+    private boolean wasStep;
 
     /**
      * The second machine's execution of an input.
@@ -84,7 +84,7 @@ final class PairedMachine implements StateMachine {
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
-        wasStep = timerId == BACKGROUND_TIMER_ID && first.hasBackgroundWork();
+        wasStep = isStep(timerId);
         first.onTimer(context, timerId, outputs);
         last = wasStep ? null : mirror("", null, machine -> machine.onTimer(forSecond(context), timerId, output));
     }
@@ -97,9 +97,17 @@ final class PairedMachine implements StateMachine {
 
     @Override
     public void failTimer(InputContext context, long timerId, Outputs outputs) {
-        wasStep = timerId == BACKGROUND_TIMER_ID && first.hasBackgroundWork();
+        wasStep = isStep(timerId);
         first.failTimer(context, timerId, outputs);
         last = null;
+    }
+
+    private boolean isStep(long timerId) {
+        return timerId == BACKGROUND_TIMER_ID && first.hasBackgroundWork();
+    }
+
+    boolean wasStep() {
+        return wasStep;
     }
 
     /** The log has no steps for the second machine, so it takes them all before it is compared. */

@@ -20,10 +20,22 @@ final class RecentInputs {
     private static final int LAST_MAX = 4_096;
     private static final long BYTES_MAX = 4 << 20;
 
+    /** An estimate of the heap that a step needs besides its payload. */
+    private static final long STEP_BYTES = 64;
+
     /** An executed input, with a null payload for a timer. */
     private record Step(long index, long timestampNanos, long clientId, String caller, byte @Nullable [] input) {
         long sizeBytes() {
-            return 64L + (input == null ? 0 : input.length);
+            return STEP_BYTES + (input == null ? 0 : input.length);
+        }
+
+        /** {@code when} has the distances in index and time from the previous step. */
+        String line(String when) {
+            if (input == null) {
+                return "timers " + when + " 1";
+            }
+            String payload = input.length == 0 ? "-" : HexFormat.of().formatHex(input);
+            return "input " + when + " " + clientId + " " + payload + Recording.callerSuffix(caller);
         }
     }
 
@@ -60,17 +72,10 @@ final class RecentInputs {
         long index = 0;
         long nanos = steps.isEmpty() ? 0 : steps.get(0).timestampNanos;
         for (Step step : steps) {
-            String when = (step.index == index ? 0 : 1) + " " + (step.timestampNanos - nanos) + " ";
+            String when = (step.index == index ? 0 : 1) + " " + (step.timestampNanos - nanos);
             index = step.index;
             nanos = step.timestampNanos;
-            lines.add(
-                    step.input == null
-                            ? "timers " + when + "1"
-                            : "input " + when + step.clientId + " "
-                                    + (step.input.length == 0
-                                            ? "-"
-                                            : HexFormat.of().formatHex(step.input))
-                                    + Recording.callerSuffix(step.caller));
+            lines.add(step.line(when));
         }
         return lines;
     }

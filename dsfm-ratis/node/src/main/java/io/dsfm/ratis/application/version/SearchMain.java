@@ -46,21 +46,25 @@ public final class SearchMain {
     }
 
     private static StateMachineProvider read(BufferedReader in) throws IOException {
-        return Variants.find(in.readLine(), in.readLine(), in.readLine());
+        String application = in.readLine();
+        String variant = in.readLine();
+        String jar = in.readLine();
+        return Variants.find(application, variant, jar);
     }
 
     public static void main(String[] arguments) throws IOException {
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
         System.setOut(System.err); // keep the application's output off the protocol stream
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        ComparedVersions versions =
-                new ComparedVersions(read(in), "earlier", parseInt(in.readLine()), read(in), "later");
-        MinimalCounterexample.find(
-                        versions,
-                        parseInt(in.readLine()),
-                        in.readLine(),
-                        in.lines().toList(),
-                        TIMEOUT)
+        StateMachineProvider earlier = read(in);
+        int earlierVersion = parseInt(in.readLine());
+        StateMachineProvider later = read(in);
+        int outputBytesMax = parseInt(in.readLine());
+        String kind = in.readLine();
+        List<String> recording = in.lines().toList();
+
+        ComparedVersions versions = new ComparedVersions(earlier, "earlier", earlierVersion, later, "later");
+        MinimalCounterexample.find(versions, outputBytesMax, kind, recording, TIMEOUT)
                 .forEach(out::println);
         out.flush();
         Runtime.getRuntime().halt(0); // even if the application started non-daemon threads

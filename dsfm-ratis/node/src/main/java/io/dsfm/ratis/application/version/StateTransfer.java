@@ -57,29 +57,33 @@ public final class StateTransfer {
             throw new SourceException(e);
         }
         CompletableFuture<@Nullable Throwable> written = new CompletableFuture<>();
-        Throwable failure = null;
-        Throwable sourceFailure;
+        Throwable restoreFailure = null;
+        Throwable earlySourceFailure;
         try (Pipe.SourceChannel source = pipe.source()) {
             Daemons.start("state-transfer", () -> write(from, pipe.sink(), written));
             try {
                 InputStream in = new BufferedInputStream(Channels.newInputStream(source), CHUNK_BYTES);
                 Builds.restore(build, to, version, target, in);
             } catch (Throwable e) { // whatever the application throws
-                failure = e;
+                restoreFailure = e;
             }
-            // Read now, because closing the pipe makes the writer fail too. An interrupt is not the target's fault
-            // either.
-            sourceFailure = failure != null && Thread.currentThread().isInterrupted() ? failure : written.getNow(null);
+            // An interrupt is not the target's fault.
+            boolean wasInterrupted =
+                    restoreFailure != null && Thread.currentThread().isInterrupted();
+            // Read now, because closing the pipe makes the writer fail too.
+            earlySourceFailure = wasInterrupted ? restoreFailure : written.getNow(null);
         }
         // Waits uninterruptibly, so that two threads never use the source machine at the same time.
-        Throwable finalFailure = written.join();
-        sourceFailure = failure == null ? finalFailure : sourceFailure;
+        Throwable finalSourceFailure = written.join();
+        Throwable sourceFailure = restoreFailure == null ? finalSourceFailure : earlySourceFailure;
         if (sourceFailure != null) {
             throw new SourceException(sourceFailure);
-        } else if (failure instanceof MachineLostException lost) {
+        } else if (restoreFailure instanceof MachineLostException lost) {
             throw lost;
-        } else if (failure != null) { // wrapped, to match what an out-of-process instance reports
-            throw failure instanceof IOException refusal ? refusal : new IOException(failure.toString(), failure);
+        } else if (restoreFailure instanceof IOException refusal) {
+            throw refusal;
+        } else if (restoreFailure != null) { // wrapped, to match what an out-of-process instance reports
+            throw new IOException(restoreFailure.toString(), restoreFailure);
         }
     }
 

@@ -145,10 +145,14 @@ public final class VersionPair implements AutoCloseable {
         return isRestoring;
     }
 
+    private boolean isBackingOff() {
+        return nanoClock.getAsLong() - retryNanos < 0;
+    }
+
     /** Gives the later version the earlier one's state, if it needs that and no backoff is pending. Precedes each entry. */
     public void restoreIfStale() {
         boolean isWanted = isStale && replica.sequence() >= comparedThrough;
-        if (!isWanted || nanoClock.getAsLong() - retryNanos < 0) {
+        if (!isWanted || isBackingOff()) {
             return;
         }
         isRestoring = true;
@@ -196,7 +200,8 @@ public final class VersionPair implements AutoCloseable {
 
     /** Compares the versions on the outcome that the replica is delivering. */
     public void onOutcome(Outcome outcome) {
-        if (!outcome.isNewResult() || (outcome.kind() == OutcomeKind.TIMER_FIRED && machine.wasStep)) {
+        boolean isBackgroundStep = outcome.kind() == OutcomeKind.TIMER_FIRED && machine.wasStep();
+        if (!outcome.isNewResult() || isBackgroundStep) {
             return;
         }
         Response answer = Objects.requireNonNull(outcome.response());

@@ -93,7 +93,7 @@ final class SnapshotFetch implements SnapshotSource {
 
     private long sizeOf(byte[] reply) throws UnavailableException {
         int length = reply.length - Long.BYTES;
-        long size = length > 0 ? ByteBuffer.wrap(reply).getLong() : -1;
+        long size = length > 0 ? ByteBuffer.wrap(reply).getLong() : SnapshotMessages.Read.UNREADABLE;
         if (size < 0) {
             reject();
             throw new UnavailableException(node() + " cannot read its snapshot: "

@@ -65,10 +65,13 @@ final class SnapshotMessages {
     }
 
     /**
-     * Asks for a chunk of a snapshot file. The reply is the file's size (8 bytes) and the chunk, or -1 and the reason
-     * in UTF-8 if the file cannot be read.
+     * Asks for a chunk of a snapshot file. The reply is the file's size (8 bytes) and the chunk, or {@link #UNREADABLE}
+     * and the reason in UTF-8 if the file cannot be read.
      */
     record Read(EntryId entry, long offset, int length) {
+
+        /** Takes the place of the size in a reply. */
+        static final long UNREADABLE = -1;
 
         byte[] encode() {
             return ByteBuffer.allocate(1 + 3 * Long.BYTES + Integer.BYTES)

@@ -54,21 +54,14 @@ final class SnapshotServer implements AutoCloseable {
             closeFile();
             byte[] reason = e.toString().getBytes(StandardCharsets.UTF_8);
             return ByteBuffer.allocate(Long.BYTES + reason.length)
-                    .putLong(-1)
+                    .putLong(SnapshotMessages.Read.UNREADABLE)
                     .put(reason)
                     .array();
         }
     }
 
     private byte[] chunk(SnapshotMessages.Read request) throws IOException {
-        FileChannel open = file;
-        // A new transfer reopens the file, which may have been rewritten under the same name.
-        if (open == null || request.offset() == 0 || !request.entry().equals(entry)) {
-            closeFile();
-            open = FileChannel.open(files.apply(request.entry()));
-            file = open;
-            entry = request.entry();
-        }
+        FileChannel open = fileFor(request);
         long size = open.size();
         if (request.offset() < 0 || request.offset() >= size || request.length() <= 0) {
             throw new EOFException("no such chunk: offset=" + request.offset() + ", sizeBytes=" + size);
@@ -83,12 +76,24 @@ final class SnapshotServer implements AutoCloseable {
         if (expiry != null) {
             expiry.cancel(false);
         }
-        if (request.offset() + length == size || executor.isShutdown()) {
+        boolean isLastChunk = request.offset() + length == size;
+        if (isLastChunk || executor.isShutdown()) {
             closeFile();
         } else {
             expiry = executor.schedule(this::closeFile, IDLE_SECONDS, TimeUnit.SECONDS);
         }
         return reply.array();
+    }
+
+    /** A new transfer reopens the file, which may have been rewritten under the same name. */
+    private FileChannel fileFor(SnapshotMessages.Read request) throws IOException {
+        boolean isSameTransfer = request.offset() != 0 && request.entry().equals(entry);
+        if (file == null || !isSameTransfer) {
+            closeFile();
+            file = FileChannel.open(files.apply(request.entry()));
+            entry = request.entry();
+        }
+        return file;
     }
 
     private synchronized void closeFile() {

@@ -108,7 +108,8 @@ final class BackupTransfer {
             if (request == null) {
                 return false;
             }
-            if (completion.test(request)) {
+            boolean isDelivered = completion.test(request); // false if it has timed out with an empty chunk
+            if (isDelivered) {
                 return true;
             }
         }

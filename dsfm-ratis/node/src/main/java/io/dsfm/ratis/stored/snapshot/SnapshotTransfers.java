@@ -5,6 +5,7 @@ import io.dsfm.ratis.raft.SnapshotListener;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks snapshot transfers between nodes. It cleans up after failed transfers, reports failures, and retains the log
@@ -20,7 +21,11 @@ public final class SnapshotTransfers implements SnapshotListener {
      */
     private static final int NEWER_MAX = 4;
 
-    private static final long STALLED_NANOS = 2_000_000_000L;
+    /** A transfer that gets no further for this long no longer counts as advancing. */
+    private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** An id that no transfer has. */
+    private static final String NO_TRANSFER = "";
 
     /** The name for failures of incoming snapshots, regardless of the leader. */
     private static final String RECEIVED = "the snapshot from the leader";
@@ -39,6 +44,15 @@ public final class SnapshotTransfers implements SnapshotListener {
      * @param advancedNanos when {@code bytesMax} last grew
      */
     private record Sent(long bytes, long bytesMax, long advancedNanos) {
+
+        /** Starts as stalled, so that a retry counts as advancing only once it has passed {@code bytesMax}. */
+        static Sent restarted(long bytesMax) {
+            return new Sent(0, bytesMax, System.nanoTime() - STALLED_NANOS);
+        }
+
+        boolean isAdvancing() {
+            return System.nanoTime() - advancedNanos < STALLED_NANOS;
+        }
 
         Sent plus(int more) {
             long total = bytes + more;
@@ -76,10 +90,7 @@ public final class SnapshotTransfers implements SnapshotListener {
     @Override
     public void onSending(String to, long index) {
         sending.put(to, new Sending(index, 0));
-        sent.compute(
-                to,
-                (node, before) ->
-                        new Sent(0, before == null ? 0 : before.bytesMax(), System.nanoTime() - STALLED_NANOS));
+        sent.compute(to, (node, before) -> Sent.restarted(before == null ? 0 : before.bytesMax()));
     }
 
     @Override
@@ -90,23 +101,23 @@ public final class SnapshotTransfers implements SnapshotListener {
     /** Returns the bytes sent to a node, or 0 unless a transfer is advancing beyond all that failed before it. */
     public long advancingBytes(String to) {
         Sent now = sent.get(to);
-        return now != null && System.nanoTime() - now.advancedNanos() < STALLED_NANOS ? now.bytes() : 0;
+        return now != null && now.isAdvancing() ? now.bytes() : 0;
     }
 
     @Override
     public void onSent(String to) {
         sending.remove(to);
         sent.remove(to);
-        problems.onSucceeded(sent(to));
+        problems.onSucceeded(nameOfSent(to));
     }
 
     @Override
     public void onNotSent(String to, String reason) {
         sending.remove(to);
-        problems.onFailed(sent(to), reason);
+        problems.onFailed(nameOfSent(to), reason);
     }
 
-    private static String sent(String to) {
+    private static String nameOfSent(String to) {
         return "the snapshot for " + to;
     }
 
@@ -132,7 +143,7 @@ public final class SnapshotTransfers implements SnapshotListener {
 
     @Override
     public void onNotReceived(String from, String reason) {
-        store.removeTransfers("");
+        store.removeTransfers(NO_TRANSFER);
         problems.onFailed(RECEIVED, reason + ", from=" + from);
     }
 }
