@@ -123,11 +123,23 @@ final class DependencyGraph {
     }
 
     private static String name(List<Edge> cycle) {
-        long unseen =
-                cycle.stream().filter(edge -> edge.reason == Reason.READ_WRITE).count();
-        boolean isRead = cycle.stream().anyMatch(edge -> edge.reason == Reason.WRITE_READ);
-        boolean isInTime = cycle.stream().anyMatch(edge -> edge.reason == Reason.REAL_TIME);
-        String name = unseen > 1 ? "G2" : unseen == 1 ? "G-single" : isRead ? "G1c" : "G0";
-        return isInTime ? name + "-realtime" : name;
+        boolean isInTime = count(cycle, Reason.REAL_TIME) > 0;
+        return isInTime ? anomaly(cycle) + "-realtime" : anomaly(cycle);
+    }
+
+    /** Classifies a cycle by its dependencies, with the names that Elle uses. */
+    private static String anomaly(List<Edge> cycle) {
+        long antiDependencies = count(cycle, Reason.READ_WRITE);
+        if (antiDependencies > 1) {
+            return "G2";
+        }
+        if (antiDependencies == 1) {
+            return "G-single";
+        }
+        return count(cycle, Reason.WRITE_READ) > 0 ? "G1c" : "G0";
+    }
+
+    private static long count(List<Edge> cycle, Reason reason) {
+        return cycle.stream().filter(edge -> edge.reason == reason).count();
     }
 }

@@ -44,14 +44,18 @@ final class EchoChecker implements Checker {
         long start = Operation.NEVER;
         int active = 0;
         for (HistoryEvent event : history) {
-            if (event.process() == NEMESIS && DOWN.matcher(event.function()).matches()) {
+            if (event.process() != NEMESIS) {
+                continue;
+            }
+            if (DOWN.matcher(event.function()).matches()) {
                 active++;
                 start = Math.min(start, event.index());
-            } else if (event.process() == NEMESIS
-                    && UP.matcher(event.function()).matches()
-                    && --active == 0) {
-                outages.add(new Outage(start, event.index()));
-                start = Operation.NEVER;
+            } else if (UP.matcher(event.function()).matches()) {
+                active--;
+                if (active == 0) { // overlapping faults form one outage
+                    outages.add(new Outage(start, event.index()));
+                    start = Operation.NEVER;
+                }
             }
         }
         outages.add(new Outage(start, Operation.NEVER));

@@ -25,7 +25,7 @@ import java.util.TreeMap;
  */
 final class KafkaChecker {
 
-    /** No committed offset. */
+    /** No offset. */
     private static final long NONE = -1;
 
     private final List<String> findings = new ArrayList<>();
@@ -87,6 +87,7 @@ final class KafkaChecker {
         return logs.computeIfAbsent(key, unused -> new Log());
     }
 
+    /** A step is {@code ["send", key, message]}. On success, {@code [offset, message]} replaces the message. */
     private void recordSend(Operation operation) {
         for (JsonNode step : operation.value()) {
             String key = step.get(1).asText();
@@ -138,6 +139,7 @@ final class KafkaChecker {
         }
     }
 
+    /** A step is {@code ["poll", {key: [[offset, message], ...]}]}. */
     private void recordPoll(Operation operation) {
         Map<String, Long> reached =
                 positions.computeIfAbsent(operation.invoked().process(), unused -> new HashMap<>());
@@ -167,16 +169,18 @@ final class KafkaChecker {
     /** A process must have polled every message that was in the log before its empty final poll began. */
     private void findMissing(FinalReads last) {
         for (Operation empty : last.empty()) {
-            last.messages()
-                    .forEach((key, messages) -> log(key).witnesses.forEach((message, knownBy) -> {
-                        if (knownBy.end() < empty.start() && !messages.contains(message)) {
-                            findings.add("lost: key=" + key + ", message=" + message + ", confirmed by "
-                                    + knownBy
-                                    + ", missing from the final polls of process "
-                                    + empty.invoked().process() + " up to " + empty);
-                        }
-                    }));
+            last.messages().forEach((key, polled) -> findMissing(empty, key, polled));
         }
+    }
+
+    private void findMissing(Operation empty, String key, Set<String> polled) {
+        log(key).witnesses.forEach((message, witness) -> {
+            if (witness.end() < empty.start() && !polled.contains(message)) {
+                findings.add("lost: key=" + key + ", message=" + message + ", confirmed by " + witness
+                        + ", missing from the final polls of process "
+                        + empty.invoked().process() + " up to " + empty);
+            }
+        });
     }
 
     private void findWrongCommitted(Operation assignment, List<Operation> commits, List<Operation> assignments) {
@@ -279,7 +283,7 @@ final class KafkaChecker {
 
     private void findLost(String key, Log log) {
         long last =
-                log.polls.keySet().stream().mapToLong(log.offsets::get).max().orElse(-1);
+                log.polls.keySet().stream().mapToLong(log.offsets::get).max().orElse(NONE);
         log.senders.forEach((message, sender) -> {
             if (sender.isOk() && !log.polls.containsKey(message) && log.offsets.get(message) < last) {
                 findings.add("lost: never polled, although a later offset was: key=" + key + ", " + sender);

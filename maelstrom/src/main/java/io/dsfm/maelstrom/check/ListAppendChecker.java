@@ -36,7 +36,7 @@ final class ListAppendChecker {
      * Per key, the elements after which their transaction appended another element. Reading up to one of them is
      * G1b.
      */
-    private final Map<String, HashSet<String>> intermediate = new HashMap<>();
+    private final Map<String, Set<String>> intermediate = new HashMap<>();
 
     private final Map<String, List<Seen>> reads = new LinkedHashMap<>();
     private final Set<Operation> seenWriters = new HashSet<>();
@@ -107,19 +107,22 @@ final class ListAppendChecker {
         }
         for (String element : seen) {
             Operation writer = writer(key, element);
-            if (writer != null) {
-                seenWriters.add(writer);
-            }
             if (writer == null) {
                 findings.add("phantom: " + element + " was never appended to key " + key + ": " + reader);
-            } else if (writer.isFailed()) {
+                continue;
+            }
+            seenWriters.add(writer);
+            if (writer.isFailed()) {
                 findings.add("G1a: " + reader + " read " + element + " of key " + key + " from a failed transaction: "
                         + writer);
             }
         }
-        if (!seen.isEmpty() && intermediate.getOrDefault(key, new HashSet<>()).contains(seen.get(seen.size() - 1))) {
-            findings.add("G1b: " + reader + " read an intermediate state of key " + key + " from "
-                    + writer(key, seen.get(seen.size() - 1)));
+        if (seen.isEmpty()) {
+            return;
+        }
+        String last = seen.get(seen.size() - 1);
+        if (intermediate.getOrDefault(key, Set.of()).contains(last)) {
+            findings.add("G1b: " + reader + " read an intermediate state of key " + key + " from " + writer(key, last));
         }
     }
 

@@ -154,7 +154,9 @@ final class RwRegisterChecker {
                 order.add(writer, reader, Reason.WRITE_READ, value + " of key " + key);
                 for (String later : after.getOrDefault(value, Set.of())) {
                     Operation overwriter = writer(key, later);
-                    if (overwriter != null && (overwriter.isOk() || byValue.containsKey(later))) {
+                    // An indeterminate transaction must have committed if its write was read.
+                    boolean isCommitted = overwriter != null && (overwriter.isOk() || byValue.containsKey(later));
+                    if (isCommitted) {
                         order.add(reader, overwriter, Reason.READ_WRITE, later + " of key " + key);
                     }
                 }

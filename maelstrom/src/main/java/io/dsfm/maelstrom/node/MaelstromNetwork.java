@@ -70,7 +70,12 @@ final class MaelstromNetwork implements PeerNetwork {
      */
     synchronized void setClosed(String node, boolean isClosed) {
         PeerReceiver started = receiver;
-        boolean hasChanged = isClosed ? closed.add(node) : closed.remove(node);
+        boolean hasChanged = isClosed != closed.contains(node);
+        if (isClosed) {
+            closed.add(node);
+        } else {
+            closed.remove(node);
+        }
         if (started == null || !hasChanged) {
             return;
         }

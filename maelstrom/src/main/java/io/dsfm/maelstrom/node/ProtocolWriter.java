@@ -62,7 +62,9 @@ final class ProtocolWriter implements Outbox, AutoCloseable {
 
     private void send(Line line) {
         int size = line.bytes().length;
-        if (waitingBytes.addAndGet(size) > WAITING_BYTES || !waiting.offer(line)) {
+        boolean hasRoom = waitingBytes.addAndGet(size) <= WAITING_BYTES;
+        boolean isQueued = hasRoom && waiting.offer(line);
+        if (!isQueued) {
             waitingBytes.addAndGet(-size);
             if (!isDropping.getAndSet(true)) {
                 LOG.warn("output queue is full, dropping messages: waitingBytes={}", waitingBytes);

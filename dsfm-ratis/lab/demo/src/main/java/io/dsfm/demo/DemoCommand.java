@@ -64,6 +64,7 @@ final class DemoCommand implements Callable<Integer> {
 
     private static final String DRILLS = "--poison, --stall, --diverge, --grow or --upgrade";
 
+    private static final Set<String> WITH_HISTORY = Set.of("--history", "--seed", "--keep", "--verbose");
     private static final List<String> NOT_WITH_DRILL = List.of(
             "--nodes",
             "--variants",
@@ -300,16 +301,17 @@ final class DemoCommand implements Callable<Integer> {
         if (drill != null) {
             requireDrillOptions();
         }
-        int leaderKills = kills != null ? kills : drill != null ? 0 : DemoOptions.defaultKills(nodes);
+        int leaderKills = leaderKills();
         FaultKind kind = FaultKind.parse(fault);
         if (stay && ratisKills != null && ratisKills > 0) {
             throw new IllegalArgumentException("invalid value: --ratis-kills=" + ratisKills
                     + ", accepted: 0 with --stay, because both groups would compete for CPU");
         }
+        // At an unlimited rate, results would wait for CPU rather than for a paused instance.
+        boolean needsRateLimit = drill != null && drill.isStall && rate == 0;
         return new DemoOptions(
                 orders == null && drill != null ? Long.valueOf(DRILL_ORDERS) : orders,
-                // At an unlimited rate, results would wait for CPU rather than for a paused instance.
-                drill != null && drill.isStall && rate == 0 ? DemoContext.DEFAULT_RATE : rate,
+                needsRateLimit ? DemoContext.DEFAULT_RATE : rate,
                 flow,
                 seed,
                 resting,
@@ -321,14 +323,28 @@ final class DemoCommand implements Callable<Integer> {
                 clientKills,
                 leaderKills,
                 kind,
-                ratisKills != null ? ratisKills : stay ? 0 : DemoOptions.defaultRatisKills(leaderKills, kind),
+                plainRatisKills(leaderKills, kind),
                 Release.parse(release));
     }
 
+    private int leaderKills() {
+        if (kills != null) {
+            return kills;
+        }
+        return drill != null ? 0 : DemoOptions.defaultKills(nodes);
+    }
+
+    private int plainRatisKills(int leaderKills, FaultKind kind) {
+        if (ratisKills != null) {
+            return ratisKills;
+        }
+        return stay ? 0 : DemoOptions.defaultRatisKills(leaderKills, kind);
+    }
+
     private void requireDrillOptions() {
-        if (drill.isHistory
-                && spec.commandLine().getParseResult().matchedOptions().stream()
-                        .anyMatch(option -> !option.longestName().matches("--(history|seed|keep|verbose)"))) {
+        boolean hasOnlyHistoryOptions = spec.commandLine().getParseResult().matchedOptions().stream()
+                .allMatch(option -> WITH_HISTORY.contains(option.longestName()));
+        if (drill.isHistory && !hasOnlyHistoryOptions) {
             throw new IllegalArgumentException("--history can be combined only with --seed and --keep");
         }
         for (String option : NOT_WITH_DRILL) {
@@ -343,6 +359,18 @@ final class DemoCommand implements Callable<Integer> {
         }
     }
 
+    private DemoReport runWithoutDrill(DemoContext context, DemoFlow orderFlow)
+            throws IOException, InterruptedException, CommandException {
+        Demo demo = new Demo(context, orderFlow, new Scenario());
+        if (!stay) {
+            return demo.run();
+        }
+        return demo.run((cluster, finished) -> {
+            publish(finished);
+            stayUp(cluster, context.progress());
+        });
+    }
+
     private ExitCode run(DemoContext context, DemoFlow orderFlow, WorkDirectory work)
             throws IOException, InterruptedException, CommandException {
         try {
@@ -351,13 +379,7 @@ final class DemoCommand implements Callable<Integer> {
                 work.discard();
                 return ExitCode.OK;
             }
-            Demo.ReportListener staying = (cluster, finished) -> {
-                publish(finished);
-                stayUp(cluster, context.progress());
-            };
-            DemoReport result = drill != null
-                    ? drill.run(context)
-                    : new Demo(context, orderFlow, new Scenario()).run(stay ? staying : null);
+            DemoReport result = drill != null ? drill.run(context) : runWithoutDrill(context, orderFlow);
             if (result.passed() && context.options().ratisKills() > 0) {
                 result = result.with(context.measurePlainFailovers(), List.of(), List.of());
             }

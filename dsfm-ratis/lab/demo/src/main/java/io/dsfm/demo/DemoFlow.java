@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,11 @@ record DemoFlow(String name, long count, Opener opener) {
 
         @Override
         public byte @Nullable [] next() {
-            return left-- > 0 ? source.next() : null;
+            if (left <= 0) {
+                return null;
+            }
+            left--;
+            return source.next();
         }
 
         @Override
@@ -81,9 +86,12 @@ record DemoFlow(String name, long count, Opener opener) {
     static DemoFlow until(BooleanSupplier isOver, long seed, long orders) {
         return new DemoFlow("generated flow, seed " + seed, orders, () -> {
             OrderFlow source = new GeneratedFlow(seed, Long.MAX_VALUE);
-            long[] emitted = new long[1];
-            return new OpenFlow(
-                    () -> emitted[0]++ >= orders && isOver.getAsBoolean() ? null : source.next(), Long.MAX_VALUE);
+            AtomicLong requested = new AtomicLong();
+            OrderFlow untilOver = () -> {
+                boolean hasEnough = requested.getAndIncrement() >= orders;
+                return hasEnough && isOver.getAsBoolean() ? null : source.next();
+            };
+            return new OpenFlow(untilOver, Long.MAX_VALUE);
         });
     }
 

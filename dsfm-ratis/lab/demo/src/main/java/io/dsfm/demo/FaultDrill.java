@@ -111,11 +111,14 @@ final class FaultDrill extends Scenario {
         if (instance.getState().equals("restoring")) {
             return; // its node has restarted, which is not a quarantine
         }
-        boolean isTrusted = instance.getState().equals(TRUSTED);
-        if (!isTrusted && quarantinedSince.putIfAbsent(name, System.nanoTime()) == null) {
-            event(name + " is quarantined");
+        if (!instance.getState().equals(TRUSTED)) {
+            Long earlier = quarantinedSince.putIfAbsent(name, System.nanoTime());
+            if (earlier == null) {
+                event(name + " is quarantined");
+            }
+            return;
         }
-        Long since = isTrusted ? quarantinedSince.remove(name) : null;
+        Long since = quarantinedSince.remove(name);
         if (since != null) {
             event(name + " is repaired and trusted again after "
                     + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since) + " ms");

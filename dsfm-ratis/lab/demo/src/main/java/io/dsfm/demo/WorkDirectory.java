@@ -23,8 +23,9 @@ record WorkDirectory(Path directory, boolean temporary) {
         if (keep == null) {
             return new WorkDirectory(Files.createTempDirectory("dsfm-demo-"), true);
         }
-        if (Files.exists(keep)
-                && !(Files.isDirectory(keep) && FileTree.list(keep, "*").isEmpty())) {
+        boolean isEmptyDirectory =
+                Files.isDirectory(keep) && FileTree.list(keep, "*").isEmpty();
+        if (Files.exists(keep) && !isEmptyDirectory) {
             throw new IllegalArgumentException(
                     "invalid value: --keep=" + keep + ", accepted: a new or empty directory");
         }

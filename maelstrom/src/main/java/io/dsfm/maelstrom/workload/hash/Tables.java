@@ -3,6 +3,7 @@ package io.dsfm.maelstrom.workload.hash;
 import io.dsfm.maelstrom.workload.store.Key;
 import io.dsfm.maelstrom.workload.store.SnapshotWriter;
 import io.dsfm.maelstrom.workload.store.StateDigest;
+import io.dsfm.maelstrom.workload.store.StoreApplication;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -81,11 +82,11 @@ final class Tables {
         sum -= list.items.isEmpty() ? 0 : StateDigest.ofList(key, list.chain);
         list.chain = StateDigest.chain(list.chain, item);
         list.items.add(item);
-        list.bytes += item.length + 4L;
+        list.bytes += StoreApplication.itemBytes(item);
         sum += StateDigest.ofList(key, list.chain);
         undo.onChange(() -> {
             list.items.remove(list.items.size() - 1);
-            list.bytes -= item.length + 4L;
+            list.bytes -= StoreApplication.itemBytes(item);
             list.chain = chainBefore;
             sum = sumBefore;
             if (list.items.isEmpty()) {

@@ -19,8 +19,9 @@ public final class AnswerBudget {
         }
         List<byte[]> items = sequence.items();
         int fitting = 0;
-        while (fitting < items.size() && items.get(fitting).length + 4L <= leftBytes) {
-            leftBytes -= items.get(fitting++).length + 4L;
+        while (fitting < items.size() && StoreApplication.itemBytes(items.get(fitting)) <= leftBytes) {
+            leftBytes -= StoreApplication.itemBytes(items.get(fitting));
+            fitting++;
         }
         return fitting == items.size() ? result : new Result.Sequence(items.subList(0, fitting));
     }

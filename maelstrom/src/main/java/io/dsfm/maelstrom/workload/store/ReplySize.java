@@ -32,7 +32,7 @@ public final class ReplySize {
         for (Step step : steps) {
             total += OVERHEAD_BYTES;
             if (step instanceof Step.Append append) {
-                appended.merge(append.key(), append.item().length + 4L, Long::sum);
+                appended.merge(append.key(), StoreApplication.itemBytes(append.item()), Long::sum);
             } else if (step instanceof Step.Put set) {
                 put.put(set.key(), (long) set.value().length);
             } else if (step instanceof Step.Get get) {

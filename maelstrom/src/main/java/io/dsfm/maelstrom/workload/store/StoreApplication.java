@@ -7,6 +7,9 @@ public abstract class StoreApplication implements StateMachineProvider {
 
     public static final String NAME = "maelstrom-store";
 
+    /** The bytes that each item of a list counts beyond its own, because its length precedes it. */
+    private static final int ITEM_OVERHEAD_BYTES = Integer.BYTES;
+
     /**
      * An input that reads a list is rejected with {@link Status#TOO_LONG} if the list's size (counting 4 extra bytes
      * per item) plus the input's size exceeds this limit.
@@ -18,6 +21,11 @@ public abstract class StoreApplication implements StateMachineProvider {
 
     /** The limit on list items in one query result, counting 4 extra bytes per item. Later queries fetch the rest. */
     public static final int ANSWER_BYTES = 4 << 20;
+
+    /** Returns what an item counts towards the limits. */
+    public static long itemBytes(byte[] item) {
+        return (long) item.length + ITEM_OVERHEAD_BYTES;
+    }
 
     @Override
     public final String application() {

@@ -1,6 +1,7 @@
 package io.dsfm.maelstrom.workload.tree;
 
 import io.dsfm.maelstrom.workload.store.StateDigest;
+import io.dsfm.maelstrom.workload.store.StoreApplication;
 import java.util.Arrays;
 import java.util.List;
 
@@ -50,7 +51,8 @@ final class SharedList {
             System.arraycopy(items, 0, room, 0, length);
         }
         room[length] = item;
-        return new SharedList(room, length + 1, bytes + item.length + 4, StateDigest.chain(chain, item));
+        return new SharedList(
+                room, length + 1, bytes + StoreApplication.itemBytes(item), StateDigest.chain(chain, item));
     }
 
     /** Returns up to {@code most} items, starting at {@code index}. */

@@ -65,6 +65,12 @@ final class BenchCommand implements Callable<Integer> {
     /** The result check retains every input until the end of a round, so distinct large inputs would take gigabytes. */
     private static final int DISTINCT_INPUTS = 61;
 
+    /** The values of the options whose defaults {@code --quick} changes. */
+    private record Defaults(int rounds, double roundSeconds, double warmUpSeconds) {
+        static final Defaults FULL = new Defaults(3, 4, 60);
+        static final Defaults QUICK = new Defaults(2, 1, 5);
+    }
+
     @Spec
     private CommandSpec spec;
 
@@ -312,10 +318,11 @@ final class BenchCommand implements Callable<Integer> {
 
     private List<BenchOptions> runs() {
         boolean toSaturation = rates.equals(List.of(SATURATION));
+        Defaults defaults = quick ? Defaults.QUICK : Defaults.FULL;
         Schedule schedule = new Schedule(
-                rounds == null ? (quick ? 2 : 3) : rounds,
-                duration(seconds == null ? (quick ? 1 : 4) : seconds),
-                duration(warmUp == null ? (quick ? 5 : 60) : warmUp),
+                Objects.requireNonNullElse(rounds, defaults.rounds()),
+                duration(Objects.requireNonNullElse(seconds, defaults.roundSeconds())),
+                duration(Objects.requireNonNullElse(warmUp, defaults.warmUpSeconds())),
                 window,
                 toSaturation
                         ? Schedule.doublingRates()

@@ -118,19 +118,20 @@ public final class Verifier {
         Result result = ResultCodec.decode(encoded);
         String name = "client=" + journal.clientId() + ", request=" + result.requestNumber() + ", sequence="
                 + result.sequence();
-        boolean known = result.requestNumber() >= 1 && result.requestNumber() <= journal.submitted();
-        boolean again = known && answered[client].get((int) result.requestNumber());
-        boolean taken = result.sequence() == previous.sequence();
-        if (again || taken) {
-            violation(Kind.DUPLICATED, 1, (again ? "a second result: " : "a second use of a sequence: ") + name);
+        boolean wasSubmitted = result.requestNumber() >= 1 && result.requestNumber() <= journal.submitted();
+        boolean isSequenceTaken = result.sequence() == previous.sequence();
+        if (wasSubmitted && answered[client].get((int) result.requestNumber())) {
+            violation(Kind.DUPLICATED, 1, "a second result: " + name);
+        } else if (isSequenceTaken) {
+            violation(Kind.DUPLICATED, 1, "a second use of a sequence: " + name);
         }
-        if (!known) {
+        if (!wasSubmitted) {
             violation(Kind.CONTRADICTED, 1, "a result for an input that was never submitted: " + name);
         } else {
             answered[client].set((int) result.requestNumber());
         }
         checkOrder(client, result, name);
-        if (known && !taken) {
+        if (wasSubmitted && !isSequenceTaken) {
             replay(journal, result, encoded, name);
         }
         previous = result;

@@ -56,7 +56,10 @@ final class CsvFile implements AutoCloseable {
             boolean isHeading = isFirst
                     && (CsvLine.isNumbering(found)
                             || Arrays.stream(found).allMatch(field -> CsvLine.decimal(field, separator) == null));
-            if (!isHeading || ++headings > HEADINGS_MAX) {
+            if (isHeading) {
+                headings++;
+            }
+            if (!isHeading || headings > HEADINGS_MAX) {
                 fields = found;
                 return true;
             }

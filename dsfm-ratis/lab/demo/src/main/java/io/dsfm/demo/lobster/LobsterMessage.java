@@ -67,9 +67,12 @@ record LobsterMessage(long timeNanos, Type type, long orderId, long lots, long p
      */
     private static void requireWholeId(CsvFile file) throws IOException {
         BigDecimal id = file.decimal(2);
-        boolean isShortest =
-                id == null || file.text(2).length() <= id.toPlainString().length();
-        if (id != null && id.scale() < 0 && id.precision() > 1 && !isShortest) {
+        if (id == null) {
+            return;
+        }
+        boolean omitsDigits = id.scale() < 0 && id.precision() > 1;
+        boolean isShortest = file.text(2).length() <= id.toPlainString().length();
+        if (omitsDigits && !isShortest) {
             throw file.invalid("order id", file.text(2), "all digits; the program that saved the file has rounded it");
         }
     }
