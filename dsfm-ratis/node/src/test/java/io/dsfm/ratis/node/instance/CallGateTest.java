@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
+import static io.dsfm.ratis.network.gateway.FakeGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,11 +29,11 @@ final class CallGateTest {
 
     private static final MachineCall CALL = new MachineCall(MachineCall.Kind.INPUT, 1, 3, 5, 4);
     private static final Duration SERVICE_LIMIT = Duration.ofSeconds(5);
-    private static final Throwable ABORT = new IllegalStateException("too many steps");
 
     @TempDir
     private Path directory;
 
+    private final Throwable abort = new IllegalStateException("too many steps");
     private final ModelLog log = new ModelLog();
     private final EntryFeed feed = new EntryFeed(2, log);
     private Instance instance;
@@ -81,9 +82,7 @@ final class CallGateTest {
     /** Runs a step on a thread of its own, and returns once it waits at the gate. */
     private <T> CompletableFuture<T> waitingIn(CallGate.Reason reason, Supplier<T> step) {
         CompletableFuture<T> outcome = CompletableFuture.supplyAsync(step, task -> Daemons.start("instance", task));
-        while (gate.waiting() == null && !outcome.isDone()) {
-            Thread.yield();
-        }
+        eventually(() -> gate.waiting() != null || outcome.isDone());
         assertThat(gate.waiting()).isEqualTo(new CallGate.Wait(CALL, reason));
         return outcome;
     }
@@ -97,7 +96,7 @@ final class CallGateTest {
     }
 
     private CompletableFuture<Boolean> waitingAfterAnAbortInAReplay() {
-        return waitingIn(CallGate.Reason.ABORTED_IN_REPLAY, () -> gate.afterAbort(CALL, ABORT, true));
+        return waitingIn(CallGate.Reason.ABORTED_IN_REPLAY, () -> gate.afterAbort(CALL, abort, true));
     }
 
     @Test
@@ -211,7 +210,7 @@ final class CallGateTest {
     void anAbortedCallThatIsKeptIsAttemptedAgain() {
         slowCalls.advance(CALL, Stage.KEPT);
 
-        assertThat(gate.afterAbort(CALL, ABORT, false)).isFalse();
+        assertThat(gate.afterAbort(CALL, abort, false)).isFalse();
     }
 
     @Test
@@ -229,7 +228,7 @@ final class CallGateTest {
         lastCalls.slot(1).onFinished();
         slowCalls.advance(CALL, Stage.KEPT);
 
-        assertThatThrownBy(() -> gate.afterAbort(CALL, ABORT, false))
+        assertThatThrownBy(() -> gate.afterAbort(CALL, abort, false))
                 .hasMessageContaining("cannot finish a call that may have a result");
     }
 }
