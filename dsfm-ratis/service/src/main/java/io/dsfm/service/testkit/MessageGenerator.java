@@ -10,22 +10,30 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.dsfm.statemachine.testkit.SeededRandom;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /**
  * Generates messages from their descriptors. Most are <em>plain</em>, so that calls succeed: their values are small, or
- * were recently seen in a call that succeeded. The others also have boundary values, missing fields and unknown fields.
+ * come from a call that succeeded. The others also have boundary values, missing fields and unknown fields.
  */
 final class MessageGenerator {
+
+    /** Supplies values from earlier calls. */
+    interface Reuse {
+
+        Reuse NONE = field -> Optional.empty();
+
+        /** Returns nothing if the field should get a new value. */
+        Optional<Object> valueFor(FieldPath field);
+    }
 
     private static final int ODD_ONE_IN = 6;
     private static final int DEPTH_MAX = 5;
     /** Bounds the nested messages in one request, so that recursive types stay small. */
     private static final int MESSAGES_MAX = 40;
 
-    private static final int REMEMBERED_MAX = 12;
     private static final long NANOS_PER_SECOND = 1_000_000_000;
     private static final List<String> WORDS = List.of("a", "b", "c", "ab", "ann", "bob");
     /** They differ in case mapping, UTF-16 order and normalization, or are special in paths, JSON and C. */
@@ -65,9 +73,8 @@ final class MessageGenerator {
             List.of(0.0, -0.0, -1.0, 0.1, Double.MIN_VALUE, Double.MAX_VALUE, Double.NaN, Double.POSITIVE_INFINITY);
 
     private final SeededRandom random;
-    /** Recent values, by Java type and by field name. */
-    private final Map<String, List<Object>> remembered = new HashMap<>();
 
+    private Reuse reuse = Reuse.NONE;
     private long nowSeconds;
     private boolean isOdd;
     private int messagesLeft;
@@ -77,48 +84,26 @@ final class MessageGenerator {
     }
 
     /** Returns a new message; its timestamps are near the log time. */
-    Message next(Descriptor type, long nowNanos) {
-        begin(nowNanos);
-        return message(type, 0);
+    Message next(Descriptor type, FieldPath root, Reuse values, long nowNanos) {
+        begin(values, nowNanos);
+        return message(type, root, 0);
     }
 
     /** Returns the example with a new value in one field. */
-    Message vary(Message example, long nowNanos) {
-        begin(nowNanos);
+    Message vary(Message example, FieldPath root, Reuse values, long nowNanos) {
+        begin(values, nowNanos);
         Descriptor type = example.getDescriptorForType();
         if (type.getFields().isEmpty()) {
             return example;
         }
         FieldDescriptor field = pick(type.getFields());
         Message.Builder builder = DynamicMessage.newBuilder(example).clearField(field);
-        fill(builder, field, 0);
+        fill(builder, field, root, 0);
         return builder.buildPartial();
     }
 
-    /** Makes the message's values, such as the ids in a response, likely in later messages. */
-    void remember(Message message) {
-        message.getAllFields().forEach((field, value) -> {
-            for (Object element : field.isRepeated() ? (List<?>) value : List.of(value)) {
-                if (element instanceof Message nested) {
-                    remember(nested);
-                } else {
-                    remember(field.getJavaType().name(), element);
-                    remember(field.getJavaType() + field.getName(), element);
-                }
-            }
-        });
-    }
-
-    private void remember(String key, Object value) {
-        List<Object> values = remembered.computeIfAbsent(key, absent -> new ArrayList<>());
-        values.remove(value);
-        values.add(value);
-        if (values.size() > REMEMBERED_MAX) {
-            values.remove(0);
-        }
-    }
-
-    private void begin(long nowNanos) {
+    private void begin(Reuse values, long nowNanos) {
+        reuse = values;
         nowSeconds = nowNanos / NANOS_PER_SECOND;
         isOdd = random.chance(1, ODD_ONE_IN);
         messagesLeft = MESSAGES_MAX;
@@ -128,7 +113,7 @@ final class MessageGenerator {
         return isOdd && random.chance(1, 3);
     }
 
-    private Message message(Descriptor type, int depth) {
+    private Message message(Descriptor type, FieldPath path, int depth) {
         messagesLeft--;
         Message.Builder builder = DynamicMessage.newBuilder(type);
         switch (type.getFullName()) {
@@ -148,7 +133,7 @@ final class MessageGenerator {
             case "google.protobuf.Any" -> {
                 return builder.build(); // only an example can say which types the service expects
             }
-            default -> fill(builder, depth);
+            default -> fill(builder, path, depth);
         }
         if (isOddValue() && !type.getOptions().getMapEntry()) {
             builder.setUnknownFields(unknownFields(type));
@@ -156,24 +141,28 @@ final class MessageGenerator {
         return builder.buildPartial();
     }
 
-    private void fill(Message.Builder builder, int depth) {
+    private void fill(Message.Builder builder, FieldPath path, int depth) {
         Descriptor type = builder.getDescriptorForType();
-        for (FieldDescriptor field : type.getFields()) {
+        // The first reused value decides which earlier call the others come from, so each field gets its turn at the
+        // front.
+        List<FieldDescriptor> fields = new ArrayList<>(type.getFields());
+        Collections.rotate(fields, random.below(Integer.MAX_VALUE));
+        for (FieldDescriptor field : fields) {
             boolean isLeftOut = !field.isRequired()
                     && !type.getOptions().getMapEntry()
                     && (field.hasPresence() ? random.chance(1, isOdd ? 3 : 8) : isOdd && random.chance(1, 8));
             if (field.getRealContainingOneof() == null && !isLeftOut) {
-                fill(builder, field, depth);
+                fill(builder, field, path, depth);
             }
         }
         for (OneofDescriptor oneof : type.getRealOneofs()) {
             if (!isOddValue()) {
-                fill(builder, pick(oneof.getFields()), depth);
+                fill(builder, pick(oneof.getFields()), path, depth);
             }
         }
     }
 
-    private void fill(Message.Builder builder, FieldDescriptor field, int depth) {
+    private void fill(Message.Builder builder, FieldDescriptor field, FieldPath parent, int depth) {
         int count = !field.isRepeated() ? 1 : isOddValue() ? 20 : random.below(4);
         for (int i = 0; i < count; i++) {
             boolean isTooDeep = depth >= DEPTH_MAX || (messagesLeft <= 0 && !field.isRequired());
@@ -181,26 +170,26 @@ final class MessageGenerator {
                 return;
             }
             if (field.isRepeated()) {
-                builder.addRepeatedField(field, value(field, depth));
+                builder.addRepeatedField(field, value(field, parent.child(field), depth));
             } else {
-                builder.setField(field, value(field, depth));
+                builder.setField(field, value(field, parent.child(field), depth));
             }
         }
     }
 
-    private Object value(FieldDescriptor field, int depth) {
+    private Object value(FieldDescriptor field, FieldPath path, int depth) {
         return switch (field.getJavaType()) {
-            case MESSAGE -> message(field.getMessageType(), depth + 1);
+            case MESSAGE -> nested(field.getMessageType(), path, depth + 1);
             case BOOLEAN -> random.chance(1, 2);
-            case ENUM -> constant(field.getEnumType());
-            default -> isOddValue() ? scalar(field, true) : plain(field);
+            case ENUM -> constant(field.getEnumType(), path);
+            default -> isOddValue() ? scalar(field, true) : reuse.valueFor(path).orElseGet(() -> scalar(field, false));
         };
     }
 
-    private Object plain(FieldDescriptor field) {
-        int dice = random.below(8);
-        List<Object> seen = remembered.get(field.getJavaType() + (dice < 2 ? field.getName() : ""));
-        return dice < 5 && seen != null ? pick(seen) : scalar(field, false);
+    /** An id or a version may be a message, which is then needed as a whole. */
+    private Object nested(Descriptor type, FieldPath path, int depth) {
+        Optional<Object> whole = isOddValue() ? Optional.empty() : reuse.valueFor(path);
+        return whole.orElseGet(() -> message(type, path, depth));
     }
 
     private Object scalar(FieldDescriptor field, boolean isBoundary) {
@@ -220,13 +209,13 @@ final class MessageGenerator {
         };
     }
 
-    private Object constant(EnumDescriptor type) {
+    private Object constant(EnumDescriptor type, FieldPath path) {
         if (isOddValue()) {
             return type.isClosed() || random.chance(1, 2)
                     ? type.getValues().get(0)
                     : type.findValueByNumberCreatingIfUnknown(9_999);
         }
-        return pick(type.getValues());
+        return reuse.valueFor(path).orElseGet(() -> pick(type.getValues()));
     }
 
     /** Fields from a later version of the message. */

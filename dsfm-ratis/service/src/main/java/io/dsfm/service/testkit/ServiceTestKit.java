@@ -86,7 +86,10 @@ public final class ServiceTestKit implements TestKit {
         return configure(kit -> kit.invariant(name, machine -> holds.test(((ServiceMachine) machine).reader())));
     }
 
-    /** Sets how often a method is called, relative to the others: from 0 (never) to 1,000. The default is 1. */
+    /**
+     * Sets how often a method is called, relative to the others: from 0 (never) to 1,000. Methods without a weight count as 1
+     * each, and share their calls so that those that have seldom succeeded get more.
+     */
     public ServiceTestKit weight(String method, int weight) {
         if (weight < 0 || weight > WEIGHT_MAX) {
             throw new IllegalArgumentException(

@@ -15,7 +15,9 @@ class MessageGeneratorTest {
 
     private static List<Order> orders(long seed, int count) {
         MessageGenerator generator = new MessageGenerator(new SeededRandom(seed));
-        return Stream.generate(() -> generator.next(Order.getDescriptor(), NOW_SECONDS * 1_000_000_000))
+        FieldPath root = FieldPath.root("Place");
+        return Stream.generate(() -> generator.next(
+                        Order.getDescriptor(), root, MessageGenerator.Reuse.NONE, NOW_SECONDS * 1_000_000_000))
                 .limit(count)
                 .map(message -> GeneratedTypes.parse(Order.getDefaultInstance(), message.toByteArray()))
                 .toList();
