@@ -31,11 +31,6 @@ public interface CheckPlan {
     /** Prefixes of the names of code and fields that cannot affect results. */
     List<String> allowed();
 
-    /** Everyone who makes {@link #calls}, apart from the anonymous caller. */
-    default List<String> callers() {
-        return List.of();
-    }
-
     /**
      * Starts watching the fields that must never change, which only a service has.
      *

@@ -40,14 +40,6 @@ record ServicePlan(ServiceProvider provider, CallGenerator.Settings settings, Ch
         return configured.allowed();
     }
 
-    @Override
-    public List<String> callers() {
-        return settings.callers().stream()
-                .filter(caller -> !caller.isEmpty())
-                .distinct()
-                .toList();
-    }
-
     /** A restore creates a new service object, so it needs a new watch. */
     @Override
     public Supplier<Optional<String>> watchFields(StateMachine machine) {

@@ -67,7 +67,6 @@ class ServiceCallSourceTest {
                 .extracting(call -> method(call) + " " + call.isQuery() + " " + call.caller())
                 .containsExactly("Open false ", "GetAccount true ann");
         List<Call> calls = calls(source, 900);
-        assertThat(plan.callers()).containsExactly("ann", "bob");
         assertThat(calls).extracting(Call::caller).containsOnly("ann", "bob");
         assertThat(calls).extracting(Call::clientId).containsOnly(1L, 2L, 3L, 4L, 5L, 6L);
         assertThat(calls).filteredOn(Call::isQuery).hasSizeBetween(250, 350);

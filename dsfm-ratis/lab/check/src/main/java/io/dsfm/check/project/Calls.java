@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
  * The calls of a run.
  *
  * @param origin where they come from, for messages
- * @param callers everyone who makes them, apart from the anonymous caller
+ * @param callers who makes the first thousand of them, apart from the anonymous caller
  */
 public record Calls(CallSource source, String origin, Set<String> callers) {
 
-    /** Enough calls to see each caller of a generator. */
+    /** Enough calls to see whether a generator has callers. */
     private static final int SAMPLE = 1_000;
 
     /** Returns the calls of the user's kit, or else those that follow from a service's .proto file. */

@@ -19,9 +19,7 @@ import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -33,35 +31,30 @@ final class CallerTokens {
     private static final int KEY_BITS = 2_048;
 
     private final Path keyFile;
-    private final Map<String, ClientToken> tokens = new HashMap<>();
+    /** Null if all calls are anonymous, so that the nodes need not verify tokens. */
+    private final @Nullable KeyPair key;
 
     CallerTokens(Set<String> callers, Path directory) throws CommandException, IOException {
-        keyFile = directory.resolve("token-key.pem").toAbsolutePath();
         for (String caller : callers) {
             if (!caller.startsWith(Tokens.PREFIX)) {
-                throw CommandException.usage(
-                        "the kit has the caller '" + caller + "', which needs a client certificate;"
-                                + " accepted: callers with a token, such as 'token:ann'");
+                throw CommandException.usage("the kit has the caller '" + caller + "', which needs a client certificate;"
+                        + " accepted: callers with a token, such as 'token:ann'");
             }
         }
-        if (!callers.isEmpty()) {
-            issue(callers);
-        }
+        keyFile = directory.resolve("token-key.pem").toAbsolutePath();
+        key = callers.isEmpty() ? null : createKey(keyFile);
     }
 
-    private void issue(Set<String> callers) throws IOException {
+    private static KeyPair createKey(Path publicKeyFile) throws IOException {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
             generator.initialize(KEY_BITS);
-            KeyPair key = generator.generateKeyPair();
-            String encoded =
-                    Base64.getMimeEncoder().encodeToString(key.getPublic().getEncoded());
-            Files.writeString(keyFile, "-----BEGIN PUBLIC KEY-----\n" + encoded + "\n-----END PUBLIC KEY-----\n");
-            for (String caller : callers) {
-                tokens.put(caller, ClientToken.of(sign(caller.substring(Tokens.PREFIX.length()), key)));
-            }
-        } catch (JOSEException | GeneralSecurityException e) {
-            throw new IOException("cannot create tokens for the kit's callers: " + e, e);
+            KeyPair created = generator.generateKeyPair();
+            String encoded = Base64.getMimeEncoder().encodeToString(created.getPublic().getEncoded());
+            Files.writeString(publicKeyFile, "-----BEGIN PUBLIC KEY-----\n" + encoded + "\n-----END PUBLIC KEY-----\n");
+            return created;
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot create a key for the tokens of the kit's callers: " + e, e);
         }
     }
 
@@ -79,16 +72,27 @@ final class CallerTokens {
 
     /** Makes a node accept the tokens, if there are any. */
     Network configure(Network network) {
-        if (tokens.isEmpty()) {
+        if (key == null) {
             return network;
         }
         return network.withCallers(
                 true, new Tokens(ISSUER, ISSUER, keyFile.toString(), Duration.ofMinutes(1), true, List.of()));
     }
 
-    /** Returns null for a caller without a token, who then calls anonymously. */
+    /** Returns a new token, or null for the anonymous caller. */
     @Nullable
     ClientToken of(String caller) {
-        return tokens.get(caller);
+        if (caller.isEmpty()) {
+            return null;
+        }
+        if (key == null || !caller.startsWith(Tokens.PREFIX)) {
+            throw new IllegalStateException("unexpected caller: caller='" + caller + "', accepted: one that starts with '"
+                    + Tokens.PREFIX + "', from a generator that has callers among its first calls");
+        }
+        try {
+            return ClientToken.of(sign(caller.substring(Tokens.PREFIX.length()), key));
+        } catch (JOSEException e) {
+            throw new IllegalStateException("cannot sign a token: caller=" + caller, e);
+        }
     }
 }
