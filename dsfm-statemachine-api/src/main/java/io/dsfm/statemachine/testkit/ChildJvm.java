@@ -147,7 +147,12 @@ final class ChildJvm implements AutoCloseable {
         // The first byte of MAGIC does not recur in it, so no backtracking is needed.
         for (int matched = 0; matched < MAGIC.length; ) {
             byte next = in.readByte();
-            matched = next == MAGIC[matched] ? matched + 1 : next == MAGIC[0] ? 1 : 0;
+            if (next != MAGIC[matched]) {
+                matched = 0; // this byte may still be the first
+            }
+            if (next == MAGIC[matched]) {
+                matched++;
+            }
         }
         return in.readUTF();
     }

@@ -24,6 +24,8 @@ final class Diagnosis {
     private static final int PROCESSES = 2;
     private static final int PROCESSES_IF_SALTED = 16;
     private static final int MAX_STEPS = 100_000;
+    /** Bounds the steps of all repetitions of one comparison. */
+    private static final int MAX_COMPARED_STEPS = MAX_STEPS / 10;
 
     private final List<StateMachineProvider> providers;
     private final int place;
@@ -56,7 +58,7 @@ final class Diagnosis {
 
     /** Repeats short runs more often, since a single random choice often matches by chance. */
     private boolean differs(RepeatCheck comparison) {
-        int times = Math.max(1, Math.min(MAX_COMPARISONS, MAX_STEPS / 10 / Math.max(1, steps.size())));
+        int times = Math.max(1, Math.min(MAX_COMPARISONS, MAX_COMPARED_STEPS / Math.max(1, steps.size())));
         return IntStream.range(0, times).anyMatch(i -> comparison.firstDifference(steps) != Shrinker.NO_FAILURE);
     }
 

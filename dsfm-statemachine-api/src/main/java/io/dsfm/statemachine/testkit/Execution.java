@@ -121,8 +121,11 @@ final class Execution implements AutoCloseable {
         sampleBudget.earn();
         int sampled = (int) (log.position().sequence / SAMPLES_IN_A_ROW % tracks.size());
         tracks.get(sampled).sampleOriginal();
-        if (restoredFor > 0 && --restoredFor == 0) {
-            dropRestored();
+        if (restoredFor > 0) {
+            restoredFor--;
+            if (restoredFor == 0) {
+                dropRestored();
+            }
         }
     }
 

@@ -132,9 +132,10 @@ final class Matcher {
             Order next = level.getValue().first();
             Queue<Replenished> behind = new ArrayDeque<>();
             while (next != null || !behind.isEmpty()) {
-                if (met++ == Limits.MAX_FILLS_PER_ORDER) {
+                if (met == Limits.MAX_FILLS_PER_ORDER) {
                     return false;
                 }
+                met++;
                 Replenished again;
                 if (next != null) {
                     Order maker = next;
