@@ -101,7 +101,7 @@ record TimelinePage(CheckReport report, Verdict verdict, CallText text) {
                         call.startNanos(),
                         call.endNanos(),
                         end(call),
-                        text.call(call.request().bytes(), call.isQuery()),
+                        text.call(call.request().bytes(), call.isQuery()) + " -> " + text.ending(call),
                         CheckReport.line(call, text),
                         marked.contains(call)))
                 .toList();

@@ -32,6 +32,7 @@ public record Timeline(List<String> columns, List<Box> boxes, List<Band> faults)
             <style>
             .timeline { position: relative; font-size: 12px; }
             .timeline div { position: absolute; overflow: hidden; white-space: nowrap; text-overflow: ellipsis; padding: 0 3px; }
+            .timeline .op { white-space: normal; overflow-wrap: anywhere; line-height: 17px; }
             .op { color: #1b1f27; border-radius: 2px; border: 1px solid #00000030; }
             .ok { background: #b7e1a1; } .rejected { background: #d5dae3; }
             .fail { background: #f5d0a0; } .info { background: #f2a6a6; }
