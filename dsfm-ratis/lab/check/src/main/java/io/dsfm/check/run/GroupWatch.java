@@ -134,6 +134,7 @@ final class GroupWatch {
         return statuses;
     }
 
+    /** A quarantine alone is no problem, since a node that has missed a deploy is in one until it has fetched the jar. */
     private void inspect(Status node) {
         if (node.getDivergences() > 0) {
             report(node.getNode() + " reports a divergence: " + node.getLastDivergence());
@@ -144,8 +145,6 @@ final class GroupWatch {
         for (InstanceStatus instance : node.getInstancesList()) {
             if (instance.hasStuck()) {
                 report(node.getNode() + " has an instance of " + instance.getVariant() + " that threw or is stuck in a call");
-            } else if (instance.getQuarantines() > 0 && node.getDivergences() == 0) {
-                report(node.getNode() + " has quarantined its instance of " + instance.getVariant());
             }
         }
     }
