@@ -33,8 +33,7 @@ final class ErasureIT {
 
     @Test
     void anIdleGroupErasesADeletedRowAndContinuesAfterACrash(@TempDir Path directory) throws Exception {
-        Path home = LedgerProject.install(directory.resolve("home"));
-        try (LedgerProject project = new LedgerProject(directory, home, "ledger", jar(directory))) {
+        try (LedgerProject project = new LedgerProject(directory, Installation.home(), "ledger", jar(directory))) {
             start(project);
             try (GroupClient client = connect(project, 1)) {
                 List<Path> seen = new ArrayList<>();

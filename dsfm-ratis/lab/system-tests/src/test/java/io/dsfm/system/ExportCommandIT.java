@@ -10,7 +10,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -44,8 +43,7 @@ final class ExportCommandIT {
     void install(@TempDir Path directory) throws Exception {
         postgres = Postgres.create();
         workspace = new Workspace(directory);
-        Files.createSymbolicLink(directory.resolve("lib"), Workspace.LIB);
-        Files.copy(Path.of("../../../dsfm"), directory.resolve("dsfm"), StandardCopyOption.COPY_ATTRIBUTES);
+        Installation.linkInto(directory);
         for (String group : List.of("ledger", "restored")) {
             workspace.write(group + ".yaml", """
                     group: %s
@@ -192,7 +190,7 @@ final class ExportCommandIT {
     private Program dsfm(String arguments) throws IOException {
         Program program = workspace.start(
                 Map.of(
-                        "DSFM_CACHE", "off",
+                        "DSFM_CACHE", Installation.CACHE,
                         "DSFM_CLASSPATH", "ledger.jar",
                         "DSFM_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"),
                 "bash",

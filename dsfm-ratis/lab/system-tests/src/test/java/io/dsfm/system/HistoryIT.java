@@ -14,13 +14,11 @@ import io.dsfm.system.Workspace.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,8 +64,7 @@ final class HistoryIT {
     @BeforeAll
     static void runTheLedger(@TempDir Path directory) throws Exception {
         workspace = new Workspace(directory);
-        Files.createSymbolicLink(directory.resolve("lib"), Workspace.LIB);
-        Files.copy(Path.of("../../../dsfm"), directory.resolve("dsfm"), StandardCopyOption.COPY_ATTRIBUTES);
+        Installation.linkInto(directory);
         LedgerJars jars = new LedgerJars(directory.resolve("build"));
         build(jars, "bug.jar", 1, code -> code.replace(DEBIT, WRONG_DEBIT));
         build(jars, "fixed.jar", 1, code -> code);
@@ -295,10 +292,6 @@ final class HistoryIT {
     }
 
     private static Program start(String arguments) throws IOException {
-        return workspace.start(
-                Map.of("DSFM_CACHE", "off", "DSFM_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"),
-                "bash",
-                "-c",
-                "exec ./dsfm " + arguments);
+        return workspace.start(Installation.ENVIRONMENT, "bash", "-c", "exec ./dsfm " + arguments);
     }
 }

@@ -12,10 +12,8 @@ import io.dsfm.system.Workspace.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -141,8 +139,7 @@ final class ImpactIT {
     @BeforeAll
     static void runTheGroupAndTheCommand(@TempDir Path directory) throws Exception {
         workspace = new Workspace(directory);
-        Files.createSymbolicLink(directory.resolve("lib"), Workspace.LIB);
-        Files.copy(Path.of("../../../dsfm"), directory.resolve("dsfm"), StandardCopyOption.COPY_ATTRIBUTES);
+        Installation.linkInto(directory);
         LedgerJars jars = new LedgerJars(directory.resolve("build"));
         Files.move(jars.edited(1, proto -> PROTO, code -> CODE), directory.resolve("bug.jar"));
         Files.move(
@@ -323,10 +320,6 @@ final class ImpactIT {
     }
 
     private static Program start(String arguments) throws IOException {
-        return workspace.start(
-                Map.of("DSFM_CACHE", "off", "DSFM_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"),
-                "bash",
-                "-c",
-                "exec ./dsfm " + arguments);
+        return workspace.start(Installation.ENVIRONMENT, "bash", "-c", "exec ./dsfm " + arguments);
     }
 }

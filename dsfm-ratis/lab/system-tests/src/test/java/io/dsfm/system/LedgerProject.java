@@ -40,12 +40,12 @@ final class LedgerProject implements AutoCloseable {
     private static final int CLIENT_PORTS = 8100;
     private static final int API_PORTS = 6100;
     private static final Pattern ADDRESS = Pattern.compile("(127\\.0\\.0\\.1:|localhost:)(\\d10[1-3])\\b");
-    private static final Map<String, String> ENVIRONMENT = Map.of(
-            "DSFM_CACHE", "off",
-            "DSFM_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m");
+    private static final String JAVA_OPTIONS =
+            "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m";
 
     private final String name;
     private final Workspace workspace;
+    private final Map<String, String> defaults;
     private final Map<Integer, Integer> ports = new HashMap<>();
     private final Map<Integer, Program> processes = new ConcurrentHashMap<>();
 
@@ -62,8 +62,9 @@ final class LedgerProject implements AutoCloseable {
     /** Uses the sample's configuration for the service in {@code jar}, whose application is {@code name}. */
     LedgerProject(Path directory, Path home, String name, Path jar) throws IOException, InterruptedException {
         this.name = name;
+        defaults = Map.of("DSFM_CACHE", Installation.cacheOf(home), "DSFM_JAVA_OPTS", JAVA_OPTIONS);
         new Workspace(directory)
-                .start(ENVIRONMENT, home.resolve("dsfm").toString(), "new", "--sample", "ledger", name)
+                .start(defaults, home.resolve("dsfm").toString(), "new", "--sample", "ledger", name)
                 .finish();
         workspace = new Workspace(directory.resolve(name));
         Path target = Files.createDirectories(workspace.directory().resolve("target"));
@@ -74,7 +75,7 @@ final class LedgerProject implements AutoCloseable {
         }
     }
 
-    /** Installs this build of DSFM in {@code home}, and returns that directory. */
+    /** Installs this build of DSFM in {@code home}, and returns that directory. Unlike {@link Installation}, it has no CDS archive. */
     static Path install(Path home) throws IOException {
         Files.createSymbolicLink(Files.createDirectories(home).resolve("lib"), Workspace.LIB);
         Files.copy(Path.of("../../../dsfm"), home.resolve("dsfm"), StandardCopyOption.COPY_ATTRIBUTES);
@@ -87,7 +88,7 @@ final class LedgerProject implements AutoCloseable {
 
     /** Starts a shell command in the project's folder. */
     Program shell(String command) throws IOException {
-        return workspace.start(ENVIRONMENT, "bash", "-c", command);
+        return workspace.start(defaults, "bash", "-c", command);
     }
 
     /** Replaces the sample's ports in a text with the ports that the nodes use here. */
@@ -113,12 +114,12 @@ final class LedgerProject implements AutoCloseable {
 
     /** Starts a node without waiting for it. */
     void start(int node) throws IOException {
-        start(node, ENVIRONMENT);
+        start(node, defaults);
     }
 
     /** Starts a node with the DSFM in {@code home}, without waiting for it. */
     void start(int node, Path home) throws IOException {
-        Map<String, String> environment = new HashMap<>(ENVIRONMENT);
+        Map<String, String> environment = new HashMap<>(defaults);
         environment.put("DSFM_HOME", home.toString());
         start(node, environment);
     }

@@ -7,25 +7,32 @@ import io.dsfm.demo.SharedData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Whatever a released version had goes on working: its public classes and options, and the data that its nodes have stored.
  * The checks lie beside the project; without them the test is skipped.
  */
+@Timeout(900)
 final class ReleasedVersionIT {
 
-    @ParameterizedTest
-    @ValueSource(strings = {"api/check.sh", "check.sh"})
-    @Timeout(900)
-    void goesOnWorking(String check) throws Exception {
+    @Test
+    void keepsItsClassesAndOptions() throws Exception {
+        check("api/check.sh", Path.of("../../..").toAbsolutePath().normalize());
+    }
+
+    /** This check needs only a launcher. It starts about a hundred JVMs, so it gets the launcher with a CDS archive. */
+    @Test
+    void opensItsData() throws Exception {
+        check("check.sh", Installation.home());
+    }
+
+    private static void check(String check, Path project) throws Exception {
         Path script = SharedData.released().resolve(check);
         assumeThat(script)
                 .as("no %s; -D%s=FOLDER names another place", script, SharedData.PROPERTY)
                 .isRegularFile();
-        Path project = Path.of("../../..").toAbsolutePath().normalize();
         Path said = Files.createTempFile("released", ".txt");
         try {
             ProcessBuilder command = new ProcessBuilder("bash", script.toString(), project.toString())
@@ -33,6 +40,7 @@ final class ReleasedVersionIT {
                     .redirectOutput(said.toFile());
             // The nodes exit before the optimizing compiler pays off.
             command.environment().putIfAbsent("DSFM_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+            command.environment().put("DSFM_CACHE", Installation.CACHE);
             Process process = command.start();
             assertThat(process.waitFor()).as(() -> check + ": " + read(said)).isZero();
         } finally {

@@ -11,10 +11,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,8 +40,7 @@ final class SchemaHistoryIT {
     @BeforeEach
     void install(@TempDir Path directory) throws Exception {
         workspace = new Workspace(directory);
-        Files.createSymbolicLink(directory.resolve("lib"), Workspace.LIB);
-        Files.copy(Path.of("../../../dsfm"), directory.resolve("dsfm"), StandardCopyOption.COPY_ATTRIBUTES);
+        Installation.linkInto(directory);
         jars = new LedgerJars(directory.resolve("build"));
         install("first", jars.first());
     }
@@ -166,11 +163,7 @@ final class SchemaHistoryIT {
     }
 
     private Program dsfm(String arguments) throws IOException {
-        Program program = workspace.start(
-                Map.of("DSFM_CACHE", "off", "DSFM_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"),
-                "bash",
-                "-c",
-                "exec ./dsfm " + arguments);
+        Program program = workspace.start(Installation.ENVIRONMENT, "bash", "-c", "exec ./dsfm " + arguments);
         programs.add(program);
         return program;
     }

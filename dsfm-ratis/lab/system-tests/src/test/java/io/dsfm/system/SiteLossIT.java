@@ -60,8 +60,7 @@ final class SiteLossIT {
     @Test
     void restoresAllButTheLastSecondsAndNamesWhatABugChanged() throws Exception {
         try (S3Server server = new S3Server(directory.resolve("s3"));
-                LedgerProject created = new LedgerProject(
-                        directory, LedgerProject.install(directory.resolve("home")), "ledger", buildJars())) {
+                LedgerProject created = new LedgerProject(directory, Installation.home(), "ledger", buildJars())) {
             s3 = server;
             project = created;
             edit(text -> text + "\ndeploy: on\n");

@@ -12,12 +12,10 @@ import io.dsfm.system.Workspace.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,8 +34,7 @@ final class TableCommandIT {
     @Test
     void aRunningGroupABackupAndADirectoryShowTheSameRows(@TempDir Path directory) throws Exception {
         workspace = new Workspace(directory);
-        Files.createSymbolicLink(directory.resolve("lib"), Workspace.LIB);
-        Files.copy(Path.of("../../../dsfm"), directory.resolve("dsfm"), StandardCopyOption.COPY_ATTRIBUTES);
+        Installation.linkInto(directory);
         Path jar = new LedgerJars(directory.resolve("build")).first();
         workspace.write("n1.yaml", """
                 group: ledger
@@ -102,10 +99,6 @@ final class TableCommandIT {
     }
 
     private Program dsfm(String arguments) throws IOException {
-        return workspace.start(
-                Map.of("DSFM_CACHE", "off", "DSFM_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"),
-                "bash",
-                "-c",
-                "exec ./dsfm " + arguments);
+        return workspace.start(Installation.ENVIRONMENT, "bash", "-c", "exec ./dsfm " + arguments);
     }
 }
