@@ -39,6 +39,7 @@ final class CheckIT {
         home = Programs.unpackInto(elsewhere);
         ledger = SampleProject.create(home, "ledger");
         counter = SampleProject.create(home, "counter");
+        counter.prepare();
         for (SampleProject project : List.of(ledger, counter)) {
             Run built = project.maven("package", "-DskipTests");
             assertThat(built.exitCode()).as(built.output()).isZero();
@@ -92,7 +93,9 @@ final class CheckIT {
                 "--calls",
                 calls.toString(),
                 "--faults",
-                "power");
+                "power",
+                "--seed",
+                "267056905"); // a follower is down during the whole deploy
 
         assertThat(check.exitCode()).as(check.output()).isZero();
         assertThat(timeline(ledger, check).resolveSibling("calls.txt"))

@@ -26,6 +26,12 @@ record SampleProject(Path home, Path folder, String name) {
         return folder.resolve("target/" + name + ".jar");
     }
 
+    /** Creates the installation's CDS archive, which halves the start of each node. */
+    void prepare() throws Exception {
+        Run prepared = run(folder, home + "/bin/dsfm", "prepare", "--training", "1s");
+        assertThat(prepared.exitCode()).as(prepared.output()).isZero();
+    }
+
     Run maven(String... arguments) throws Exception {
         return run(
                 folder,

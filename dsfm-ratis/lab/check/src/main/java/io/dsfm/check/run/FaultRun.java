@@ -25,8 +25,9 @@ import java.util.function.Consumer;
 public final class FaultRun {
 
     /** The calls between two faults. They are counted, so that a slow machine also has state for each fault to strike. */
-    private static final int CALM_CALLS = 100;
+    private static final int CALM_CALLS = 70;
 
+    private static final int SETTLING_CALLS = 30;
     private static final Duration CALM_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
     /** How long a group with a problem gets to answer the calls in flight. */
@@ -81,16 +82,19 @@ public final class FaultRun {
             throws CommandException, IOException, InterruptedException {
         clients.awaitCalls(0, watch::poll, RECOVERY_TIMEOUT);
         for (Schedule.Strike strike : schedule.strikes()) {
-            group.lead(strike.leader());
             clients.awaitCalls(CALM_CALLS, watch::poll, CALM_TIMEOUT);
             clients.requireGenerating();
+            // The fault is a valid test even if another node leads.
+            boolean isAsScheduled = !watch.hasProblem() && group.tryLead(strike.leader());
+            // The clients must have found the leader, so that the fault strikes calls in flight.
+            clients.awaitCalls(SETTLING_CALLS, watch::poll, CALM_TIMEOUT);
             if (!watch.awaitReady(RECOVERY_TIMEOUT)) {
                 break;
             }
-            progress.accept("fault " + (injected.size() + 1) + " of "
-                    + schedule.strikes().size() + ": " + strike.describe());
+            String description = strike.describe() + (isAsScheduled ? "" : " (but another node led)");
+            progress.accept("fault " + (injected.size() + 1) + " of " + schedule.strikes().size() + ": " + description);
             try {
-                endure(strike, group, watch);
+                endure(strike, description, group, watch);
             } catch (ClusterException e) {
                 watch.report(String.valueOf(e.getMessage()));
             }
@@ -106,7 +110,7 @@ public final class FaultRun {
     }
 
     /** Injects a fault, lets it last, and heals it. */
-    private void endure(Schedule.Strike strike, RealGroup group, GroupWatch watch)
+    private void endure(Schedule.Strike strike, String description, RealGroup group, GroupWatch watch)
             throws CommandException, IOException, InterruptedException {
         Deploy deploy = null;
         if (strike.prelude() == Schedule.Prelude.DEPLOY) {
@@ -122,7 +126,7 @@ public final class FaultRun {
             TimeUnit.MILLISECONDS.sleep(strike.durationMillis());
             healer.heal();
         } finally {
-            injected.add(new Observations.InjectedFault(strike.fault().label(), strike.describe(), fromNanos, now()));
+            injected.add(new Observations.InjectedFault(strike.fault().label(), description, fromNanos, now()));
         }
         if (deploy != null && watch.awaitReady(RECOVERY_TIMEOUT)) {
             deploy.complete(watch, RECOVERY_TIMEOUT);

@@ -49,6 +49,7 @@ final class RealGroup implements FaultyGroup, AutoCloseable {
     private static final String SYNC_JOURNAL = "syncs";
     private static final int SNAPSHOTS_KEPT_MAX = 100;
     private static final int INSTANCES_MAX = 8;
+    private static final int TRANSFER_ATTEMPTS = 3;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -183,17 +184,21 @@ final class RealGroup implements FaultyGroup, AutoCloseable {
         snapshots.clear();
     }
 
-    /** Tries to transfer leadership. The fault that follows is a valid test even if another node leads. */
-    void lead(String node) {
-        Optional<NodeProcess> leader =
-                cluster.leader().filter(present -> !present.id().equals(node));
-        if (leader.isPresent()) {
-            try (NodeClient client = connect(leader.get(), TRANSFER_TIMEOUT)) {
-                client.transfer(node).join();
-            } catch (GroupClientException | CompletionException e) {
+    /** Tries to make a node the leader, and returns whether it leads. */
+    boolean tryLead(String node) {
+        for (int attempt = 0; attempt < TRANSFER_ATTEMPTS && !leads(node); attempt++) {
+            try (NodeClient leader = connect(cluster.awaitLeader(TRANSFER_TIMEOUT), TRANSFER_TIMEOUT)) {
+                leader.transfer(node).join();
+                cluster.awaitLeader(TRANSFER_TIMEOUT);
+            } catch (GroupClientException | CompletionException | ClusterException e) {
                 System.err.println("leadership was not transferred: to=" + node + ", " + e.getMessage());
             }
         }
+        return leads(node);
+    }
+
+    private boolean leads(String node) {
+        return cluster.leader().filter(leader -> leader.id().equals(node)).isPresent();
     }
 
     private static NodeClient connect(NodeProcess node, Duration timeout) {
