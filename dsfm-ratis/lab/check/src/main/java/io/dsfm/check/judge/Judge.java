@@ -174,7 +174,9 @@ public final class Judge {
     private List<String> scan() {
         Stream<String> earlier =
                 Stream.ofNullable(application.earlier()).flatMap(this::scan).map(use -> "in the earlier jar, " + use);
-        return Stream.concat(scan(application.current()), earlier).limit(SCAN_FINDINGS_SHOWN).toList();
+        return Stream.concat(scan(application.current()), earlier)
+                .limit(SCAN_FINDINGS_SHOWN)
+                .toList();
     }
 
     private Stream<String> scan(Build build) {

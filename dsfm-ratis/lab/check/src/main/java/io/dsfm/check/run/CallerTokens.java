@@ -37,8 +37,9 @@ final class CallerTokens {
     CallerTokens(Set<String> callers, Path directory) throws CommandException, IOException {
         for (String caller : callers) {
             if (!caller.startsWith(Tokens.PREFIX)) {
-                throw CommandException.usage("the kit has the caller '" + caller + "', which needs a client certificate;"
-                        + " accepted: callers with a token, such as 'token:ann'");
+                throw CommandException.usage(
+                        "the kit has the caller '" + caller + "', which needs a client certificate;"
+                                + " accepted: callers with a token, such as 'token:ann'");
             }
         }
         keyFile = directory.resolve("token-key.pem").toAbsolutePath();
@@ -50,7 +51,8 @@ final class CallerTokens {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
             generator.initialize(KEY_BITS);
             KeyPair created = generator.generateKeyPair();
-            String encoded = Base64.getMimeEncoder().encodeToString(created.getPublic().getEncoded());
+            String encoded =
+                    Base64.getMimeEncoder().encodeToString(created.getPublic().getEncoded());
             Files.writeString(publicKeyFile, "-----BEGIN PUBLIC KEY-----\n" + encoded + "\n-----END PUBLIC KEY-----\n");
             return created;
         } catch (GeneralSecurityException e) {
@@ -86,8 +88,9 @@ final class CallerTokens {
             return null;
         }
         if (key == null || !caller.startsWith(Tokens.PREFIX)) {
-            throw new IllegalStateException("unexpected caller: caller='" + caller + "', accepted: one that starts with '"
-                    + Tokens.PREFIX + "', from a generator that has callers among its first calls");
+            throw new IllegalStateException(
+                    "unexpected caller: caller='" + caller + "', accepted: one that starts with '" + Tokens.PREFIX
+                            + "', from a generator that has callers among its first calls");
         }
         try {
             return ClientToken.of(sign(caller.substring(Tokens.PREFIX.length()), key));

@@ -92,7 +92,8 @@ public final class FaultRun {
                 break;
             }
             String description = strike.describe() + (isAsScheduled ? "" : " (but another node led)");
-            progress.accept("fault " + (injected.size() + 1) + " of " + schedule.strikes().size() + ": " + description);
+            progress.accept("fault " + (injected.size() + 1) + " of "
+                    + schedule.strikes().size() + ": " + description);
             try {
                 endure(strike, description, group, watch);
             } catch (ClusterException e) {

@@ -144,7 +144,8 @@ final class GroupWatch {
         }
         for (InstanceStatus instance : node.getInstancesList()) {
             if (instance.hasStuck()) {
-                report(node.getNode() + " has an instance of " + instance.getVariant() + " that threw or is stuck in a call");
+                report(node.getNode() + " has an instance of " + instance.getVariant()
+                        + " that threw or is stuck in a call");
             }
         }
     }
