@@ -41,6 +41,7 @@ final class LauncherTest {
             "dsfm-ratis/connectors/archive-s3",
             "dsfm-ratis/connectors/export-command",
             "dsfm-ratis/lab/bench",
+            "dsfm-ratis/lab/check",
             "dsfm-ratis/lab/demo",
             "dsfm-ratis/dist/package",
             "sample-matching-engine");

@@ -66,12 +66,13 @@ final class NewCommandTest {
     }
 
     @Test
-    void theLedgerHasOneVariantOneTestAndAtMost120Lines() throws Exception {
+    void theLedgerHasOneVariantOneTestOneCheckAndAtMost120Lines() throws Exception {
         Map<String, String> files = new SampleFolder(Sample.LEDGER, "ledger", "org.acme", "").files();
 
         assertThat(files.keySet())
                 .filteredOn(name -> name.startsWith("src/test/"))
-                .hasSize(1);
+                .containsExactlyInAnyOrder(
+                        "src/test/java/org/acme/LedgerTest.java", "src/test/java/org/acme/LedgerCheck.java");
         assertThat(List.of("n1.yaml", "n2.yaml", "n3.yaml"))
                 .allSatisfy(name -> assertThat(files.get(name)).contains("variants: [heap]"));
         assertThat(files.entrySet().stream()
