@@ -46,7 +46,13 @@ record Check(Application application, Calls calls, Schedule schedule, Path direc
 
     private Verdict runAndJudge() throws CommandException, IOException, InterruptedException {
         Observations observed = new FaultRun(application, calls, schedule, directory, progress).run();
-        Verdict verdict = new Judge(application, observed, Logs.newest(observed.dataDirectories()), progress).decide();
+        Logs.Log log;
+        try {
+            log = Logs.newest(observed.dataDirectories());
+        } catch (Logs.DamagedException e) {
+            return Judge.ofDamagedLogs(application, observed, e);
+        }
+        Verdict verdict = new Judge(application, observed, log, progress).decide();
         if (verdict.kind() == Verdict.Kind.PASSED) {
             for (Path data : observed.dataDirectories()) {
                 FileTree.delete(data);

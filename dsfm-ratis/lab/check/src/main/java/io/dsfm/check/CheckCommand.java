@@ -7,9 +7,10 @@ import io.dsfm.check.project.Project;
 import io.dsfm.check.report.CheckReport;
 import io.dsfm.check.run.Fault;
 import io.dsfm.check.run.Schedule;
+import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.DsfmCommand;
-import java.io.PrintWriter;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +96,17 @@ final class CheckCommand extends DsfmCommand {
 
     @Override
     public Integer call() throws Exception {
+        ExitGuard guard = ExitGuard.install(err()); // also binds err() before the application's output is diverted
+        try {
+            ExitCode exitCode = check();
+            guard.onFinished(exitCode);
+            return exitCode.code();
+        } finally {
+            guard.onFinished(ExitCode.FAILED);
+        }
+    }
+
+    private ExitCode check() throws CommandException, IOException, InterruptedException {
         long chosenSeed = seed == null ? new Random().nextInt(SEEDS) : seed;
         Schedule schedule = Schedule.of(chosenSeed, Fault.parseAll(faults), rounds, from != null);
         Project project = Project.find(jar, testClassPath);
@@ -103,16 +115,14 @@ final class CheckCommand extends DsfmCommand {
         Calls source = calls == null ? Calls.generated(subject, chosenSeed) : Calls.fromFile(subject, calls);
         Path runDirectory = RunDirectory.create(directory, chosenSeed);
 
-        PrintWriter progress = err(); // bound to standard error before the application's output is diverted
-        Verdict verdict = new Check(subject, source, schedule, runDirectory, progress::println).run();
+        Verdict verdict = new Check(subject, source, schedule, runDirectory, this::printError).run();
         CheckReport report = new CheckReport(verdict, chosenSeed, repeatCommand(chosenSeed));
         print(report.text(report.writeFiles(runDirectory)));
-        ExitCode exitCode = switch (verdict.kind()) {
+        return switch (verdict.kind()) {
             case PASSED -> ExitCode.OK;
             case FAILED -> ExitCode.DIVERGENCE;
             case INCONCLUSIVE -> ExitCode.FAILED;
         };
-        return exitCode.code();
     }
 
     private String repeatCommand(long chosenSeed) {

@@ -139,6 +139,13 @@ final class CheckIT {
     }
 
     @Test
+    void anApplicationThatExitsDoesNotChooseTheExitCode() throws Exception {
+        Path jar = counter.jarWith("exits.jar", "LongCounter", "value = sum;", "System.exit(0);");
+
+        assertFails(counter, jar, "add", "System.exit, at com.example.counter.LongCounter.execute");
+    }
+
+    @Test
     void findsTheInjectedStaleReadInANode(@TempDir Path folder) throws Exception {
         SampleProject onBuggyNodes = new SampleProject(Programs.unpackInto(folder), counter.folder(), counter.name());
         Matcher bug = Pattern.compile("bug: stale-read\nclass: (.*)\nfind: (.*)\nreplace: (.*)\n")

@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the first difference between two replays that should be equal.
@@ -22,7 +21,7 @@ record Comparison(String expectedLabel, String actualLabel, Culprits culprits) {
      *
      * @param sequence the step that differs, or that a query saw
      */
-    record Difference(long sequence, Finding.@Nullable Culprit culprit, List<Finding.Evidence> evidence) {
+    record Difference(long sequence, Finding.Culprit culprit, List<Finding.Evidence> evidence) {
 
         Finding as(Mistake mistake, String summary) {
             return new Finding(mistake, summary, culprit, evidence);
@@ -31,8 +30,12 @@ record Comparison(String expectedLabel, String actualLabel, Culprits culprits) {
 
     /** Compares the answers too, as far as both replays have them. */
     Optional<Difference> first(Transcript expected, Transcript actual) {
-        // On a tie the step wins, since a query comes after the step whose state it sees.
-        return Stream.of(firstStep(expected, actual), firstAnswer(expected, actual), stops(expected, actual))
+        // On a tie the step wins, since queries and a migration come after the step with their sequence.
+        return Stream.of(
+                        firstStep(expected, actual),
+                        firstAnswer(expected, actual),
+                        switches(expected, actual),
+                        stops(expected, actual))
                 .flatMap(Optional::stream)
                 .min(Comparator.comparingLong(Difference::sequence));
     }
@@ -63,6 +66,16 @@ record Comparison(String expectedLabel, String actualLabel, Culprits culprits) {
         return Optional.empty();
     }
 
+    private Optional<Difference> switches(Transcript expected, Transcript actual) {
+        Transcript.Switch one = expected.versionSwitch();
+        Transcript.Switch other = actual.versionSwitch();
+        if (one == null || other == null || one.digest() == other.digest()) {
+            return Optional.empty();
+        }
+        Finding.Culprit migration = culprits.of(new Subject.Migration(one.version()), one.sequence());
+        return difference(one.sequence(), migration, "the migrated state", "a state with another digest");
+    }
+
     /** Two replays that end early at the same sequence do not differ, whatever their messages. */
     private Optional<Difference> stops(Transcript expected, Transcript actual) {
         Transcript.Stop one = expected.stop();
@@ -78,8 +91,7 @@ record Comparison(String expectedLabel, String actualLabel, Culprits culprits) {
         return Optional.empty();
     }
 
-    private Optional<Difference> difference(
-            long sequence, Finding.@Nullable Culprit culprit, String one, String other) {
+    private Optional<Difference> difference(long sequence, Finding.Culprit culprit, String one, String other) {
         List<Finding.Evidence> evidence = new ArrayList<>();
         evidence.add(new Finding.Evidence(expectedLabel, one));
         evidence.add(new Finding.Evidence(

@@ -6,12 +6,10 @@ import io.dsfm.ratis.stored.replay.ReplayedInput;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
-/** Names the steps of a replay as the calls that clients sent. */
+/** Names what happened in a replay as the calls that clients sent. */
 final class Culprits {
-
-    private static final String TIMER = "timer";
 
     private final CallText text;
     private final Map<Long, Call> bySequence = new HashMap<>();
@@ -32,24 +30,37 @@ final class Culprits {
     }
 
     Finding.Culprit of(Transcript.Step step) {
-        return of(step.input(), step.sequence());
+        return of(step.subject(), step.sequence());
     }
 
-    /** Returns null if the replay stopped before its first call. */
-    Finding.@Nullable Culprit of(Transcript.Stop stop) {
-        if (stop.query() != null) {
-            return of(stop.query());
-        }
-        return stop.input() == null ? null : of(stop.input(), stop.sequence());
+    Finding.Culprit of(Transcript.Stop stop) {
+        return of(stop.subject(), stop.sequence());
     }
 
-    private Finding.Culprit of(ReplayedInput input, long sequence) {
-        byte[] bytes = input.bytes();
-        if (bytes == null) {
-            return new Finding.Culprit(TIMER, "a timer", sequence, null);
+    Finding.Culprit of(Subject subject, long sequence) {
+        if (subject instanceof Subject.Request request) {
+            byte[] bytes = bytes(request.input());
+            return new Finding.Culprit(
+                    text.method(bytes, false), text.call(bytes, false), sequence, bySequence.get(sequence));
+        } else if (subject instanceof Subject.Timer timer && timer.origin() != null) {
+            byte[] origin = bytes(timer.origin());
+            return new Finding.Culprit(
+                    "a timer of " + text.method(origin, false),
+                    "timer " + timer.id() + ", set by " + text.call(origin, false),
+                    sequence,
+                    null);
+        } else if (subject instanceof Subject.Timer timer) {
+            return new Finding.Culprit("a timer", "timer " + timer.id(), sequence, null);
+        } else if (subject instanceof Subject.Query query) {
+            return of(query.call());
+        } else if (subject instanceof Subject.Migration migration) {
+            return new Finding.Culprit("the migration", "the switch to version " + migration.version(), sequence, null);
         }
-        return new Finding.Culprit(
-                text.method(bytes, false), text.call(bytes, false), sequence, bySequence.get(sequence));
+        return new Finding.Culprit("none", "none; it shows in the initial state", 0, null);
+    }
+
+    private static byte[] bytes(ReplayedInput request) {
+        return Objects.requireNonNull(request.bytes());
     }
 
     /** Describes a replay that has hung or thrown. */
@@ -57,7 +68,7 @@ final class Culprits {
         Finding.Evidence evidence = new Finding.Evidence("in the replay", stop.description());
         return stop.cause() == Transcript.Cause.HANG
                 ? Finding.of(Mistake.HANG, "a replay of the log hangs", of(stop), evidence)
-                : Finding.of(Mistake.EXCEPTION, "a replay of the log ends with an exception", of(stop), evidence);
+                : Finding.of(Mistake.EXCEPTION, "a replay of the log ends abruptly", of(stop), evidence);
     }
 
     /** Returns evidence that points to another call. */

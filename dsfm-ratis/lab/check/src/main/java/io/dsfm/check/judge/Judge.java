@@ -1,22 +1,21 @@
 package io.dsfm.check.judge;
 
+import io.dsfm.check.observed.Call;
 import io.dsfm.check.observed.Observations;
 import io.dsfm.check.project.Application;
-import io.dsfm.check.project.Build;
+import io.dsfm.check.project.ApplicationFrames;
 import io.dsfm.check.project.CallText;
-import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.harness.report.Numbers;
-import io.dsfm.statemachine.testkit.ReachableCode;
+import io.dsfm.service.testkit.ServiceCalls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -29,11 +28,6 @@ public final class Judge {
 
     /** Twice the time after which a node considers an instance stalled. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-
-    private static final int SCAN_FINDINGS_SHOWN = 3;
-    /** In a service, whose snapshots and rollbacks are DSFM's work, only a field can cause these. */
-    private static final Set<Mistake> OUTSIDE_TABLES =
-            EnumSet.of(Mistake.STATIC_FIELD, Mistake.SNAPSHOT, Mistake.ROLLBACK, Mistake.QUERY_WRITES);
 
     private final Application application;
     private final Observations observed;
@@ -53,38 +47,57 @@ public final class Judge {
         this.progress = progress;
         this.replays = new Replays(log, QueryWindow.of(observed.calls()), patience);
         this.culprits = new Culprits(new CallText(application), observed.calls());
-        this.planned = new PlanProbe(application.plan());
+        this.planned = new PlanProbe(application.plan(), application.isService());
+    }
+
+    /** Returns the verdict on a run that has left no log to replay. No fault of a check may damage one. */
+    public static Verdict ofDamagedLogs(Application application, Observations observed, Logs.DamagedException damage) {
+        List<Finding> findings = new ArrayList<>();
+        List<Finding.Evidence> reasons = damage.reasons().stream()
+                .map(reason -> new Finding.Evidence("found", reason))
+                .toList();
+        findings.add(new Finding(Mistake.DSFM, "the logs of most nodes are damaged", null, reasons));
+        observed.problems().forEach(problem -> findings.add(finding(problem)));
+        Transcript none = new Transcript(List.of(), List.of(), null, null, 0);
+        return new Verdict(
+                application, observed, findings, List.of(), new MethodCounts(application, observed.calls(), none));
     }
 
     public Verdict decide() throws CommandException, IOException, InterruptedException {
         progress.accept("replaying the log of " + Numbers.count(observed.calls().size(), "call"));
         Transcript plain = replays.withoutQueries(application.builds(0), Probe.NONE);
+        checkApplication(plain);
+        Suspicions suspicions = Suspicions.of(application, planned, culprits);
+        findings.addAll(new ResultCheck(observed.calls(), plain, culprits).findings());
+        if (findings.isEmpty()) {
+            checkQueries(suspicions); // otherwise they would be compared with a state that is known to be wrong
+        }
+        checkInstances(plain);
+        observed.problems().forEach(problem -> findings.add(finding(problem)));
+
+        MethodCounts methods = new MethodCounts(application, observed.calls(), plain);
+        if (findings.isEmpty()) {
+            List<String> warnings = Stream.concat(suspicions.warnings().stream(), warnings(plain, methods).stream())
+                    .toList();
+            return new Verdict(application, observed, List.of(), warnings, methods);
+        }
+        findings.set(0, suspicions.explain(findings.get(0)));
+        return new Verdict(application, observed, List.copyOf(findings), List.of(), methods);
+    }
+
+    /** Looks for what replays alone show. After a hang, every further replay would only hang too. */
+    private void checkApplication(Transcript plain) throws CommandException, IOException, InterruptedException {
         Transcript.Stop stop = plain.stop();
-        // After a hang, every further replay would only hang too.
         if (stop == null || stop.cause() != Transcript.Cause.HANG) {
-            new ReplayTrials(application, replays, culprits, progress)
-                    .firstMistake(plain)
-                    .ifPresent(findings::add);
-            checkPlan();
+            Optional<Finding> mistake = new ReplayTrials(application, replays, culprits, progress).firstMistake(plain);
+            mistake.ifPresent(findings::add);
+            if (mistake.filter(found -> found.mistake() == Mistake.HANG).isEmpty()) {
+                checkPlan();
+            }
         }
         if (stop != null) {
             findings.add(culprits.earlyEnd(stop));
         }
-        findings.addAll(new ResultCheck(observed.calls(), plain, culprits).findings());
-        if (findings.isEmpty()) {
-            checkQueries(); // they would all be compared with a state that is already known to be wrong
-        }
-        checkInstances(plain);
-        for (String problem : observed.problems()) {
-            findings.add(nodeProblem(problem));
-        }
-        List<String> scanned = scan();
-        MethodCounts methods = new MethodCounts(application, observed.calls());
-        if (findings.isEmpty()) {
-            return new Verdict(application, observed, List.of(), warnings(plain, scanned, methods), methods);
-        }
-        findings.set(0, explain(findings.get(0), plain, scanned));
-        return new Verdict(application, observed, List.copyOf(findings), List.of(), methods);
     }
 
     private void checkPlan() throws CommandException, IOException, InterruptedException {
@@ -92,7 +105,7 @@ public final class Judge {
             progress.accept("replaying with the invariants");
         }
         Transcript.Stop stop =
-                replays.withoutQueries(application.plannedBuilds(), planned).stop();
+                replays.withQueries(application.plannedBuilds(), planned).stop();
         planned.requireRunnable();
         if (stop != null && stop.cause() == Transcript.Cause.PROBE) {
             findings.add(Finding.of(Mistake.INVARIANT, stop.description(), culprits.of(stop)));
@@ -101,43 +114,44 @@ public final class Judge {
         }
     }
 
-    private void checkQueries() throws IOException, InterruptedException {
+    private void checkQueries(Suspicions suspicions) throws IOException, InterruptedException {
         QueryCheck check = new QueryCheck(replays.queries());
         Transcript.Stop stop =
                 replays.withoutQueries(application.builds(0), check).stop();
         if (stop != null && stop.cause() != Transcript.Cause.PROBE) {
             findings.add(culprits.earlyEnd(stop));
         } else if (check.failed().isPresent()) {
-            findings.add(wrongAnswer(check.failed().get()));
+            findings.add(wrongAnswer(check.failed().get(), suspicions));
         }
     }
 
-    private Finding wrongAnswer(QueryWindow window) throws IOException, InterruptedException {
+    private Finding wrongAnswer(QueryWindow window, Suspicions suspicions) throws IOException, InterruptedException {
         QueryCheck.Nearest nearest = new QueryCheck.Nearest(window);
         replays.withoutQueries(application.builds(0), nearest);
-        boolean isStale = nearest.latestSequence() != QueryCheck.Nearest.NONE;
+        // The answer of a query that reads the clock may fit an earlier state by chance.
+        boolean isStale = nearest.latestSequence() != QueryCheck.Nearest.NONE && suspicions.isEmpty();
         String summary;
         if (!isStale) {
-            summary = "a query's answer fits no state up to its end";
+            summary = "a query's answer fits no state that it could have seen";
         } else if (nearest.latestSequence() < window.firstSequence()) {
             summary = "stale read: a query missed a call that had been acknowledged before it began";
         } else {
             summary = "stale read: a query saw an older state than one that had ended before it began";
         }
-        Finding finding = Finding.of(
-                isStale ? Mistake.DSFM : Mistake.ONLY_ON_NODES,
-                summary,
-                culprits.of(window.query()),
-                new Finding.Evidence("the client got", culprits.text().ending(window.query())));
+        List<Finding.Evidence> evidence = new ArrayList<>();
+        evidence.add(new Finding.Evidence("the client got", culprits.text().ending(window.query())));
         byte[] expected = nearest.expected();
         if (expected != null) {
-            finding = finding.with(
-                    new Finding.Evidence("the replay gave", culprits.text().answer(expected)));
+            evidence.add(new Finding.Evidence("the replay gave", culprits.text().answer(expected)));
         }
-        if (isStale) {
-            finding = finding.with(new Finding.Evidence("last right", "at sequence " + nearest.latestSequence()));
+        if (nearest.latestSequence() != QueryCheck.Nearest.NONE) {
+            evidence.add(new Finding.Evidence("last right", "at sequence " + nearest.latestSequence()));
         }
-        return window.after() == null ? finding : finding.with(culprits.mention("acknowledged before", window.after()));
+        if (window.after() != null) {
+            evidence.add(culprits.mention("acknowledged before", window.after()));
+        }
+        return new Finding(
+                isStale ? Mistake.DSFM : Mistake.ONLY_ON_NODES, summary, culprits.of(window.query()), evidence);
     }
 
     /** Covers what no client sees: timers, calls without a reply, and the state itself. */
@@ -161,81 +175,51 @@ public final class Judge {
         }
     }
 
-    /** A problem's further lines are the end of a node's log. */
-    private static Finding nodeProblem(String problem) {
-        List<Finding.Evidence> log = problem.lines()
-                .skip(1)
-                .map(line -> new Finding.Evidence("log", line))
+    private static Finding finding(Observations.Problem problem) {
+        Mistake mistake = switch (problem.kind()) {
+            case NODE -> Mistake.UNEXPLAINED;
+            case DIVERGENCE -> Mistake.ONLY_ON_NODES;
+            case DEPLOY -> Mistake.UPGRADE;
+        };
+        List<Finding.Evidence> output = problem.output()
+                .lines()
+                .map(line -> new Finding.Evidence("it said", line))
                 .toList();
-        return new Finding(Mistake.UNEXPLAINED, problem.lines().findFirst().orElse(""), null, log);
+        return new Finding(mistake, problem.summary(), null, output);
     }
 
-    /** Returns the places where the code of any variant, in either version, uses a clock or the like. */
-    private List<String> scan() {
-        Stream<String> earlier =
-                Stream.ofNullable(application.earlier()).flatMap(this::scan).map(use -> "in the earlier jar, " + use);
-        return Stream.concat(scan(application.current()), earlier)
-                .limit(SCAN_FINDINGS_SHOWN)
-                .toList();
-    }
-
-    private Stream<String> scan(Build build) {
-        List<String> allowed = application.plan().allowed();
-        return build.variants().stream()
-                .flatMap(variant -> ReachableCode.nondeterminism(Variants.unwrap(variant), allowed).stream())
-                .distinct();
-    }
-
-    /** Adds what the code and the fields say about a finding that only shows that something differs. */
-    private Finding explain(Finding finding, Transcript plain, List<String> scanned) {
-        Optional<PlanProbe.ChangedField> field = planned.changedField();
-        boolean differsOnlyOnNodes = finding.mistake() == Mistake.ONLY_ON_NODES;
-        Finding explained = finding;
-        if (differsOnlyOnNodes && !scanned.isEmpty()) {
-            explained = finding.as(Mistake.NONDETERMINISM); // such as a clock that did not advance between the replays
-        } else if (differsOnlyOnNodes && field.isPresent()) {
-            explained = finding.as(Mistake.FIELD);
-        } else if (application.isService() && OUTSIDE_TABLES.contains(finding.mistake())) {
-            explained = finding.as(Mistake.FIELD);
-        }
-        if (explained.mistake() == Mistake.FIELD && field.isPresent()) {
-            explained = explained.with(new Finding.Evidence("the field", describe(field.get(), plain)));
-        }
-        if (explained.mistake() != Mistake.INVARIANT) {
-            for (String use : scanned) {
-                explained = explained.with(new Finding.Evidence("in the code", use));
-            }
-        }
-        return explained;
-    }
-
-    private String describe(PlanProbe.ChangedField field, Transcript plain) {
-        String call = plain.step(field.sequence())
-                .map(step -> culprits.of(step).text())
-                .orElse("a version change");
-        return field.name() + ", first changed by " + call;
-    }
-
-    private List<String> warnings(Transcript plain, List<String> scanned, MethodCounts methods) {
+    /** Returns the calls that failed alone, and the methods that the run did not cover. */
+    private List<String> warnings(Transcript plain, MethodCounts methods) {
         List<String> warnings = new ArrayList<>();
-        String harmless = ". That changed no result in this run; if it never can, name it in the kit's allow()";
-        scanned.forEach(use -> warnings.add(use + harmless));
-        planned.changedField()
-                .ifPresent(field -> warnings.add("state in the field " + describe(field, plain) + harmless));
         List<Transcript.Step> failed = plain.steps().stream()
                 .filter(step -> step.fallbackCause() != null)
                 .toList();
         if (!failed.isEmpty()) {
             Transcript.Step first = failed.get(0);
-            warnings.add(Numbers.count(failed.size(), "call")
-                    + " threw or exceeded a limit, and got INTERNAL. The first was "
+            warnings.add(Numbers.count(failed.size(), "call") + " threw or exceeded a limit. The first was "
                     + culprits.of(first).text() + ": "
-                    + Recorder.describe(Objects.requireNonNull(first.fallbackCause())));
+                    + ApplicationFrames.describe(Objects.requireNonNull(first.fallbackCause())));
+        }
+        List<Call> queries =
+                observed.calls().stream().filter(this::isFailedQuery).toList();
+        if (!queries.isEmpty()) {
+            Call first = queries.get(0);
+            warnings.add("queries failed " + Numbers.count(queries.size(), "time")
+                    + "; the nodes' logs say why. The first was "
+                    + culprits.of(first).text() + ": " + culprits.text().ending(first));
         }
         if (!methods.neverSucceeded().isEmpty()) {
-            warnings.add("no call succeeded of " + String.join(", ", methods.neverSucceeded())
-                    + "; give the kit an example, or list working calls in a file for --calls");
+            warnings.add(
+                    "no call succeeded of " + String.join(", ", methods.neverSucceeded())
+                            + "; if the calls were to blame, give the kit an example, or list working ones in a file for --calls");
         }
         return warnings;
+    }
+
+    /** A service answers a query that throws with INTERNAL, and a low-level state machine not at all. */
+    private boolean isFailedQuery(Call call) {
+        Predicate<byte[]> isInternal = answer ->
+                application.isService() && ServiceCalls.rejectionCode(answer).equals("INTERNAL");
+        return call.isQuery() && call.reply().map(isInternal::test).orElse(true);
     }
 }

@@ -1,6 +1,5 @@
 package io.dsfm.check.judge;
 
-import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.stored.backup.RestorePoint;
@@ -21,6 +20,23 @@ public final class Logs {
         History open() throws IOException, ConfigException, DamagedDataException;
     }
 
+    /** Most nodes' logs cannot be read, so none is known to have every committed entry. */
+    public static final class DamagedException extends Exception {
+
+        private static final long serialVersionUID = 1;
+
+        private final transient List<String> reasons;
+
+        DamagedException(List<String> reasons) {
+            super(String.join("; ", reasons));
+            this.reasons = reasons;
+        }
+
+        List<String> reasons() {
+            return reasons;
+        }
+    }
+
     private record End(long term, long index) {}
 
     private Logs() {}
@@ -31,7 +47,7 @@ public final class Logs {
      *
      * @param directories the data of stopped nodes
      */
-    public static Log newest(List<Path> directories) throws CommandException {
+    public static Log newest(List<Path> directories) throws DamagedException {
         TreeMap<End, Log> byEnd =
                 new TreeMap<>(Comparator.comparingLong(End::term).thenComparingLong(End::index));
         List<String> unreadable = new ArrayList<>();
@@ -40,11 +56,12 @@ public final class Logs {
             try {
                 byEnd.put(end(log), log);
             } catch (IOException | ConfigException | DamagedDataException e) {
-                unreadable.add(String.valueOf(e.getMessage()));
+                // The rest of the message is advice for the operator of a real group.
+                unreadable.add(String.valueOf(e.getMessage()).split("; ", 2)[0]);
             }
         }
         if (unreadable.size() > directories.size() / 2) {
-            throw CommandException.failed("the logs of most nodes cannot be read: " + String.join("; ", unreadable));
+            throw new DamagedException(unreadable);
         }
         return byEnd.lastEntry().getValue();
     }

@@ -49,9 +49,13 @@ public final class MethodCounts {
     private final boolean isService;
     private final Optional<Predicate<byte[]>> rejections;
     private final CallText text;
+    private final long timersFired;
     private boolean hasSuccessfulInput;
 
-    MethodCounts(Application application, List<Call> calls) {
+    MethodCounts(Application application, List<Call> calls, Transcript replay) {
+        timersFired = replay.steps().stream()
+                .filter(step -> step.subject() instanceof Subject.Timer)
+                .count();
         isService = application.isService();
         rejections = isService
                 ? Optional.of(ServiceCalls::isRejection)
@@ -94,6 +98,10 @@ public final class MethodCounts {
     /** Whether the application's rejections can be told apart. If not, every reply counts as a success. */
     public boolean knowsRejections() {
         return rejections.isPresent();
+    }
+
+    public long timersFired() {
+        return timersFired;
     }
 
     boolean hasSuccessfulInput() {

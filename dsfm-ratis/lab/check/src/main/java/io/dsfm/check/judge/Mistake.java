@@ -23,13 +23,15 @@ public enum Mistake {
     QUERY_WRITES(
             "a query changes the state",
             "Only the leader runs a query, so it must change nothing that a later call reads."),
-    EXCEPTION("the state machine throws", "Reject a bad input with a reply. An exception stops every instance."),
+    EXCEPTION(
+            "the state machine throws or exits", "Reject a bad input with a reply. An exception stops every instance."),
     HANG("a call does not end", "Bound the work that one input can cause, and reject larger ones."),
-    INVARIANT("the call's handler breaks your invariant, or the invariant is wrong", ""),
+    INVARIANT("that code breaks your invariant, or the invariant is wrong", ""),
     /** A value differs, which the application could be responsible for. */
     ONLY_ON_NODES(
-            "a fault in DSFM, or code that behaves differently on a node than in every replay",
-            "Look for code that depends on isReplay() or on other threads. Otherwise, report it with the run's folder."),
+            "code that differs from one JVM to the next, or else a fault in DSFM",
+            "Look for iteration over Set.of or Map.of, whose order differs in each JVM, and for isReplay(). Otherwise, report it with the run's folder."),
+    UPGRADE("the new version cannot take over the state of the earlier one", "Fix the migration, or the cause above."),
     /** A call is lost, repeated, reordered or stale, which no application can cause. */
     DSFM("a fault in DSFM, not in your application", "Please report it with the run's folder."),
     UNEXPLAINED(

@@ -1,6 +1,7 @@
 package io.dsfm.check.judge;
 
 import io.dsfm.check.project.Application;
+import io.dsfm.check.project.ApplicationFrames;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.statemachine.StateMachine;
@@ -15,17 +16,21 @@ import org.jspecify.annotations.Nullable;
 /** Checks the user's invariants after every change of the state, and notes the first field of a service that changes. */
 final class PlanProbe implements Probe {
 
-    /** A field that the step with this sequence changed. */
-    record ChangedField(String name, long sequence) {}
+    /** A field, and what changed it. */
+    record ChangedField(String name, Subject by) {}
 
     private final CheckPlan plan;
+    /** Whether an unchanged digest proves an unchanged state. A service's does, but a hand-written one may omit a part. */
+    private final boolean isDigestComplete;
+
     private final Map<String, Predicate<StateMachine>> invariants;
     private @Nullable Supplier<Optional<String>> fields;
     private @Nullable ChangedField changedField;
     private OptionalLong checkedDigest = OptionalLong.empty();
     private @Nullable LinkageError missingClass;
 
-    PlanProbe(CheckPlan plan) {
+    PlanProbe(CheckPlan plan, boolean isDigestComplete) {
+        this.isDigestComplete = isDigestComplete;
         this.plan = plan;
         this.invariants = plan.invariants();
     }
@@ -38,15 +43,19 @@ final class PlanProbe implements Probe {
         StateMachine machine = replica.machine();
         if (fields == null) {
             fields = plan.watchFields(machine);
-        } else if (changedField == null) {
-            changedField = fields.get()
-                    .map(name -> new ChangedField(name, replica.sequence()))
-                    .orElse(null);
         }
         OptionalLong digest = OptionalLong.of(machine.digest());
-        if (!digest.equals(checkedDigest)) {
+        if (!isDigestComplete || !digest.equals(checkedDigest)) {
             checkedDigest = digest;
             invariants.forEach((name, holds) -> check(name, holds, machine));
+        }
+    }
+
+    @Override
+    public void after(Subject subject) {
+        if (fields != null && changedField == null) {
+            changedField =
+                    fields.get().map(name -> new ChangedField(name, subject)).orElse(null);
         }
     }
 
@@ -56,7 +65,7 @@ final class PlanProbe implements Probe {
         try {
             isKept = holds.test(machine);
         } catch (RuntimeException | AssertionError e) {
-            throw new Found(violated + ": " + Recorder.describe(e), e);
+            throw new Found(violated + ": " + ApplicationFrames.describe(e), e);
         } catch (LinkageError e) {
             missingClass = e;
             throw new Found(violated, e);

@@ -25,6 +25,9 @@ interface Probe {
     /** Called in the initial state, after each input or timer, and after a version change. */
     default void onState(Replica replica) {}
 
+    /** Called after {@link #onState} with what led to that state, and after each query. */
+    default void after(Subject subject) {}
+
     /** Called before each entry that does not change the version. */
     default void beforeEntry(Replica replica, InputBatch entry) {}
 }

@@ -1,6 +1,7 @@
 package io.dsfm.check.judge;
 
-import io.dsfm.check.observed.Call;
+import io.dsfm.check.project.ApplicationFrames;
+import io.dsfm.ratis.application.version.OutputParts;
 import io.dsfm.ratis.application.version.ProviderVersions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
@@ -21,13 +22,16 @@ import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.replay.ReplayedInput;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -35,20 +39,17 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Replays the log once, and records a {@link Transcript}. Unlike a restore, it goes on if the outputs differ from the
  * released results, since the differences are what a check looks for.
  *
- * <p>Threading: single use. The replay has a thread of its own, which is abandoned if the application hangs.
+ * <p>Threading: single use. The replay has a thread of its own, which is abandoned if the application hangs or exits.
  */
 final class Recorder implements EntryListener {
 
-    private static final String APPLICATION_LOADER = "application";
-    private static final int FRAMES_SHOWN = 3;
+    private static final long POLL_MILLIS = 200;
     /** As much as a call has on a node. */
     private static final long STACK_BYTES = 32 << 20;
 
@@ -62,11 +63,18 @@ final class Recorder implements EntryListener {
     private final List<Transcript.Answer> answers = Collections.synchronizedList(new ArrayList<>());
     /** The requests of the current entry that have no outcome yet. */
     private final Deque<ReplayedInput> requests = new ArrayDeque<>();
+    /** For each timer, the input that set it. */
+    private final Map<Long, ReplayedInput> timerOrigins = new HashMap<>();
 
     private Replica replica;
     private long mismatchSequence;
     private int version;
-    private volatile @Nullable Call asking;
+    private Transcript.@Nullable Switch versionSwitch;
+    /** What led to the current state, or the query that is running on it. */
+    private Subject current = new Subject.Start();
+    /** The timer that is due first, which is the one that has failed if a timer has no step. */
+    private long nextTimerId;
+
     /** Counts the calls into the application that have returned. Reading it also publishes the fields above. */
     private final AtomicLong progress = new AtomicLong();
 
@@ -84,15 +92,25 @@ final class Recorder implements EntryListener {
         Thread thread = new Thread(null, replay, "check-replay", STACK_BYTES);
         thread.setDaemon(true);
         thread.start();
+        long lastProgress = progress.get();
+        long deadline = System.nanoTime() + patience.toNanos();
         while (true) {
-            long before = progress.get();
             try {
-                return transcript(
-                        replay.get(patience.toNanos(), TimeUnit.NANOSECONDS).orElse(null));
+                return transcript(replay.get(POLL_MILLIS, TimeUnit.MILLISECONDS).orElse(null));
             } catch (TimeoutException e) {
-                if (progress.get() == before) {
-                    String where = "no return within " + patience.toSeconds() + " s" + frames(thread.getStackTrace());
-                    return transcript(stop(Transcript.Cause.HANG, where));
+                if (progress.get() != lastProgress) {
+                    lastProgress = progress.get();
+                    deadline = System.nanoTime() + patience.toNanos();
+                    continue;
+                }
+                StackTraceElement[] stack = thread.getStackTrace();
+                String where = ApplicationFrames.innermost(stack);
+                if (ApplicationFrames.isExiting(stack)) {
+                    return transcript(stop(Transcript.Cause.EXCEPTION, "System.exit" + where));
+                }
+                if (System.nanoTime() - deadline > 0) {
+                    return transcript(
+                            stop(Transcript.Cause.HANG, "no return within " + patience.toSeconds() + " s" + where));
                 }
             } catch (java.util.concurrent.ExecutionException e) {
                 if (e.getCause() instanceof RuntimeException unchecked) {
@@ -104,7 +122,7 @@ final class Recorder implements EntryListener {
     }
 
     private Transcript transcript(Transcript.@Nullable Stop stop) {
-        return new Transcript(List.copyOf(steps), List.copyOf(answers), stop, mismatchSequence);
+        return new Transcript(List.copyOf(steps), List.copyOf(answers), versionSwitch, stop, mismatchSequence);
     }
 
     private Optional<Transcript.Stop> replay() throws IOException, ConfigException, DamagedDataException {
@@ -121,7 +139,7 @@ final class Recorder implements EntryListener {
                 throw new IOException("the node has deleted the start of its log: sequence=" + replica.sequence());
             }
             try {
-                onState();
+                onState(new Subject.Start());
                 new ReplayEngine(history, RestorePoint.END, ReplayEngine.Extent.ALL)
                         .add(replica, this)
                         .run();
@@ -138,43 +156,29 @@ final class Recorder implements EntryListener {
         if (cause instanceof Probe.Found) {
             return stop(Transcript.Cause.PROBE, String.valueOf(cause.getMessage()));
         }
-        return stop(Transcript.Cause.EXCEPTION, describe(cause));
+        return stop(Transcript.Cause.EXCEPTION, ApplicationFrames.describe(cause));
     }
 
     private Transcript.Stop stop(Transcript.Cause cause, String description) {
         long sequence = replica == null ? 0 : replica.sequence();
-        return new Transcript.Stop(cause, sequence, inputAt(sequence), asking, description);
+        return new Transcript.Stop(cause, sequence, sequence > steps.size() ? begun() : current, description);
     }
 
-    /** Returns the last input, or the one that the replica has begun and that has no step yet. */
-    private @Nullable ReplayedInput inputAt(long sequence) {
-        if (sequence <= steps.size()) {
-            return sequence == 0 ? null : steps.get((int) sequence - 1).input();
-        }
+    /** Returns the input or timer that the replica has begun, and that has no step yet. */
+    private Subject begun() {
         boolean isTimer = replica.context().clientId() == InputContext.NO_CLIENT;
-        return isTimer ? ReplayedInput.timer(0) : requests.peek(); // a report does not show a timer's id
+        return isTimer ? timer(nextTimerId) : new Subject.Request(requests.element());
     }
 
-    /** Returns an exception and where it was thrown. */
-    static String describe(Throwable thrown) {
-        return thrown + frames(thrown.getStackTrace());
-    }
-
-    /** Returns the innermost frames outside the JDK and DSFM. */
-    private static String frames(StackTraceElement[] stack) {
-        return Stream.of(stack)
-                .filter(frame -> APPLICATION_LOADER.equals(frame.getClassLoaderName()))
-                .filter(frame -> !frame.getClassName().startsWith("io.dsfm.service."))
-                .limit(FRAMES_SHOWN)
-                .map(frame -> ", at " + frame.getClassName() + "." + frame.getMethodName() + "(" + frame.getFileName()
-                        + ":" + frame.getLineNumber() + ")")
-                .collect(Collectors.joining());
+    private Subject timer(long id) {
+        return new Subject.Timer(id, timerOrigins.get(id));
     }
 
     @Override
     public void beforeEntry(InputBatch entry) {
         if (replica.version() != version) {
-            onState();
+            versionSwitch = new Transcript.Switch(replica.sequence(), replica.version(), replica.resultDigest());
+            onState(new Subject.Migration(replica.version()));
         }
         requests.clear();
         ReplayedInput.requests(entry).forEachRemaining(requests::add);
@@ -188,34 +192,47 @@ final class Recorder implements EntryListener {
     public void onOutcome(Outcome outcome) {
         boolean isTimer = outcome.clientId() == InputContext.NO_CLIENT;
         boolean isStep = outcome.kind() == OutcomeKind.EXECUTED || outcome.kind() == OutcomeKind.TIMER_FIRED;
+        Subject subject = isTimer ? timer(outcome.number()) : new Subject.Request(requests.element());
         if (isStep) {
             Response response = Objects.requireNonNull(outcome.response());
+            Throwable fallbackCause = outcome.isFallback() ? replica.fallbackCause() : null;
             steps.add(new Transcript.Step(
-                    response.sequence(),
-                    isTimer ? ReplayedInput.timer(outcome.number()) : requests.element(),
-                    response.output(),
-                    replica.resultDigest(),
-                    outcome.isFallback() ? replica.fallbackCause() : null));
+                    response.sequence(), subject, response.output(), replica.resultDigest(), fallbackCause));
+            noteTimers(subject, response.output());
         }
         if (!isTimer) {
             requests.remove();
         }
         if (isStep) {
-            onState();
+            onState(subject);
         }
     }
 
-    private void onState() {
+    private void noteTimers(Subject subject, byte[] output) {
+        ReplayedInput origin =
+                subject instanceof Subject.Request request ? request.input() : ((Subject.Timer) subject).origin();
+        for (TimerChange change : OutputParts.read(output).timers()) {
+            if (change.isScheduled() && origin != null) {
+                timerOrigins.put(change.timerId(), origin);
+            }
+        }
+    }
+
+    private void onState(Subject cause) {
+        current = cause;
         version = replica.version();
+        nextTimerId = replica.nextTimer().timerId();
         progress.incrementAndGet();
+        probe.onState(replica);
+        probe.after(cause);
         while (!queries.isEmpty() && queries.element().firstSequence() <= replica.sequence()) {
             QueryWindow window = queries.remove();
-            asking = window.query();
-            answers.add(new Transcript.Answer(window.query(), replica.sequence(), window.ask(replica)));
-            asking = null;
+            current = new Subject.Query(window.query());
             progress.incrementAndGet();
+            answers.add(new Transcript.Answer(window.query(), replica.sequence(), window.ask(replica)));
+            probe.after(current);
         }
-        probe.onState(replica);
+        current = cause;
     }
 
     @Override

@@ -46,7 +46,7 @@ final class ReplayTrials {
     Optional<Finding> firstMistake(Transcript plain) throws CommandException, IOException, InterruptedException {
         Transcript queried = replays.withQueries(application.reload().builds(0), Probe.NONE);
         Transcript.Stop stop = queried.stop();
-        if (stop != null && stop.query() != null) {
+        if (stop != null && stop.subject() instanceof Subject.Query) {
             return Optional.of(culprits.earlyEnd(stop)); // a node would abort the query, but a replay cannot
         }
         Transcript again = replays.withQueries(application.builds(0), Probe.NONE);
@@ -90,12 +90,17 @@ final class ReplayTrials {
         List<String> names = application.current().names();
         for (int variant = 1; variant < names.size(); variant++) {
             progress.accept("replaying on " + names.get(variant));
+            Transcript other = replays.withQueries(application.builds(variant), Probe.NONE);
             Optional<Comparison.Difference> difference = compare(names.get(0) + " gave", names.get(variant) + " gave")
-                    .first(expected, replays.withQueries(application.builds(variant), Probe.NONE));
+                    .first(expected, other);
             if (difference.isPresent()) {
                 String summary =
                         "the variants " + names.get(0) + " and " + names.get(variant) + " give different results";
-                return Optional.of(difference.get().as(Mistake.VARIANT, summary));
+                Transcript.Stop stop = other.stop();
+                boolean hangsThere = stop != null
+                        && stop.cause() == Transcript.Cause.HANG
+                        && stop.sequence() == difference.get().sequence();
+                return Optional.of(difference.get().as(hangsThere ? Mistake.HANG : Mistake.VARIANT, summary));
             }
         }
         return Optional.empty();
@@ -122,7 +127,9 @@ final class ReplayTrials {
 
     private Optional<Finding> restores(Transcript expected, List<List<StateMachineProvider>> variants, String summary)
             throws IOException, InterruptedException {
-        Restores restores = new Restores(variants);
+        // The snapshots of a service are the work of its library.
+        boolean checksContract = variants.size() == 1 && !application.isService();
+        Restores restores = new Restores(variants, checksContract ? new RestoreContract() : null);
         Transcript restored = replays.withQueries(variants.get(0), restores);
         Comparison comparison = compare("without a restore", "after a restore");
         Optional<Comparison.Difference> difference = comparison.first(expected, restored);
@@ -134,8 +141,8 @@ final class ReplayTrials {
                         .isPresent();
         if (isFailedRestore) {
             // The state has been wrong for a snapshot since some call after the last good restore.
-            Transcript copied =
-                    replays.withQueries(variants.get(0), new Restores.Copies(variants, restores.lastSequence()));
+            Transcript copied = replays.withQueries(
+                    variants.get(0), new Restores.Copies(variants, restores.lastSequence(), stop.sequence()));
             Optional<Comparison.Difference> failed = difference;
             difference = comparison.first(expected, copied).or(() -> failed);
         }

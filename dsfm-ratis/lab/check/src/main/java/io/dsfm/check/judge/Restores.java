@@ -1,5 +1,6 @@
 package io.dsfm.check.judge;
 
+import io.dsfm.check.project.ApplicationFrames;
 import io.dsfm.ratis.application.jar.Machines;
 import io.dsfm.ratis.application.version.ProviderVersions;
 import io.dsfm.ratis.core.InputBatch;
@@ -11,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the state to a new machine now and then, through a snapshot, as a restart does. The intervals grow with the
@@ -21,11 +23,15 @@ final class Restores implements Probe {
     /** The builds of each variant that takes its turn. */
     private final List<List<StateMachineProvider>> variants;
 
+    /** Null if the trial leaves those checks out. */
+    private final @Nullable RestoreContract contract;
+
     private int count;
     private long nextSequence;
     private long lastSequence;
 
-    Restores(List<List<StateMachineProvider>> variants) {
+    Restores(List<List<StateMachineProvider>> variants, @Nullable RestoreContract contract) {
+        this.contract = contract;
         this.variants = variants;
     }
 
@@ -35,13 +41,19 @@ final class Restores implements Probe {
             return;
         }
         count++;
+        List<StateMachineProvider> builds = variants.get(count % variants.size());
         try {
             ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
             replica.writeSnapshot(snapshot);
-            replica.replaceMachine(create(variants.get(count % variants.size()), replica.version()), replica.version());
+            replica.replaceMachine(create(builds, replica.version()), replica.version());
             replica.restoreSnapshot(new ByteArrayInputStream(snapshot.toByteArray()));
+            if (contract != null) {
+                contract.check(replica.machine(), replica.version(), () -> create(builds, replica.version()));
+            }
+        } catch (Found e) {
+            throw e;
         } catch (IOException | RuntimeException | AssertionError e) {
-            throw new Found(Recorder.describe(e), e);
+            throw new Found(ApplicationFrames.describe(e), e);
         }
         lastSequence = replica.sequence();
         nextSequence = lastSequence + 1 + lastSequence / 2;
@@ -56,12 +68,12 @@ final class Restores implements Probe {
         return lastSequence;
     }
 
-    /** Copies every state from a sequence on into each variant, to find the first that does not survive a snapshot. */
-    record Copies(List<List<StateMachineProvider>> variants, long fromSequence) implements Probe {
+    /** Copies every state in a range of sequences into each variant, to find the first that does not survive a snapshot. */
+    record Copies(List<List<StateMachineProvider>> variants, long fromSequence, long throughSequence) implements Probe {
 
         @Override
         public void onState(Replica replica) {
-            if (replica.sequence() >= fromSequence) {
+            if (replica.sequence() >= fromSequence && replica.sequence() <= throughSequence) {
                 variants.forEach(builds -> copy(replica.machine(), create(builds, replica.version())));
             }
         }
@@ -78,7 +90,7 @@ final class Restores implements Probe {
                 }
                 isEqual = copy.digest() == original.digest();
             } catch (IOException | RuntimeException | AssertionError e) {
-                throw new Found(Recorder.describe(e), e);
+                throw new Found(ApplicationFrames.describe(e), e);
             } finally {
                 Machines.close(copy);
             }

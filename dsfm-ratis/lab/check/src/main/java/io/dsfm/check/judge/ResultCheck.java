@@ -2,6 +2,7 @@ package io.dsfm.check.judge;
 
 import io.dsfm.check.observed.Call;
 import io.dsfm.ratis.application.version.OutputParts;
+import io.dsfm.ratis.stored.replay.ReplayedInput;
 import io.dsfm.statemachine.VersionDifference.Given;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -39,11 +40,17 @@ record ResultCheck(List<Call> calls, Transcript replay, Culprits culprits) {
     }
 
     private List<Transcript.Step> requests() {
-        return replay.steps().stream().filter(step -> !step.input().isTimer()).toList();
+        return replay.steps().stream()
+                .filter(step -> step.subject() instanceof Subject.Request)
+                .toList();
+    }
+
+    private static ReplayedInput input(Transcript.Step request) {
+        return ((Subject.Request) request.subject()).input();
     }
 
     private static RequestId id(Transcript.Step step) {
-        return new RequestId(step.input().clientId(), step.input().number());
+        return new RequestId(input(step).clientId(), input(step).number());
     }
 
     private List<Call> acknowledged() {
@@ -80,7 +87,7 @@ record ResultCheck(List<Call> calls, Transcript replay, Culprits culprits) {
             Finding.Evidence got =
                     new Finding.Evidence("the client got", culprits.text().ending(call));
             if (step == null
-                    || !Arrays.equals(step.input().bytes(), call.request().bytes())) {
+                    || !Arrays.equals(input(step).bytes(), call.request().bytes())) {
                 return Optional.of(
                         Finding.of(Mistake.DSFM, "an acknowledged call is not in the log", culprits.of(call), got));
             }
@@ -124,7 +131,7 @@ record ResultCheck(List<Call> calls, Transcript replay, Culprits culprits) {
                 continue;
             }
             Content content = Content.of(
-                    step.input().clientId(), Objects.requireNonNull(step.input().bytes()));
+                    input(step).clientId(), Objects.requireNonNull(input(step).bytes()));
             int left = unknown.merge(content, -1, Integer::sum);
             if (left < 0) {
                 return Optional.of(Finding.of(

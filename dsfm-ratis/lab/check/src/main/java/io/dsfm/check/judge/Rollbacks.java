@@ -1,5 +1,6 @@
 package io.dsfm.check.judge;
 
+import io.dsfm.check.project.ApplicationFrames;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Replica;
@@ -22,7 +23,7 @@ final class Rollbacks implements Probe {
         } catch (ExecutionException e) {
             throw e; // the entry's own failure, which the other replays have too
         } catch (RuntimeException | AssertionError e) {
-            throw new Found(Recorder.describe(e), e);
+            throw new Found(ApplicationFrames.describe(e), e);
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.dsfm.check.judge;
 
 import io.dsfm.check.observed.Call;
-import io.dsfm.ratis.stored.replay.ReplayedInput;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +11,16 @@ import org.jspecify.annotations.Nullable;
  * @param steps the inputs and timers in order; the one with sequence {@code n} is at index {@code n - 1}
  * @param answers what the clients' queries gave, each at the earliest sequence that it could have seen; empty if the replay
  *     asked none
+ * @param versionSwitch null if the version never changed
  * @param stop why the replay ended early, or null
  * @param mismatchSequence the first checkpoint that contradicts the steps; 0 for none
  */
 record Transcript(
-        List<Step> steps, List<Answer> answers, @Nullable Stop stop, long mismatchSequence) {
+        List<Step> steps,
+        List<Answer> answers,
+        @Nullable Switch versionSwitch,
+        @Nullable Stop stop,
+        long mismatchSequence) {
 
     /**
      * An executed input or timer.
@@ -26,7 +30,7 @@ record Transcript(
      */
     record Step(
             long sequence,
-            ReplayedInput input,
+            Subject subject,
             byte[] output,
             long digest,
             @Nullable Throwable fallbackCause) {}
@@ -34,21 +38,18 @@ record Transcript(
     /** What a query returned after the step with this sequence. {@code bytes} is null if it threw. */
     record Answer(Call query, long sequence, byte @Nullable [] bytes) {}
 
+    /** The state just after the switch to another version, which follows the step with this sequence. */
+    record Switch(long sequence, int version, long digest) {}
+
     /**
      * The early end of a replay.
      *
-     * @param input the call or timer that the replay was in, or had just executed; null before the first
-     * @param query the query that it was in, or null
+     * @param subject what the replay was in, or had just executed
      */
-    record Stop(
-            Cause cause,
-            long sequence,
-            @Nullable ReplayedInput input,
-            @Nullable Call query,
-            String description) {}
+    record Stop(Cause cause, long sequence, Subject subject, String description) {}
 
     enum Cause {
-        /** The state machine threw. */
+        /** The state machine threw, or called {@link System#exit}. */
         EXCEPTION,
         /** A call into the application did not return. */
         HANG,

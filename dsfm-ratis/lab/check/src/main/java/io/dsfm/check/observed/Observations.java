@@ -15,9 +15,27 @@ public record Observations(
         List<String> columns,
         List<Call> calls,
         List<InjectedFault> faults,
-        List<String> problems,
+        List<Problem> problems,
         List<InstanceState> instances,
         List<Path> dataDirectories) {
+
+    /**
+     * Something that went wrong in the group.
+     *
+     * @param output the end of a node's log, or a command's error; may be empty
+     */
+    public record Problem(Kind kind, String summary, String output) {
+
+        /** Where the problem showed. */
+        public enum Kind {
+            /** A node has exited, is stuck, or does not recover. */
+            NODE,
+            /** A node has found that instances differ. */
+            DIVERGENCE,
+            /** The group refuses the new version. */
+            DEPLOY
+        }
+    }
 
     /** A fault, from its start until it was healed. */
     public record InjectedFault(String kind, String description, long fromNanos, long toNanos) {}

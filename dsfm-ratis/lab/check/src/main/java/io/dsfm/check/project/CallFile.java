@@ -62,10 +62,9 @@ final class CallFile implements CallSource {
             try {
                 calls.add(parse(line, format, isService, calls.size()));
             } catch (IllegalArgumentException e) {
-                throw CommandException.usage(
-                        file + ", line " + (i + 1) + ": " + e.getMessage() + System.lineSeparator()
-                                + format.syntaxOf(line),
-                        e);
+                String problem = file + ", line " + (i + 1) + ": " + e.getMessage();
+                String syntax = format.syntaxOf(line);
+                throw CommandException.usage(problem.contains(syntax) ? problem : problem + "\n" + syntax, e);
             }
         }
         if (calls.stream().allMatch(call -> call.isQuery())) {

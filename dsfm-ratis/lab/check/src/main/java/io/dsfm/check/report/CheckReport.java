@@ -64,8 +64,14 @@ public final class CheckReport {
                 Numbers.count(observed.calls().size(), "call") + " under "
                         + Numbers.count(observed.faults().size(), "fault")
                         + " agree with a replay of the log, and so do all "
-                        + observed.instances().size() + " instances";
+                        + observed.instances().size() + " instances" + warningCount();
         };
+    }
+
+    private String warningCount() {
+        return verdict.warnings().isEmpty()
+                ? ""
+                : "; but see " + Numbers.count(verdict.warnings().size(), "warning");
     }
 
     /** Returns the facts below the verdict. */
@@ -75,7 +81,8 @@ public final class CheckReport {
             addFinding(verdict.findings().get(0), table);
             verdict.findings().stream().skip(1).forEach(other -> table.row("also", printable(other.summary())));
         } else {
-            table.row("invariants", verdict.application().invariantNames());
+            table.row("invariants", verdict.application().invariantNames())
+                    .row("timers fired", Numbers.count(verdict.methods().timersFired()));
         }
         return table.row("seed", seed).row("to repeat the faults", repeatCommand);
     }

@@ -1,6 +1,6 @@
 package io.dsfm.check.run;
 
-import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.check.observed.Observations.Problem;
 import io.dsfm.ratis.cli.Dsfm;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.support.thread.Daemons;
@@ -25,6 +25,8 @@ final class Deploy {
     /** A deploy may also be interrupted by an election that follows the fault. */
     private static final int REPEATS_MAX = 3;
 
+    private static final String ERROR_PREFIX = "dsfm deploy: ";
+
     private final String[] arguments;
     private final CompletableFuture<Optional<String>> firstAttempt;
 
@@ -42,17 +44,18 @@ final class Deploy {
     }
 
     /** Waits for the deploy, and repeats it if it has failed, as an operator would. */
-    void complete(GroupWatch watch, Duration timeout) throws CommandException, InterruptedException {
+    void complete(GroupWatch watch, Duration timeout) throws InterruptedException {
         Optional<String> failure = firstAttempt.join();
         for (int repeats = 0; failure.isPresent() && watch.awaitReady(timeout); repeats++) {
             if (repeats == REPEATS_MAX) {
-                throw CommandException.failed("the group refuses the deploy:\n" + failure.get());
+                watch.report(new Problem(Problem.Kind.DEPLOY, "the group refuses the new version", failure.get()));
+                return;
             }
             failure = attempt(arguments);
         }
     }
 
-    /** Returns the command's output if it has failed. */
+    /** Returns the command's error if it has failed. */
     private static Optional<String> attempt(String[] arguments) {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output, true);
@@ -61,6 +64,14 @@ final class Deploy {
                 .setErr(writer)
                 .execute(arguments);
         System.err.print(output);
-        return exitCode == 0 ? Optional.empty() : Optional.of(output.toString().strip());
+        return exitCode == 0 ? Optional.empty() : Optional.of(error(output.toString()));
+    }
+
+    /** Leaves out the progress, and the advice to abandon the deploy, which is for a group that lives on. */
+    private static String error(String output) {
+        return output.lines()
+                .filter(line -> line.startsWith(ERROR_PREFIX) && !line.contains("--abandon"))
+                .map(line -> line.substring(ERROR_PREFIX.length()))
+                .collect(Collectors.joining("\n"));
     }
 }

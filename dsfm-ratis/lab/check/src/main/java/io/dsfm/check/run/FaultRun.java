@@ -5,6 +5,7 @@ import io.dsfm.check.project.Application;
 import io.dsfm.check.project.Calls;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cluster.ClusterException;
+import io.dsfm.ratis.harness.agent.DiskControl;
 import io.dsfm.ratis.harness.fault.GroupFaults;
 import io.dsfm.ratis.harness.fault.Healer;
 import io.dsfm.ratis.harness.fault.WriteGate;
@@ -28,6 +29,9 @@ public final class FaultRun {
     private static final int CALM_CALLS = 70;
 
     private static final int SETTLING_CALLS = 30;
+    private static final int SLOW_SYNC_MILLIS = 100;
+    private static final int SLOW_DISK_MILLIS = 250;
+
     private static final Duration CALM_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
     /** How long a group with a problem gets to answer the calls in flight. */
@@ -58,7 +62,8 @@ public final class FaultRun {
                 RealGroup group = RealGroup.start(application, tokens, links, directory)) {
             GroupWatch watch = new GroupWatch(group.cluster());
             if (!watch.awaitReady(RECOVERY_TIMEOUT)) {
-                throw CommandException.failed("the group did not start: " + String.join("; ", watch.problems()));
+                throw CommandException.failed(
+                        "the group did not start: " + watch.problems().get(0).summary());
             }
             group.keepWholeLog(watch);
             originNanos = System.nanoTime();
@@ -112,7 +117,7 @@ public final class FaultRun {
 
     /** Injects a fault, lets it last, and heals it. */
     private void endure(Schedule.Strike strike, String description, RealGroup group, GroupWatch watch)
-            throws CommandException, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         Deploy deploy = null;
         if (strike.prelude() == Schedule.Prelude.DEPLOY) {
             deploy = Deploy.begin(
@@ -148,13 +153,26 @@ public final class FaultRun {
             }
             case KILL -> faults.kill(target);
             case PAUSE -> faults.pause(target);
-            case POWER -> faults.cutPower(target);
-            case POWER_ALL -> faults.cutPower(Schedule.NODES);
+            case POWER -> cutPower(target, faults);
+            case POWER_ALL -> cutPower(Schedule.NODES, faults);
             case SNAPSHOT -> {
                 Schedule.NODES.forEach(group::beginSnapshot);
                 yield group::awaitSnapshots;
             }
         };
+    }
+
+    /** Slows the disks first. Otherwise, hardly any data would be written but not yet synced at the moment of the cut. */
+    private static Healer cutPower(List<String> nodes, GroupFaults faults) throws IOException, InterruptedException {
+        for (String node : nodes) {
+            faults.group().disk(node).set(DiskControl.Fault.SLOW, SLOW_SYNC_MILLIS);
+        }
+        TimeUnit.MILLISECONDS.sleep(SLOW_DISK_MILLIS);
+        Healer restart = faults.cutPower(nodes);
+        for (String node : nodes) {
+            faults.group().disk(node).set(DiskControl.Fault.NONE, 0);
+        }
+        return restart;
     }
 
     private long now() {

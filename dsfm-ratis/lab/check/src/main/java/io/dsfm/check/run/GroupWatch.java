@@ -1,6 +1,7 @@
 package io.dsfm.check.run;
 
 import io.dsfm.check.observed.Observations;
+import io.dsfm.check.observed.Observations.Problem;
 import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.cluster.NodeDeath;
 import io.dsfm.ratis.cluster.NodeProcess;
@@ -28,13 +29,19 @@ final class GroupWatch {
     private static final long POLL_MILLIS = 100;
 
     private final LocalCluster cluster;
-    private final Set<String> problems = new LinkedHashSet<>();
+    private final Set<Problem> problems = new LinkedHashSet<>();
 
     GroupWatch(LocalCluster cluster) {
         this.cluster = cluster;
     }
 
-    void report(String problem) {
+    /** Reports a problem of a node. Any further lines of the text are the end of its log. */
+    void report(String text) {
+        String[] parts = text.split("\\R", 2);
+        report(new Problem(Problem.Kind.NODE, parts[0], parts.length > 1 ? parts[1] : ""));
+    }
+
+    void report(Problem problem) {
         problems.add(problem);
     }
 
@@ -42,7 +49,7 @@ final class GroupWatch {
         return !problems.isEmpty();
     }
 
-    List<String> problems() {
+    List<Problem> problems() {
         return List.copyOf(problems);
     }
 
@@ -137,7 +144,10 @@ final class GroupWatch {
     /** A quarantine alone is no problem, since a node that has missed a deploy is in one until it has fetched the jar. */
     private void inspect(Status node) {
         if (node.getDivergences() > 0) {
-            report(node.getNode() + " reports a divergence: " + node.getLastDivergence());
+            report(new Problem(
+                    Problem.Kind.DIVERGENCE,
+                    node.getNode() + " reports a divergence: " + node.getLastDivergence(),
+                    ""));
         }
         if (!node.getSnapshotTrouble().isEmpty()) {
             report(node.getNode() + " has trouble with a snapshot: " + node.getSnapshotTrouble());

@@ -56,6 +56,7 @@ final class RealGroup implements FaultyGroup, AutoCloseable {
     private final Links links;
     private final Executor background = task -> Daemons.start("check-request", task);
     private final List<CompletableFuture<Void>> snapshots = new ArrayList<>();
+    private final List<Process> resumers = new ArrayList<>();
 
     private RealGroup(LocalCluster cluster, Links links) {
         this.cluster = cluster;
@@ -225,13 +226,20 @@ final class RealGroup implements FaultyGroup, AutoCloseable {
     }
 
     @Override
-    public void suspend(List<String> nodes) {
-        nodes.forEach(node -> cluster.node(node).suspend());
+    public void suspend(List<String> nodes) throws IOException {
+        for (String node : nodes) {
+            // A node exits when this process does, but cannot notice that while it is suspended. The shell does.
+            String script = "read line || kill -CONT " + cluster.node(node).pid();
+            resumers.add(new ProcessBuilder("sh", "-c", script).start());
+            cluster.node(node).suspend();
+        }
     }
 
     @Override
     public void resume(List<String> nodes) {
         nodes.forEach(node -> cluster.node(node).resume());
+        resumers.forEach(Process::destroy);
+        resumers.clear();
     }
 
     @Override

@@ -172,7 +172,8 @@ final class GroupFaultsTest {
     @Test
     void failsOnANodesProblemThatNoReplayExplains() throws Exception {
         run.add(0, 1);
-        run.problems.add("n1 exited with code 70\nits last words");
+        run.problems.add(
+                new Observations.Problem(Observations.Problem.Kind.NODE, "n1 exited with code 70", "its last words"));
 
         Finding finding = run.judge("correct").findings().get(0);
 

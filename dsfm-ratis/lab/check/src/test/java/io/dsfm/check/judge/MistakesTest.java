@@ -36,6 +36,8 @@ final class MistakesTest {
         // Only a reply after the next restore, at sequence 7, can show it.
         "omits-twice, SNAPSHOT, add 8, after a restore",
         "other-format, SNAPSHOT, add 1, another variant's snapshot",
+        "keeps-old-state, SNAPSHOT, add 2, keeps a part of the state",
+        "short-read, SNAPSHOT, add 1, readFully",
         "differs, VARIANT, add 7, sum 29",
         "answers-differ, VARIANT, query, b gave",
         "one-throws, VARIANT, add 7, ArithmeticException",
@@ -79,6 +81,44 @@ final class MistakesTest {
         run.sent(0, 1, new Call.Acknowledged(result.requestNumber(), result.sequence(), Sums.bytes(2), List.of()));
 
         assertThat(run.judge("harmless-clock").findings().get(0).mistake()).isEqualTo(Mistake.NONDETERMINISM);
+    }
+
+    @Test
+    void doesNotCallAnAnswerStaleThatAClockCouldExplain() throws Exception {
+        RecordedRun run = new RecordedRun();
+        run.add(0, 1);
+        run.query(0);
+
+        Finding first = run.judge("harmless-clock").findings().get(0);
+
+        assertThat(first.mistake()).isEqualTo(Mistake.NONDETERMINISM);
+        assertThat(first.summary()).doesNotContain("stale");
+    }
+
+    @Test
+    void namesATimerByTheCallThatSetIt() throws Exception {
+        RecordedRun run = new RecordedRun();
+        run.add(0, Sums.TRIGGER);
+        run.add(0, 1);
+        run.fireTimers();
+
+        Finding first = run.judge("timer-throws").findings().get(0);
+
+        assertThat(first.culprit()).isEqualTo(new Finding.Culprit("a timer of add", "timer 3, set by add 7", 3, null));
+    }
+
+    @Test
+    void warnsOfAQueryThatFails() throws Exception {
+        RecordedRun run = RecordedRun.usual();
+        Call query = run.calls.get(1);
+        run.calls.set(
+                1,
+                new Call(2, 0, 1, query.request(), query.startNanos(), query.endNanos(), new Call.Refused("it threw")));
+
+        assertThat(run.judge("correct").warnings())
+                .singleElement()
+                .asString()
+                .contains("queries failed 1 time", "it threw");
     }
 
     @Test

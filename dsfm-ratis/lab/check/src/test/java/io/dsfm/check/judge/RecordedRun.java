@@ -33,7 +33,7 @@ final class RecordedRun {
 
     final List<Call> calls = new ArrayList<>();
     final List<Observations.InstanceState> instances = new ArrayList<>();
-    final List<String> problems = new ArrayList<>();
+    final List<Observations.Problem> problems = new ArrayList<>();
     private final List<InputBatch> entries = new ArrayList<>();
     /** A correct replica, which stands for the group. */
     private final Replica group = new Replica(new Sums.Sum(), 1 << 10);
@@ -87,6 +87,11 @@ final class RecordedRun {
                 Objects.requireNonNull(append(submit, Sums.bytes(added)).response());
         return new Call.Acknowledged(
                 number, response.sequence(), OutputParts.read(response.output()).reply(), List.of());
+    }
+
+    /** Fires the timers that are due. The group's own machine sets none, so this changes only the log. */
+    void fireTimers() {
+        entries.add(InputBatch.of(1, entries.size() + 1L, 2, List.of(new Input.FireTimers(1)), new byte[0]));
     }
 
     void add(int client, long added) {

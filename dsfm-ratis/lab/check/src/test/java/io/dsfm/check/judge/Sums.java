@@ -48,6 +48,9 @@ public final class Sums implements io.dsfm.statemachine.VariantSource {
                 new Provider("query-writes", "a", QueryWrites.class),
                 new Provider("bad-undo", "a", BadUndo.class),
                 new Provider("throws", "a", Throws.class),
+                new Provider("timer-throws", "a", TimerThrows.class),
+                new Provider("keeps-old-state", "a", KeepsOldState.class),
+                new Provider("short-read", "a", ShortRead.class),
                 new Provider("hangs", "a", Hangs.class));
     }
 
@@ -283,6 +286,37 @@ public final class Sums implements io.dsfm.statemachine.VariantSource {
         @Override
         long bonus(long added) {
             return 0 / (added - TRIGGER);
+        }
+    }
+
+    /** Sets a timer, but has no handler for it. */
+    static final class TimerThrows extends Sum {
+
+        @Override
+        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+            if (input.getLong(input.position()) == TRIGGER) {
+                outputs.scheduleTimer(3, context.timestampNanos());
+            }
+            super.execute(context, input, outputs);
+        }
+    }
+
+    static final class KeepsOldState extends Sum {
+
+        @Override
+        public void restoreSnapshot(InputStream in) throws IOException {
+            sum += new DataInputStream(in).readLong();
+        }
+    }
+
+    static final class ShortRead extends Sum {
+
+        @Override
+        public void restoreSnapshot(InputStream in) throws IOException {
+            byte[] bytes = new byte[Long.BYTES];
+            if (in.read(bytes) > 0) {
+                sum = ByteBuffer.wrap(bytes).getLong();
+            }
         }
     }
 
