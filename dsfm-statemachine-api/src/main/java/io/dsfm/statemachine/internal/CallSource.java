@@ -13,7 +13,7 @@ public interface CallSource {
     /**
      * An input or a query.
      *
-     * @param clientId positive; calls with equal ids come from the same client, unless that one is cut off
+     * @param clientId positive; inputs with equal ids come from the same client, unless that one is cut off
      * @param caller empty for an anonymous call
      */
     record Call(byte[] bytes, boolean isQuery, long clientId, String caller) {}

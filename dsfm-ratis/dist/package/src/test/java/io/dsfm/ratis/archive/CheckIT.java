@@ -156,7 +156,7 @@ final class CheckIT {
         SampleProject.patch(
                 library(onBuggyNodes.home(), "dsfm-node"), source, counter.libraries(), bug.group(2), bug.group(3));
 
-        String[] options = {"--jar", counter.jar().toString(), "--faults", "isolated-leader", "--rounds", "3"};
+        String[] options = {"--jar", counter.jar().toString(), "--faults", "isolated-leader", "--rounds", "2"};
         Run check = onBuggyNodes.check(options);
         for (int attempts = 1; check.isGood() && attempts < STALE_READ_ATTEMPTS; attempts++) {
             check = onBuggyNodes.check(options);

@@ -208,7 +208,8 @@ public final class Judge {
                     + "; the nodes' logs say why. The first was "
                     + culprits.of(first).text() + ": " + culprits.text().ending(first));
         }
-        if (!methods.neverSucceeded().isEmpty()) {
+        // A low-level state machine declares no methods, and its text format may have a name for malformed inputs.
+        if (application.isService() && !methods.neverSucceeded().isEmpty()) {
             warnings.add(
                     "no call succeeded of " + String.join(", ", methods.neverSucceeded())
                             + "; if the calls were to blame, give the kit an example, or list working ones in a file for --calls");

@@ -77,7 +77,8 @@ public final class MethodCounts {
             row.reasons.merge(text.ending(call), 1, Integer::sum);
         } else if (isRejected(call)) {
             row.rejected++;
-            row.reasons.merge(isService ? ServiceCalls.rejectionCode(reply.get()) : text.ending(call), 1, Integer::sum);
+            row.reasons.merge(
+                    isService ? ServiceCalls.rejectionCode(reply.get()) : text.reply(reply.get()), 1, Integer::sum);
         } else {
             row.succeeded++;
             hasSuccessfulInput |= !call.isQuery();

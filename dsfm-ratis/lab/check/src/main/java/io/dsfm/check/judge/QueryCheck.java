@@ -78,7 +78,7 @@ final class QueryCheck implements Probe {
             byte[] answer = window.ask(replica);
             if (window.isAnsweredBy(answer)) {
                 latestSequence = replica.sequence();
-            } else if (replica.sequence() >= window.firstSequence()) {
+            } else if (expected == null && replica.sequence() >= window.firstSequence()) {
                 expected = answer;
             }
         }
@@ -88,7 +88,7 @@ final class QueryCheck implements Probe {
             return latestSequence;
         }
 
-        /** Another answer from within the window; null if there is none, or the query threw. */
+        /** The first other answer within the window; null if there is none, or the query threw. */
         byte @Nullable [] expected() {
             return expected;
         }

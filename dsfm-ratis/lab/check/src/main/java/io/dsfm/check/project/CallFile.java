@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  * The calls in a text file, which repeat from the top. A line is an input as {@code dsfm submit} takes it, or the word
  * {@code query} and a query. Empty lines and those that start with {@code #} are skipped.
  *
- * <p>All calls come from one client unless that one is cut off, since an application may tie its state to the client.
+ * <p>All inputs come from one client unless that one is cut off, since an application may tie its state to the client.
  */
 final class CallFile implements CallSource {
 
@@ -60,7 +60,7 @@ final class CallFile implements CallSource {
                 continue;
             }
             try {
-                calls.add(parse(line, format, isService, calls.size()));
+                calls.add(parse(line, format, isService));
             } catch (IllegalArgumentException e) {
                 String problem = file + ", line " + (i + 1) + ": " + e.getMessage();
                 String syntax = format.syntaxOf(line);
@@ -91,10 +91,10 @@ final class CallFile implements CallSource {
         }
     }
 
-    private static CallSource.Call parse(String line, TextFormat format, boolean isService, int number) {
+    private static CallSource.Call parse(String line, TextFormat format, boolean isService) {
         Matcher query = QUERY.matcher(line);
         if (query.matches()) {
-            return query(format.parseQuery(Objects.requireNonNullElse(query.group(1), "")), number);
+            return query(format.parseQuery(Objects.requireNonNullElse(query.group(1), "")));
         }
         try {
             return new CallSource.Call(format.parseInput(line), false, 1, "");
@@ -103,15 +103,15 @@ final class CallFile implements CallSource {
                 throw notAnInput;
             }
             try {
-                return query(format.parseQuery(line), number); // a service's method says which it is
+                return query(format.parseQuery(line)); // a service's method says which it is
             } catch (IllegalArgumentException notAQuery) {
                 throw notAnInput;
             }
         }
     }
 
-    private static CallSource.Call query(byte[] bytes, int number) {
-        return new CallSource.Call(bytes, true, 1L + number, "");
+    private static CallSource.Call query(byte[] bytes) {
+        return new CallSource.Call(bytes, true, 1, "");
     }
 
     int size() {

@@ -42,6 +42,10 @@ public final class CallText {
         return OutputText.output(output, format);
     }
 
+    public String reply(byte[] reply) {
+        return output(new Given(reply, List.of(), List.of()));
+    }
+
     public String answer(byte[] answer) {
         return OutputText.line(() -> format.formatAnswer(ByteBuffer.wrap(answer).asReadOnlyBuffer()));
     }

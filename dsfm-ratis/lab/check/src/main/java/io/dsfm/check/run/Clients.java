@@ -138,17 +138,25 @@ final class Clients implements AutoCloseable {
 
     /** Returns nothing if the call has to wait. */
     private Optional<Client> choose(CallSource.Call request) {
-        Predicate<Client> maySend = client -> request.isQuery() || writes.isOpen(client.side());
+        Predicate<Client> mayWrite = client -> writes.isOpen(client.side());
+        if (request.isQuery()) {
+            // Clients that may only read are beside an isolated leader, where a stale read would show.
+            return anyWithRoom(mayWrite.negate()).or(() -> anyWithRoom(mayWrite));
+        }
         Client preferred = clients.get(Math.floorMod(request.clientId() - 1, COUNT));
-        if (maySend.test(preferred) && preferred.hasRoom()) {
+        if (mayWrite.test(preferred) && preferred.hasRoom()) {
             return Optional.of(preferred);
         }
-        if (maySend.test(preferred) && clock.getAsLong() - preferred.progressNanos() < PATIENCE_NANOS) {
+        if (mayWrite.test(preferred) && clock.getAsLong() - preferred.progressNanos() < PATIENCE_NANOS) {
             return Optional.empty();
         }
-        List<Client> others =
-                clients.stream().filter(maySend.and(Client::hasRoom)).toList();
-        return others.isEmpty() ? Optional.empty() : Optional.of(others.get(random.nextInt(others.size())));
+        return anyWithRoom(mayWrite);
+    }
+
+    private Optional<Client> anyWithRoom(Predicate<Client> isSuitable) {
+        List<Client> suitable =
+                clients.stream().filter(isSuitable.and(Client::hasRoom)).toList();
+        return suitable.isEmpty() ? Optional.empty() : Optional.of(suitable.get(random.nextInt(suitable.size())));
     }
 
     /** Passes replies to the source for a while. */
