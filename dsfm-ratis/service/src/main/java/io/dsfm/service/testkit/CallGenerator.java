@@ -156,7 +156,7 @@ final class CallGenerator {
         return new Choice(method, caller(reuse.parents()), request, reuse.parents(), null);
     }
 
-    /** Returns null for a guess. Guessing goes on after a success, since other recipes may reach other code. */
+    /** Returns null for a guess. Guessing continues after a success, since other recipes may reach other code. */
     private @Nullable Recipe pickRecipe(MethodDescriptor method) {
         if (random.chance(1, ALL_NEW_ONE_IN)) {
             return ALL_NEW;

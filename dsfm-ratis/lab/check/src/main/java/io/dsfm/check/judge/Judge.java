@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public final class Judge {
 
     /** Twice the time after which a node considers an instance stalled. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
     private final Application application;
     private final Observations observed;
@@ -38,14 +38,19 @@ public final class Judge {
     private final List<Finding> findings = new ArrayList<>();
 
     public Judge(Application application, Observations observed, Logs.Log log, Consumer<String> progress) {
-        this(application, observed, log, progress, PATIENCE);
+        this(application, observed, log, progress, CALL_TIMEOUT);
     }
 
-    Judge(Application application, Observations observed, Logs.Log log, Consumer<String> progress, Duration patience) {
+    Judge(
+            Application application,
+            Observations observed,
+            Logs.Log log,
+            Consumer<String> progress,
+            Duration callTimeout) {
         this.application = application;
         this.observed = observed;
         this.progress = progress;
-        this.replays = new Replays(log, QueryWindow.of(observed.calls()), patience);
+        this.replays = new Replays(log, QueryWindow.of(observed.calls()), callTimeout);
         this.culprits = new Culprits(new CallText(application), observed.calls());
         this.planned = new PlanProbe(application.plan(), application.isService());
     }

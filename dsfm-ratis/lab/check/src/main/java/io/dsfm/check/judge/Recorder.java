@@ -42,7 +42,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replays the log once, and records a {@link Transcript}. Unlike a restore, it goes on if the outputs differ from the
+ * Replays the log once, and records a {@link Transcript}. Unlike a restore, it continues if the outputs differ from the
  * released results, since the differences are what a check looks for.
  *
  * <p>Threading: single use. The replay has a thread of its own, which is abandoned if the application hangs or exits.
@@ -86,21 +86,21 @@ final class Recorder implements EntryListener {
         this.probe = probe;
     }
 
-    /** Replays the log. A call that takes longer than {@code patience} counts as a hang. */
-    Transcript run(Duration patience) throws IOException, InterruptedException {
+    /** Replays the log. A call that takes longer than {@code callTimeout} counts as a hang. */
+    Transcript run(Duration callTimeout) throws IOException, InterruptedException {
         FutureTask<Optional<Transcript.Stop>> replay = new FutureTask<>(this::replay);
         Thread thread = new Thread(null, replay, "check-replay", STACK_BYTES);
         thread.setDaemon(true);
         thread.start();
         long lastProgress = progress.get();
-        long deadline = System.nanoTime() + patience.toNanos();
+        long deadline = System.nanoTime() + callTimeout.toNanos();
         while (true) {
             try {
                 return transcript(replay.get(POLL_MILLIS, TimeUnit.MILLISECONDS).orElse(null));
             } catch (TimeoutException e) {
                 if (progress.get() != lastProgress) {
                     lastProgress = progress.get();
-                    deadline = System.nanoTime() + patience.toNanos();
+                    deadline = System.nanoTime() + callTimeout.toNanos();
                     continue;
                 }
                 StackTraceElement[] stack = thread.getStackTrace();
@@ -110,7 +110,7 @@ final class Recorder implements EntryListener {
                 }
                 if (System.nanoTime() - deadline > 0) {
                     return transcript(
-                            stop(Transcript.Cause.HANG, "no return within " + patience.toSeconds() + " s" + where));
+                            stop(Transcript.Cause.HANG, "no return within " + callTimeout.toSeconds() + " s" + where));
                 }
             } catch (java.util.concurrent.ExecutionException e) {
                 if (e.getCause() instanceof RuntimeException unchecked) {

@@ -50,33 +50,47 @@ final class ReplayTrials {
             return Optional.of(culprits.earlyEnd(stop)); // a node would abort the query, but a replay cannot
         }
         Transcript again = replays.withQueries(application.builds(0), Probe.NONE);
-        Comparison repeats = compare("one replay gave", "another gave");
-        if (repeats.first(plain, queried).isPresent()
-                || repeats.first(queried, again).isPresent()) {
+        if (unrepeatable(plain, queried).isPresent()
+                || unrepeatable(queried, again).isPresent()) {
             return Optional.of(explainUnrepeatable(plain, queried, again));
         }
         Optional<Finding> found = variants(queried);
         if (found.isEmpty()) {
             found = snapshots(queried);
         }
-        return found.isEmpty() ? rollbacks(queried) : found;
+        if (found.isEmpty()) {
+            found = rollbacks(queried);
+        }
+        if (found.isEmpty()) {
+            return found;
+        }
+        // A clock that counts whole seconds may have stood still until that trial. It has then moved for this replay
+        // too.
+        Optional<Finding> clock =
+                unrepeatable(queried, replays.withQueries(application.reload().builds(0), Probe.NONE));
+        return clock.isPresent() ? clock : found;
+    }
+
+    private Optional<Finding> unrepeatable(Transcript first, Transcript repeated) {
+        return compare("one replay gave", "another gave")
+                .first(first, repeated)
+                .map(found -> found.as(Mistake.NONDETERMINISM, "two replays of the same log give different results"));
     }
 
     /** Separates the first three trials, which a correct application passes in two replays instead of four. */
     private Finding explainUnrepeatable(Transcript plain, Transcript queried, Transcript again)
             throws CommandException, IOException, InterruptedException {
-        String unrepeatable = "two replays of the same log give different results";
-        Comparison repeats = compare("one replay gave", "another gave");
-        Optional<Comparison.Difference> difference =
-                repeats.first(plain, replays.withoutQueries(application.reload().builds(0), Probe.NONE));
-        if (difference.isEmpty()) {
-            difference = repeats.first(
+        Optional<Finding> clock =
+                unrepeatable(plain, replays.withoutQueries(application.reload().builds(0), Probe.NONE));
+        if (clock.isEmpty()) {
+            clock = unrepeatable(
                     queried, replays.withQueries(application.reload().builds(0), Probe.NONE));
         }
-        if (difference.isPresent()) {
-            return difference.get().as(Mistake.NONDETERMINISM, unrepeatable);
+        if (clock.isPresent()) {
+            return clock.get();
         }
-        difference = compare("without queries", "with queries").first(plain, queried);
+        Optional<Comparison.Difference> difference =
+                compare("without queries", "with queries").first(plain, queried);
         if (difference.isPresent()) {
             return difference.get().as(Mistake.QUERY_WRITES, "a result depends on the queries before it");
         }

@@ -36,7 +36,7 @@ final class Clients implements AutoCloseable {
     /** About 200 calls per second: some are in flight at every fault, and the replays still take only seconds. */
     private static final double MEAN_GAP_NANOS = 5e6;
     /** A call waits this long for the client that its source chose, which is probably cut off after that. */
-    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long CLIENT_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long POLL_MILLIS = 100;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
@@ -147,7 +147,7 @@ final class Clients implements AutoCloseable {
         if (mayWrite.test(preferred) && preferred.hasRoom()) {
             return Optional.of(preferred);
         }
-        if (mayWrite.test(preferred) && clock.getAsLong() - preferred.progressNanos() < PATIENCE_NANOS) {
+        if (mayWrite.test(preferred) && clock.getAsLong() - preferred.progressNanos() < CLIENT_TIMEOUT_NANOS) {
             return Optional.empty();
         }
         return anyWithRoom(mayWrite);

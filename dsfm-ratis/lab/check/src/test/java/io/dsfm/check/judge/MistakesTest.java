@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The replays find each kind of mistake in an application, tell it from the others, and name its first call. */
 final class MistakesTest {
+
+    @AfterEach
+    void resetTheSlowClock() {
+        System.clearProperty(Sums.SlowClock.TIME);
+    }
 
     @Test
     void passesACorrectApplication() throws Exception {
@@ -31,6 +37,7 @@ final class MistakesTest {
     @CsvSource({
         "clock, NONDETERMINISM, add 7, Sums$Clock.bonus uses java.lang.System.nanoTime",
         "clock-in-query, NONDETERMINISM, query, Sums$ClockInQuery.query uses java.lang.System.nanoTime",
+        "slow-clock, NONDETERMINISM, add 7, another gave",
         "static, STATIC_FIELD, add 7, the second gave",
         "omits, SNAPSHOT, add 7, has another digest once it is restored",
         // Only a reply after the next restore, at sequence 7, can show it.

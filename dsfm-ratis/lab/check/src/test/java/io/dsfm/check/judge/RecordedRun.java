@@ -129,14 +129,14 @@ final class RecordedRun {
         return judge(application, "", Duration.ofMinutes(1));
     }
 
-    Verdict judge(String application, String checkClass, Duration patience) throws Exception {
+    Verdict judge(String application, String checkClass, Duration callTimeout) throws Exception {
         Path classes = Path.of(
                 Sums.class.getProtectionDomain().getCodeSource().getLocation().toURI());
         ClassLoader own = Thread.currentThread().getContextClassLoader();
         try {
             Application loaded = Application.load(
                     new Project(List.of(classes), List.of()), application, List.of(), checkClass, null);
-            if (checkClass.isEmpty()) { // SmallSum is found by itself
+            if (checkClass.isEmpty()) { // SmallSum is found automatically
                 CheckPlan plain = StateMachineTestKit.of(
                                 Variants.unwrap(loaded.current().first()))
                         .plan();
@@ -144,7 +144,7 @@ final class RecordedRun {
             }
             Observations observed =
                     new Observations(List.of("one", "two"), calls, List.of(), problems, instances, List.of());
-            return new Judge(loaded, observed, Log::new, line -> {}, patience).decide();
+            return new Judge(loaded, observed, Log::new, line -> {}, callTimeout).decide();
         } finally {
             Thread.currentThread().setContextClassLoader(own);
         }

@@ -51,6 +51,7 @@ public final class Sums implements io.dsfm.statemachine.VariantSource {
                 new Provider("timer-throws", "a", TimerThrows.class),
                 new Provider("keeps-old-state", "a", KeepsOldState.class),
                 new Provider("short-read", "a", ShortRead.class),
+                new Provider("slow-clock", "a", SlowClock.class),
                 new Provider("hangs", "a", Hangs.class));
     }
 
@@ -195,6 +196,23 @@ public final class Sums implements io.dsfm.statemachine.VariantSource {
         @Override
         public byte[] query(ByteBuffer query) {
             return bytes(System.nanoTime());
+        }
+    }
+
+    /** Reads a clock that all class loaders share, and that ticks only when the trials have reached the snapshots. */
+    static final class SlowClock extends Sum {
+
+        static final String TIME = "sums.time";
+
+        @Override
+        long bonus(long added) {
+            return added == TRIGGER ? Long.getLong(TIME, 0) : 0;
+        }
+
+        @Override
+        public void writeSnapshot(OutputStream out) throws IOException {
+            System.setProperty(TIME, "1");
+            super.writeSnapshot(out);
         }
     }
 
