@@ -97,7 +97,7 @@ public final class Judge {
             Optional<Finding> mistake = new ReplayTrials(application, replays, culprits, progress).firstMistake(plain);
             mistake.ifPresent(findings::add);
             if (mistake.filter(found -> found.mistake() == Mistake.HANG).isEmpty()) {
-                checkPlan();
+                checkPlan(plain);
             }
         }
         if (stop != null) {
@@ -105,7 +105,7 @@ public final class Judge {
         }
     }
 
-    private void checkPlan() throws CommandException, IOException, InterruptedException {
+    private void checkPlan(Transcript plain) throws CommandException, IOException, InterruptedException {
         if (!application.plan().invariants().isEmpty()) {
             progress.accept("replaying with the invariants");
         }
@@ -114,7 +114,8 @@ public final class Judge {
         planned.requireRunnable();
         if (stop != null && stop.cause() == Transcript.Cause.PROBE) {
             findings.add(Finding.of(Mistake.INVARIANT, stop.description(), culprits.of(stop)));
-        } else if (stop != null && stop.cause() == Transcript.Cause.HANG) {
+        } else if (stop != null && plain.stop() == null) {
+            // The kit may use a variant that no node runs. The rest of the log must not count as checked.
             findings.add(culprits.earlyEnd(stop));
         }
     }

@@ -139,6 +139,14 @@ final class MistakesTest {
     }
 
     @Test
+    void doesNotPassIfTheInvariantsSawOnlyAPartOfTheLog() throws Exception {
+        RecordedRun run = RecordedRun.usual();
+        run.planned = new Sums.Provider("correct", "only-in-the-kit", Sums.Throws.class);
+
+        assertThat(run.judge("correct").findings()).map(Finding::mistake).containsExactly(Mistake.EXCEPTION);
+    }
+
+    @Test
     void showsTheApplicationsTextAsText(@TempDir Path directory) throws Exception {
         CheckReport report = new CheckReport(RecordedRun.usual().judge("differs"), 5, "dsfm check --seed 5");
 

@@ -16,6 +16,7 @@ import io.dsfm.ratis.core.Response;
 import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.stored.history.StoredLog;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.internal.CallSource;
 import io.dsfm.statemachine.internal.CheckPlan;
 import io.dsfm.statemachine.testkit.StateMachineTestKit;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A log and what its clients saw, written by hand. Time advances by 10 for each call, which lasts for 5. */
 final class RecordedRun {
@@ -34,6 +36,10 @@ final class RecordedRun {
     final List<Call> calls = new ArrayList<>();
     final List<Observations.InstanceState> instances = new ArrayList<>();
     final List<Observations.Problem> problems = new ArrayList<>();
+    /** Replaces the variant that the invariants would read, unless it is null. */
+    @Nullable
+    StateMachineProvider planned;
+
     private final List<InputBatch> entries = new ArrayList<>();
     /** A correct replica, which stands for the group. */
     private final Replica group = new Replica(new Sums.Sum(), 1 << 10);
@@ -137,8 +143,8 @@ final class RecordedRun {
             Application loaded = Application.load(
                     new Project(List.of(classes), List.of()), application, List.of(), checkClass, null);
             if (checkClass.isEmpty()) { // SmallSum is found automatically
-                CheckPlan plain = StateMachineTestKit.of(
-                                Variants.unwrap(loaded.current().first()))
+                CheckPlan plain = StateMachineTestKit.of(Objects.requireNonNullElse(
+                                planned, Variants.unwrap(loaded.current().first())))
                         .plan();
                 loaded = new Application(loaded.current(), null, plain, "");
             }
