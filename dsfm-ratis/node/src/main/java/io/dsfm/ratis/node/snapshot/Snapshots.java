@@ -252,15 +252,15 @@ public final class Snapshots {
     public CommandProgress progress() {
         SnapshotJob running = job;
         return running != null
-                ? running.progress()
-                : SnapshotJob.working(isRestoring() ? "loading the previous snapshot" : waitingFor);
+                ? running.steps().progress()
+                : JobSteps.working(isRestoring() ? "loading the previous snapshot" : waitingFor);
     }
 
     private void start(WriteControl control, long neededIndex, boolean isPausing, Drafting drafting) {
         if (job != null || isClosed) {
             return;
         }
-        SnapshotJob started = new SnapshotJob(execution, store, control, neededIndex, isPausing);
+        SnapshotJob started = new SnapshotJob(execution, store, new JobSteps(execution, control, neededIndex), isPausing);
         Daemons.start("snapshot", () -> run(started, drafting));
         job = started;
         resetInterval();
@@ -278,7 +278,7 @@ public final class Snapshots {
             end(false, need -> indexOf(need) <= taken.stored().index())
                     .forEach(need -> need.taken().complete(taken));
         } catch (IOException | RuntimeException | Error e) { // a frozen view runs application code on this thread
-            if (e instanceof SnapshotJob.ObsoleteException || running.isCancelled()) {
+            if (e instanceof JobSteps.ObsoleteException || running.isCancelled()) {
                 LOG.debug("snapshot abandoned, will retry: {}", e.getMessage());
                 end(false, need -> false);
             } else {
@@ -288,7 +288,7 @@ public final class Snapshots {
     }
 
     private void onFailed(Throwable failure) {
-        if (!(failure instanceof SnapshotJob.NothingToTakeException)) {
+        if (!(failure instanceof JobSteps.NothingToTakeException)) {
             problems.onFailed(OWN, failure.toString());
             warning.log(
                     LOG, Level.WARN, "not taken", "snapshot failed, keeping the log until the next one: " + failure);
@@ -315,7 +315,7 @@ public final class Snapshots {
             var sealed = running.seal(draft);
             synchronized (directoryLock) {
                 if (isClosed) {
-                    throw new SnapshotJob.ObsoleteException("the node is shutting down");
+                    throw new JobSteps.ObsoleteException("the node is shutting down");
                 }
                 SnapshotName stored = store.publish(draft.file(), sealed);
                 version.update();
@@ -331,7 +331,7 @@ public final class Snapshots {
                 taken.sizeBytes(),
                 draft.source());
         lastSizeBytes = taken.sizeBytes();
-        running.awaitRollbacks();
+        running.steps().awaitRollbacks();
         compact();
         return taken;
     }

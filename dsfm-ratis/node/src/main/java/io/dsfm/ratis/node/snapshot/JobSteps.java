@@ -1,0 +1,264 @@
+package io.dsfm.ratis.node.snapshot;
+
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.stored.snapshot.WriteControl;
+import io.dsfm.ratis.support.thread.Daemons;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The steps that every snapshot job takes: it reaches an instance's state, and waits until that state is committed.
+ *
+ * <p>Instances execute speculatively, but a snapshot must contain only committed entries. It may therefore be published
+ * only when its last entry is committed and all trusted instances agree up to that entry.
+ *
+ * <p>Threading: a dedicated thread runs the job and blocks in it. Any thread may cancel it or ask for its progress.
+ */
+final class JobSteps {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JobSteps.class);
+
+    /** Copying this many bytes of sessions and timers takes a few milliseconds, which results can wait. */
+    static final int COPY_BYTES_MAX = 2 << 20;
+
+    /** Bounds the wait for the result stream, which may have dropped a result. */
+    private static final long STREAM_NANOS = 200_000_000L;
+
+    private static final long CHECK_MILLIS = 5;
+
+    private final Execution execution;
+    private final WriteControl control;
+    private final long neededIndex;
+    private volatile Supplier<CommandProgress> progress = () -> working("starting a snapshot");
+
+    /** The attempt has been overtaken by events. Nothing is wrong with this node, and another attempt can succeed. */
+    static final class ObsoleteException extends IOException {
+
+        private static final long serialVersionUID = 1;
+
+        ObsoleteException(String message) {
+            super(message);
+        }
+    }
+
+    /** No snapshot is possible right now. Not counted as a failure. */
+    static final class NothingToTakeException extends IOException {
+
+        private static final long serialVersionUID = 1;
+
+        NothingToTakeException(String message) {
+            super(message);
+        }
+    }
+
+    /** The point at which an instance's state was captured. */
+    record Origin(EntryId entry, int version, long sequence, long position, BooleanSupplier isValid) {}
+
+    /** The snapshot must include {@code neededIndex}, unless the log ends before it. */
+    JobSteps(Execution execution, WriteControl control, long neededIndex) {
+        this.execution = execution;
+        this.control = control;
+        this.neededIndex = neededIndex;
+    }
+
+    WriteControl control() {
+        return control;
+    }
+
+    CommandProgress progress() {
+        return progress.get();
+    }
+
+    void report(Supplier<String> activity) {
+        progress = () -> working(activity.get());
+    }
+
+    boolean isCancelled() {
+        return control.isCancelled();
+    }
+
+    Origin origin(Instance instance, Replica replica) throws IOException {
+        if (replica.lastIndex() == 0) {
+            throw new ObsoleteException("the instance is in the initial state");
+        }
+        // If the instance has a rollback pending, this value keeps the snapshot from being published.
+        long truncations = execution.feed().truncationsUndoneBy(instance.ordinal());
+        long rebuilds = instance.rebuilds();
+        return new Origin(
+                new EntryId(replica.lastTerm(), replica.lastIndex()),
+                replica.version(),
+                replica.sequence(),
+                replica.position(),
+                () -> execution.feed().truncations() == truncations
+                        && instance.isTrusted()
+                        && instance.rebuilds() == rebuilds);
+    }
+
+    /**
+     * Releases a view. The instance runs its tasks in order, so this precedes the next freeze.
+     *
+     * @param owner the thread that froze the view
+     */
+    void release(Instance instance, Thread owner, Runnable release) throws IOException {
+        CompletableFuture<Boolean> released = instance.execute(replica -> {
+            releaseAfter(owner, release);
+            return true;
+        });
+        await(released, () -> instance.isEnded() || !instance.isTrusted());
+    }
+
+    /** If the instance has abandoned the thread that froze the view, that thread may still be in the machine. */
+    private static void releaseAfter(Thread owner, Runnable release) {
+        if (owner.equals(Thread.currentThread())) {
+            release.run();
+            return;
+        }
+        Daemons.start("release-view", () -> {
+            try {
+                owner.join();
+                release.run();
+            } catch (InterruptedException | RuntimeException e) {
+                LOG.warn("cannot release the view of an abandoned instance: {}", e.toString());
+            }
+        });
+    }
+
+    /** Waits until a state with this last entry, input and outcome may be published. */
+    void awaitCommitted(long index, long sequence, long position, BooleanSupplier isValid) throws IOException {
+        progress = () -> waiting(
+                "waiting until the snapshot's last entry is committed and executed",
+                Math.max(0, index - execution.feed().committed().index()) + Math.max(0, index - leastExecuted()));
+        while (true) {
+            boolean isCommitted = execution.feed().committed().index() >= index
+                    && leastExecuted() >= index
+                    && execution.release().comparedPosition() >= position;
+            // Checked second: the entry that was committed may have replaced the snapshot's.
+            if (!isValid.getAsBoolean() || !execution.feed().isOpen()) {
+                throw new ObsoleteException("its entries were truncated, or its instance was quarantined or restored");
+            }
+            if (isCommitted) {
+                break;
+            }
+            sleep();
+        }
+        // Restarting from a snapshot that is newer than the stored results would leave a gap in the stream.
+        long sinceNanos = System.nanoTime();
+        while (!execution.stream().isStored(sequence) && System.nanoTime() - sinceNanos < STREAM_NANOS) {
+            sleep();
+        }
+    }
+
+    private long leastExecuted() {
+        return execution.instances().stream()
+                .filter(Instance::isTrusted)
+                .mapToLong(instance -> instance.progress().index())
+                .min()
+                .orElse(0);
+    }
+
+    /** Waits until each trusted instance is between two entries, and so is not restoring an older snapshot. */
+    void awaitRollbacks() {
+        for (Instance instance : execution.instances()) {
+            try {
+                call(instance, replica -> true);
+            } catch (IOException e) {
+                // It is not trusted. A rebuild that loses its snapshot starts again with the newer one.
+            }
+        }
+    }
+
+    void requireState() throws NothingToTakeException {
+        if (!execution.isFit()) {
+            throw new NothingToTakeException("this node has no healthy instance");
+        }
+        if (execution.feed().lastIndex() == 0) {
+            throw new NothingToTakeException("no entry has been executed yet");
+        }
+    }
+
+    /** Waits until the chosen instance has executed the needed entries, and returns it. */
+    Instance awaitExecuted(Supplier<Instance> choice) throws IOException {
+        while (true) {
+            requireState();
+            Instance instance = choice.get();
+            long behind = Math.min(neededIndex, execution.feed().lastIndex())
+                    - instance.progress().index();
+            if (!instance.isTrusted()) {
+                throw new ObsoleteException("the instance was quarantined");
+            }
+            if (behind <= 0) {
+                return instance;
+            }
+            progress = () -> waiting("catching up before the snapshot: " + behind + " entries behind", behind);
+            sleep();
+        }
+    }
+
+    /** Runs a task on an instance. Withdraws the task if the instance, which may be hung, is quarantined first. */
+    <T> T call(Instance instance, Instance.Task<T> task) throws IOException {
+        AtomicBoolean isClaimed = new AtomicBoolean();
+        CompletableFuture<T> result = instance.execute(replica -> {
+            if (isClaimed.getAndSet(true)) {
+                throw new ObsoleteException("withdrawn");
+            }
+            return task.run(replica);
+        });
+        return await(
+                result,
+                () -> instance.isEnded() || (!instance.isTrusted() || isCancelled()) && !isClaimed.getAndSet(true));
+    }
+
+    static <T> T await(CompletableFuture<T> result, BooleanSupplier isPointless) throws IOException {
+        while (true) {
+            try {
+                return result.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                if (isPointless.getAsBoolean()) {
+                    throw new ObsoleteException("the instance was quarantined or stopped");
+                }
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof IOException cause
+                        ? cause
+                        : new IOException(String.valueOf(e.getCause()), e.getCause());
+            } catch (InterruptedException e) {
+                throw interrupted();
+            }
+        }
+    }
+
+    private void sleep() throws IOException {
+        if (isCancelled()) {
+            throw new ObsoleteException("the snapshot was cancelled");
+        }
+        try {
+            Thread.sleep(CHECK_MILLIS);
+        } catch (InterruptedException e) {
+            throw interrupted();
+        }
+    }
+
+    private static IOException interrupted() {
+        Thread.currentThread().interrupt();
+        return new IOException("interrupted while taking a snapshot");
+    }
+
+    static CommandProgress working(String activity) {
+        return CommandProgress.newBuilder().setActivity(activity).build();
+    }
+
+    private static CommandProgress waiting(String activity, long remaining) {
+        return working(activity).toBuilder().setRemaining(remaining).build();
+    }
+}
