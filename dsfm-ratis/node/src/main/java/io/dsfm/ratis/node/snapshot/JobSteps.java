@@ -158,6 +158,7 @@ final class JobSteps {
         while (!execution.stream().isStored(sequence) && System.nanoTime() - sinceNanos < STREAM_NANOS) {
             sleep();
         }
+        execution.stream().force();
     }
 
     private long leastExecuted() {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.stored.results;
 
+import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.stored.results.ResultsEnd.Rest;
 import io.dsfm.ratis.stream.ResultCodec;
 import java.io.IOException;
@@ -25,6 +26,19 @@ public record StoredResults(long oldestSequence, long newestSequence, List<Path>
             byte[] header = in.readNBytes(ResultCodec.HEADER_BYTES);
             return header.length < ResultCodec.HEADER_BYTES ? Long.MAX_VALUE : ResultCodec.timestampNanos(header);
         }
+    }
+
+    /** Fsyncs the results that have been written to a directory. Any thread may call this. */
+    public static void force(Path directory) throws IOException {
+        List<Path> files = DiskLog.files(directory);
+        if (files.isEmpty()) {
+            return;
+        }
+        // The fsync of a finished file runs in the background, and may still be pending for the last one.
+        for (Path file : files.subList(Math.max(0, files.size() - 2), files.size())) {
+            DurableFile.force(file);
+        }
+        DurableFile.force(directory);
     }
 
     /**

@@ -239,6 +239,15 @@ public final class StreamAgent implements Runnable {
         return false;
     }
 
+    /** Makes the {@linkplain #isStored stored} results survive a power failure, for the same reason. Blocks. */
+    public void force() {
+        try {
+            StoredResults.force(directory);
+        } catch (IOException e) {
+            LOG.debug("cannot fsync the results: {}", e.toString()); // the store reports a failing disk
+        }
+    }
+
     /** Returns the number of gaps so far. Each one discarded the results before it. */
     public int gaps() {
         return gaps.get();
