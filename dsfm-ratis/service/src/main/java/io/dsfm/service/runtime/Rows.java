@@ -1,6 +1,7 @@
 package io.dsfm.service.runtime;
 
 import io.dsfm.service.guard.Attempt;
+import io.dsfm.service.store.Checkpoint;
 import io.dsfm.service.store.Store;
 import io.dsfm.service.store.View;
 import java.io.IOError;
@@ -178,6 +179,13 @@ final class Rows implements AutoCloseable {
     View freeze() {
         requireUsable();
         return ownStore().freeze();
+    }
+
+    /** As {@link Store#checkpoint}. */
+    @Nullable
+    Checkpoint checkpoint() {
+        requireUsable();
+        return ownStore().checkpoint();
     }
 
     /** Passes the store to the caller, who must close it. These rows stay as they are. */

@@ -9,6 +9,8 @@ import io.dsfm.service.runtime.SnapshotFormat.Summary;
 import io.dsfm.service.schema.Catalog;
 import io.dsfm.service.schema.Changes;
 import io.dsfm.service.schema.Schema.TableType;
+import io.dsfm.service.store.Checkpoint;
+import io.dsfm.service.store.Engine;
 import io.dsfm.service.store.Store;
 import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An instance of a service. A restore or takeover builds new rows and a new service object, and switches to them only if
@@ -36,7 +39,8 @@ import java.util.function.Supplier;
 public final class ServiceMachine implements StateMachine, Revertible, Freezable, Transferable, AutoCloseable {
 
     private final Definition definition;
-    private final String engine;
+    private final Engine engine;
+    private final Map<String, String> settings;
     private final Supplier<Store> stores;
     private final OpenViews views = new OpenViews();
     private final CallGuard guard;
@@ -47,10 +51,11 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
 
     private byte[] evolvedCatalog;
 
-    ServiceMachine(Definition definition, String engine, Supplier<Store> stores) {
+    ServiceMachine(Definition definition, Engine engine, Map<String, String> settings) {
         this.definition = definition;
         this.engine = engine;
-        this.stores = stores;
+        this.settings = settings;
+        this.stores = () -> engine.create(settings);
         this.guard = new CallGuard(definition.service().memoryBytes());
         this.catalog = definition.firstCatalog();
         this.checkedCatalog = catalog;
@@ -136,7 +141,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
 
     @Override
     public <T> Optional<T> internalCapability(Class<T> type) {
-        return MachineTables.find(this, type);
+        return MachineTables.find(this, type).or(() -> MachineFiles.find(this, type));
     }
 
     @Override
@@ -207,7 +212,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         Rows rows = rows();
         Map<String, Long> sizesBytes = rows.rowCounts();
         sizesBytes.replaceAll((name, count) -> rows.table(name).sizeBytes);
-        return new SharedState(engine, summary(), () -> StoreBridge.export(rows.giveAway()), sizesBytes);
+        return new SharedState(engine.name(), summary(), () -> StoreBridge.export(rows.giveAway()), sizesBytes);
     }
 
     @Override
@@ -218,7 +223,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         }
         evolve(version, shared.summary().catalog());
         requireTimerHandlers(shared.summary().rowCounts());
-        if (!shared.engine().equals(engine)) {
+        if (!shared.engine().equals(engine.name())) {
             return Takeover.UNSUPPORTED;
         }
         return isOwn(version) || definition.handlers().migration() == null ? Takeover.INSTANT : Takeover.MIGRATION;
@@ -228,15 +233,34 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     public void takeOver(int version, Object state) throws IOException {
         SharedState shared = SharedState.from(state);
         if (shared == null || plan(version, state) == Takeover.UNSUPPORTED) {
-            throw new IOException("the state is not that of a service on the same storage engine: engine=" + engine);
+            throw new IOException(
+                    "the state is not that of a service on the same storage engine: engine=" + engine.name());
         }
-        Summary summary = shared.summary();
+        byte[] next = evolve(version, shared.summary().catalog());
+        continueOn(StoreBridge.importStore(shared.store().get()), shared.summary(), shared.sizesBytes(), version, next);
+    }
+
+    /** As {@link Store#checkpoint}. */
+    @Nullable
+    Checkpoint checkpoint() {
+        return rows().checkpoint();
+    }
+
+    /** Continues from a checkpoint that this version of the service has taken. */
+    void reopen(Summary summary, Map<String, Long> sizesBytes, InputStream description) throws IOException {
+        int version = definition.service().version();
         byte[] next = evolve(version, summary.catalog());
-        Rows rows =
-                new Rows(stores, StoreBridge.importStore(shared.store().get()), summary.rowCounts(), summary.digest());
-        shared.sizesBytes().forEach((name, sizeBytes) -> rows.table(name).sizeBytes = sizeBytes);
+        requireTimerHandlers(summary.rowCounts());
+        continueOn(engine.reopen(settings, description), summary, sizesBytes, version, next);
+    }
+
+    private void continueOn(
+            Store store, Summary summary, Map<String, Long> sizesBytes, int fromVersion, byte[] nextCatalog)
+            throws IOException {
+        Rows rows = new Rows(stores, store, summary.rowCounts(), summary.digest());
+        sizesBytes.forEach((name, sizeBytes) -> rows.table(name).sizeBytes = sizeBytes);
         try {
-            switchTo(rows, version, next);
+            switchTo(rows, fromVersion, nextCatalog);
         } finally {
             closeUnlessCurrent(rows);
         }

@@ -135,8 +135,7 @@ public final class ServiceProvider implements StateMachineProvider {
 
     @Override
     public ServiceMachine create(Map<String, String> settings) {
-        Map<String, String> copy = Map.copyOf(settings);
-        return new ServiceMachine(definition, engine.name(), () -> engine.create(copy));
+        return new ServiceMachine(definition, engine, Map.copyOf(settings));
     }
 
     @Override

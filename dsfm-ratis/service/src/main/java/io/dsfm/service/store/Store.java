@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Named tables that map keys to values, in unsigned lexicographic key order. A table that was never written is empty. A
- * store is not durable: a node rebuilds it from a snapshot and the log.
+ * store is not durable: a node rebuilds it from a snapshot or a {@link Checkpoint}, and the log.
  *
  * <p>Only JDK types cross this interface, because another version's class loader may take a store over. Neither side modifies
  * an array after passing or receiving it.
@@ -23,4 +23,9 @@ public interface Store extends View {
      * stays valid until it is closed, even after the store is.
      */
     View freeze();
+
+    /** Begins a checkpoint of the current rows, as quickly as {@link #freeze}. Returns null if the store has no files. */
+    default @Nullable Checkpoint checkpoint() {
+        return null;
+    }
 }

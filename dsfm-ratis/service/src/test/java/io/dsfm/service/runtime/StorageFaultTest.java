@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dsfm.service.Code;
 import io.dsfm.service.Keys;
 import io.dsfm.service.Rejection;
+import io.dsfm.service.store.Engine;
 import io.dsfm.service.store.HeapStore;
 import io.dsfm.service.store.Store;
 import io.dsfm.service.store.View;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -107,11 +109,20 @@ class StorageFaultTest {
     }
 
     private Driver create() {
-        return new Driver(new ServiceMachine(Definition.of(Probe.class), "watched", () -> {
-            WatchedStore store = new WatchedStore();
-            stores.add(store);
-            return store;
-        }));
+        Engine engine = new Engine() {
+            @Override
+            public String name() {
+                return "watched";
+            }
+
+            @Override
+            public Store create(Map<String, String> settings) {
+                WatchedStore store = new WatchedStore();
+                stores.add(store);
+                return store;
+            }
+        };
+        return new Driver(new ServiceMachine(Definition.of(Probe.class), engine, Map.of()));
     }
 
     private static final class WatchedStore implements Store {

@@ -8,13 +8,19 @@ import io.dsfm.service.runtime.probe.Note;
 import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.Transferable;
 import io.dsfm.statemachine.Transferable.Takeover;
+import io.dsfm.statemachine.internal.KeptFiles;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades by takeover and by snapshot, between versions in different class loaders. */
 public abstract class UpgradeContract {
@@ -63,6 +69,36 @@ public abstract class UpgradeContract {
 
         assertThat(read(again)).isEqualTo("1=[uno, red] 2=[two]");
         assertThat(Driver.write(again.freeze())).isEqualTo(again.snapshot());
+    }
+
+    @Test
+    void theNewVersionRestartsFromTheFilesOfTheStoreThatItTookOver(@TempDir Path owner) throws Exception {
+        Driver second = takeOver(NEW, Versions.WithColor.class, 1, first, Takeover.INSTANT);
+        run(second, "1 color red");
+        byte[] expected = second.snapshot();
+        Optional<KeptFiles.View> view = files(second).freeze();
+        assertThat(view.isPresent()).isEqualTo(!engine().equals("heap"));
+        if (view.isEmpty()) {
+            return;
+        }
+        run(second, "3 name later");
+        ByteArrayOutputStream description = new ByteArrayOutputStream();
+        view.get().write(owner, description);
+        view.get().release();
+
+        Driver restarted = create(NEW, Versions.WithColor.class);
+        files(restarted).restore(new ByteArrayInputStream(description.toByteArray()));
+
+        assertThat(restarted.snapshot()).isEqualTo(expected);
+        try (Driver onHeap = Driver.of(Versions.WithColor.class, "heap")) {
+            assertThatIOException()
+                    .isThrownBy(() -> files(onHeap).restore(new ByteArrayInputStream(description.toByteArray())))
+                    .withMessageContaining("another engine");
+        }
+    }
+
+    private static KeptFiles files(Driver driver) {
+        return driver.machine.internalCapability(KeptFiles.class).orElseThrow();
     }
 
     @Test

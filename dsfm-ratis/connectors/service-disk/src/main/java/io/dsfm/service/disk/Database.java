@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A RocksDB database that is never reopened, and so has no write-ahead log. The store and each of its views hold a
+ * A RocksDB database. Only its checkpoints are ever reopened, so it has no write-ahead log. The store and each of its views hold a
  * reference; the last to release it deletes the files.
  *
  * <p>Threading: thread-safe while the caller holds a reference.
@@ -55,8 +55,12 @@ final class Database {
     final RocksDB rocks;
     private final CompactionMonitor monitor;
 
-    private Database(ScratchDirectory directory, DiskSettings settings) throws RocksDBException {
+    /** The wall-clock time before which deleted rows are in none of the files. */
+    private volatile long erasedMillis;
+
+    private Database(ScratchDirectory directory, DiskSettings settings, long erasedMillis) throws RocksDBException {
         this.directory = directory;
+        this.erasedMillis = erasedMillis;
         try {
             writeOptions = own(new WriteOptions()).setDisableWAL(true);
             rocks = own(RocksDB.open(
@@ -75,15 +79,23 @@ final class Database {
         }
     }
 
-    /** Rewrites all files, to erase deleted rows even while nothing is written. */
+    /**
+     * Rewrites all files, to erase deleted rows even while nothing is written. The first pause continues that of the
+     * checkpoint, or frequent restarts would postpone the erasure for ever.
+     */
     private synchronized void compactEvery(long pauseMillis) {
-        while (references.get() > 0) {
+        long elapsedMillis = Math.max(0, System.currentTimeMillis() - erasedMillis);
+        for (long waitMillis = Math.max(1, pauseMillis - elapsedMillis);
+                references.get() > 0;
+                waitMillis = pauseMillis) {
             try (CompactRangeOptions all = new CompactRangeOptions()) {
                 all.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
-                wait(pauseMillis);
+                wait(waitMillis);
                 if (references.get() > 0) {
+                    long startMillis = System.currentTimeMillis();
                     rocks.put(writeOptions, new byte[0], new byte[0]); // in no table; its flush renews the manifest
                     rocks.compactRange(null, null, null, all);
+                    erasedMillis = startMillis;
                 }
             } catch (RocksDBException | InterruptedException e) {
                 LOG.debug("compaction aborted", e); // the monitor reports failures
@@ -91,11 +103,15 @@ final class Database {
         }
     }
 
-    /** Opens an empty database, with one reference. The database owns the directory unless this throws. */
-    static Database open(ScratchDirectory directory, DiskSettings settings) throws IOException {
+    /**
+     * Opens the database in a directory, or an empty one, with one reference. It owns the directory unless this throws.
+     *
+     * @param erasedMillis the {@link #erasedMillis()} of the files that are there, otherwise the current time
+     */
+    static Database open(ScratchDirectory directory, DiskSettings settings, long erasedMillis) throws IOException {
         warnIfInMemory(directory.path());
         try {
-            return new Database(directory, settings);
+            return new Database(directory, settings, erasedMillis);
         } catch (RocksDBException e) {
             throw failure(directory, e.getMessage(), e);
         }
@@ -149,6 +165,14 @@ final class Database {
         } catch (IOException e) {
             LOG.debug("unknown file system type: directory={}", path, e);
         }
+    }
+
+    Path path() {
+        return directory.path();
+    }
+
+    long erasedMillis() {
+        return erasedMillis;
     }
 
     /** Throws if a flush or compaction has failed. Reads still work then. */

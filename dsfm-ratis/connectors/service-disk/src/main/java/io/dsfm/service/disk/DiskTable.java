@@ -26,6 +26,10 @@ final class DiskTable {
         this.number = number;
     }
 
+    int number() {
+        return number;
+    }
+
     /** The same table, for a view. */
     DiskTable copy() {
         return new DiskTable(number);
@@ -108,6 +112,11 @@ final class DiskTable {
         if (isDescending || !page.isFull()) {
             empty.add(EmptyRanges.successor(stored(number, isDescending ? first : last)), upper);
         }
+    }
+
+    /** Returns a row's key in RocksDB. */
+    byte[] stored(byte[] key) {
+        return stored(number, key);
     }
 
     private static byte[] stored(int table, byte[] key) {

@@ -67,6 +67,14 @@ final class Handle {
         });
     }
 
+    /** Returns another handle for the current rows, whose calls do not wait for this one's. */
+    Handle share() {
+        return call((open, unused) -> {
+            open.retain();
+            return new Handle(open, null);
+        });
+    }
+
     synchronized void close() {
         isClosed = true;
         cleanable.clean();

@@ -9,6 +9,7 @@ import io.dsfm.service.store.View;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
@@ -41,7 +42,7 @@ final class FullDiskTest {
     @Test
     void aCompactionWithoutRoomFailsTheWritesThatFollowButNoReads() throws Exception {
         Database database = open("130m");
-        try (Store store = new DiskStore(database)) {
+        try (Store store = new DiskStore(database, Map.of())) {
             store.put("t", KEY, KEY);
             try (View view = store.freeze()) {
                 while (database.rocks.getLongProperty("rocksdb.background-errors") == 0) {
@@ -61,7 +62,7 @@ final class FullDiskTest {
 
     @Test
     void aFlushWithoutRoomFailsTheWriteThatWaitsForIt() throws Exception {
-        try (Store store = new DiskStore(open("24m"))) {
+        try (Store store = new DiskStore(open("24m"), Map.of())) {
             // Each row exceeds a write buffer, and is written faster than it is flushed.
             byte[] row = bytes(16 << 20);
             assertFillsUp(() -> store.put("t", bytes(8), row));
@@ -94,7 +95,7 @@ final class FullDiskTest {
         NativeLibrary.load(DiskSettings.temporaryDirectory());
         isMounted = run("mount", "-t", "tmpfs", "-o", "size=" + size, "tmpfs", disk.toString());
         assumeTrue(isMounted, "no file system can be mounted here");
-        return Database.open(ScratchDirectory.create(disk), new DiskSettings(disk, 4 << 20, 0));
+        return Database.open(ScratchDirectory.create(disk), new DiskSettings(disk, 4 << 20, 0), 0);
     }
 
     private byte[] bytes(int length) {
