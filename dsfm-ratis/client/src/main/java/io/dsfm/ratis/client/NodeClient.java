@@ -195,10 +195,17 @@ public final class NodeClient implements AutoCloseable {
                 .thenApply(NodeFrame::getInputs);
     }
 
-    /** Makes the node take a snapshot. */
+    /** Makes the node take a portable snapshot, and compact its log. */
     public CompletableFuture<SnapshotTaken> snapshot() {
+        return snapshot(false);
+    }
+
+    /** Makes the node take a snapshot. If {@code mayBeLocal}, a node that takes local snapshots takes only one of those. */
+    public CompletableFuture<SnapshotTaken> snapshot(boolean mayBeLocal) {
         return ask(id -> ClientFrame.newBuilder()
-                        .setSnapshot(SnapshotRequest.newBuilder().setCorrelationId(id)))
+                        .setSnapshot(SnapshotRequest.newBuilder()
+                                .setCorrelationId(id)
+                                .setMayBeLocal(mayBeLocal)))
                 .thenApply(NodeFrame::getSnapshotTaken);
     }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Searches the files of three node processes, each with both engines, for a deleted address. */
+/** Searches the files of three node processes for a deleted address. One has both engines; the others take local snapshots. */
 @Timeout(600)
 final class ErasureIT {
 
@@ -36,11 +36,19 @@ final class ErasureIT {
         try (LedgerProject project = new LedgerProject(directory, Installation.home(), "ledger", jar(directory))) {
             start(project);
             try (GroupClient client = connect(project, 1)) {
+                call(client, "Fill");
                 List<Path> seen = new ArrayList<>();
                 project.await("every kind of file has had the address", () -> {
                     call(client, "Save");
                     seen.addAll(holders());
-                    return Stream.of("/log_", "/sm/snapshot.", ".results", ".sst", "MANIFEST")
+                    return Stream.of(
+                                    "/log_",
+                                    "/sm/snapshot.",
+                                    ".results",
+                                    ".sst",
+                                    "MANIFEST",
+                                    "/dsfm-kept-tables-",
+                                    "/state")
                             .allMatch(seen.toString()::contains);
                 });
                 Path snapshot = seen.stream()
@@ -79,12 +87,12 @@ final class ErasureIT {
         for (int node : LedgerProject.NODES) {
             Path config = data.resolveSibling("n" + node + ".yaml");
             Files.writeString(config, Files.readString(config).replaceFirst("variants:.*", """
-                variants: [heap, {variant: disk, settings: {directory: '%s'}}]
+                variants: [%s{variant: disk, settings: {directory: '%s'}}]
                 erasure: {max-age: 16s, log: 5s}
                 sessions: {timeout: 7s}
                 idempotency: {retention: 1s}
                 """.formatted(
-                            data.resolve("tables"))));
+                            node == 1 ? "heap, " : "", data.resolve("tables"))));
             project.start(node);
         }
         project.awaitServing();
@@ -121,7 +129,7 @@ final class ErasureIT {
 
     private static Path jar(Path directory) throws Exception {
         String methods =
-                "message Address { string text = 1; } service Ledger { rpc Save(Address) returns (Address); rpc Forget(Address) returns (Address);";
+                "message Address { string text = 1; } service Ledger { rpc Save(Address) returns (Address); rpc Forget(Address) returns (Address); rpc Fill(Address) returns (Address);";
         return new LedgerJars(directory.resolve("build"))
                 .withDiskEngine()
                 .edited(
@@ -131,6 +139,12 @@ final class ErasureIT {
             private final Table<String, Address> addresses;
             public Address save(Address one) { addresses.put(one.getText(), one); return one; }
             public Address forget(Address one) { addresses.delete(one.getText()); return one; }
+            public Address fill(Address one) {
+                for (int i = 0; i < 100; i++) {
+                    addresses.put("filler " + i, Address.newBuilder().setText("x".repeat(12_000)).build());
+                }
+                return one;
+            }
             public Ledger(State state) {
                 addresses = state.table("addresses", Keys.STRING, Address.getDefaultInstance());
             """));

@@ -144,6 +144,11 @@ final class LedgerProject implements AutoCloseable {
         System.out.println(process.output());
     }
 
+    /** Returns what a running node has logged since its start. */
+    String output(int node) throws IOException {
+        return processes.get(node).output();
+    }
+
     /** Waits until the health service of every running node reports that it is serving. */
     void awaitServing() throws Exception {
         for (int node : processes.keySet()) {

@@ -1,5 +1,8 @@
 package io.dsfm.ratis.core;
 
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -132,6 +135,44 @@ final class ByteLog {
 
     void close() {
         runAfterViews(storage::close);
+    }
+
+    /**
+     * Writes a view from an address on. The whole chunks stay in the storage. The partial ones at both ends are copied,
+     * because the first may be erased, and the last is not stored yet.
+     */
+    void writeShared(long from, KeyFiles files, DataOutputStream out) throws IOException {
+        long headEnd = Math.min(end, from + offsetOf(chunkBytes - offsetOf(from)));
+        long tailStart = Math.max(headEnd, end - offsetOf(end));
+        out.writeLong(from);
+        files.writeChunks(storage, chunks.subList(chunkOf(headEnd), chunkOf(tailStart)), out);
+        writeCopy(from, headEnd, out);
+        writeCopy(tailStart, end, out);
+    }
+
+    private void writeCopy(long from, long to, DataOutputStream out) throws IOException {
+        byte[] bytes = new byte[(int) (to - from)];
+        read(from, bytes, bytes.length);
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
+
+    /** Continues a log that has never had a byte with the output of {@link #writeShared}, at the same addresses. */
+    void readShared(KeyFiles files, DataInputStream in) throws IOException {
+        long from = in.readLong();
+        List<KeyStorage.Chunk> whole = files.readChunks(storage, in);
+        freed = from / chunkBytes;
+        end = from;
+        tail = new byte[chunkBytes];
+        appendCopy(in);
+        chunks.addAll(whole);
+        end += (long) whole.size() * chunkBytes;
+        appendCopy(in);
+    }
+
+    private void appendCopy(DataInputStream in) throws IOException {
+        byte[] bytes = in.readNBytes(in.readInt());
+        append(bytes, 0, bytes.length);
     }
 
     private int chunkOf(long address) {

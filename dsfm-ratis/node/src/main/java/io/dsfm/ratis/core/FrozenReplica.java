@@ -47,14 +47,23 @@ public final class FrozenReplica {
 
     /** Freezes a replica with any state machine. Returns null if the copy would exceed the limit. */
     public static @Nullable FrozenReplica of(Replica replica, int copyBytesMax, Capture machine) throws IOException {
-        Copy preamble = new Copy(copyBytesMax);
-        try {
-            replica.writePreamble(new DataOutputStream(preamble));
-        } catch (TooLargeException e) {
+        ByteArrayOutputStream preamble = copyPreamble(replica, copyBytesMax);
+        if (preamble == null) {
             return null;
         }
         Freezable.View view = Objects.requireNonNull(machine.view(), "freeze() returned null");
-        return new FrozenReplica(preamble.bytes, replica.freezeKeys(), view);
+        return new FrozenReplica(preamble, replica.keys().freeze(), view);
+    }
+
+    /** Returns null if the copy would exceed the limit. */
+    static @Nullable ByteArrayOutputStream copyPreamble(Replica replica, int copyBytesMax) throws IOException {
+        Copy preamble = new Copy(copyBytesMax);
+        try {
+            replica.writePreamble(new DataOutputStream(preamble));
+            return preamble.bytes;
+        } catch (TooLargeException e) {
+            return null;
+        }
     }
 
     /** Writes the bytes that {@link Replica#writeSnapshot} would have written at the freeze. */

@@ -1,8 +1,14 @@
 package io.dsfm.ratis.core;
 
 import io.dsfm.statemachine.Digest64;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +31,9 @@ final class KeyIndex {
     /** Just under 16 MiB of slots. */
     private static final int SEGMENT_KEYS_MAX = 3_140_000;
 
+    /** How many slots are written or read at a time. */
+    private static final int PAGE_SLOTS = 16 << 10;
+
     private static final class Segment {
         private final int capacity;
         private final int[] slots;
@@ -38,6 +47,47 @@ final class KeyIndex {
             this.capacity = capacity;
             slots = new int[capacity / 3 * 4]; // a load factor of 3/4
             bounds = new long[] {address, address};
+        }
+
+        Segment copy() {
+            Segment copy = new Segment(capacity, 0);
+            System.arraycopy(slots, 0, copy.slots, 0, slots.length);
+            copy.bounds = bounds.clone();
+            copy.blocks = blocks;
+            copy.keys = keys;
+            return copy;
+        }
+
+        void writeTo(DataOutputStream out) throws IOException {
+            out.writeInt(capacity);
+            out.writeInt(keys);
+            out.writeInt(blocks);
+            for (int block = 0; block <= blocks; block++) {
+                out.writeLong(bounds[block]);
+            }
+            ByteBuffer page = ByteBuffer.allocate(PAGE_SLOTS * Integer.BYTES);
+            for (int slot = 0; slot < slots.length; slot += PAGE_SLOTS) {
+                int count = Math.min(PAGE_SLOTS, slots.length - slot);
+                page.asIntBuffer().put(slots, slot, count);
+                out.write(page.array(), 0, count * Integer.BYTES);
+            }
+        }
+
+        static Segment readFrom(DataInputStream in) throws IOException {
+            Segment segment = new Segment(in.readInt(), 0);
+            segment.keys = in.readInt();
+            segment.blocks = in.readInt();
+            segment.bounds = new long[segment.blocks + 1];
+            for (int block = 0; block <= segment.blocks; block++) {
+                segment.bounds[block] = in.readLong();
+            }
+            ByteBuffer page = ByteBuffer.allocate(PAGE_SLOTS * Integer.BYTES);
+            for (int slot = 0; slot < segment.slots.length; slot += PAGE_SLOTS) {
+                int count = Math.min(PAGE_SLOTS, segment.slots.length - slot);
+                in.readFully(page.array(), 0, count * Integer.BYTES);
+                page.asIntBuffer().get(segment.slots, slot, count);
+            }
+            return segment;
         }
 
         void startBlock() {
@@ -133,6 +183,49 @@ final class KeyIndex {
     void freeBelow(long address) {
         while (!segments.isEmpty() && segments.getFirst().bounds[segments.getFirst().blocks] <= address) {
             segments.removeFirst();
+        }
+    }
+
+    /**
+     * Returns the current index for a local snapshot. Only the last segment is copied. The others change only in a
+     * rollback, after which the snapshot is not published.
+     */
+    Frozen freeze() {
+        Map<String, Segment> named = new LinkedHashMap<>();
+        for (Segment segment : segments) {
+            // Under one seed, all segments for the same records find the same keys.
+            String name = Long.toHexString(seed) + "-" + segment.bounds[0] + "-" + segment.bounds[segment.blocks];
+            named.put(name, segment == segments.getLast() ? segment.copy() : segment);
+        }
+        return new Frozen(seed, named);
+    }
+
+    /** The segments at one moment, oldest first, which another thread may write. */
+    static final class Frozen {
+
+        private final long seed;
+        private final Map<String, Segment> segments;
+
+        private Frozen(long seed, Map<String, Segment> segments) {
+            this.seed = seed;
+            this.segments = segments;
+        }
+
+        void writeTo(KeyFiles files, DataOutputStream out) throws IOException {
+            out.writeLong(seed);
+            out.writeInt(segments.size());
+            for (Map.Entry<String, Segment> segment : segments.entrySet()) {
+                out.writeUTF(segment.getKey());
+                files.writePart(segment.getKey(), segment.getValue()::writeTo);
+            }
+        }
+    }
+
+    /** Fills an empty index with the output of {@link Frozen#writeTo}. */
+    void readFrom(KeyFiles files, DataInputStream in) throws IOException {
+        seed = in.readLong();
+        for (int left = in.readInt(); left > 0; left--) {
+            files.readPart(in.readUTF(), part -> segments.add(Segment.readFrom(part)));
         }
     }
 

@@ -1,7 +1,8 @@
 package io.dsfm.ratis.core;
 
 /**
- * Where one replica keeps its idempotency keys. It need not be durable, and it never affects the replicated state.
+ * Where one replica keeps its idempotency keys. It never affects the replicated state, and is durable
+ * only as far as {@link KeyFiles} make it.
  *
  * <p>Threading: the replica's thread stores chunks. Any thread may read or free a chunk, and close the storage.
  */

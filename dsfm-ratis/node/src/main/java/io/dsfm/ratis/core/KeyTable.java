@@ -6,6 +6,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * hard limit. Eviction runs only before an entry, so a key does not disappear while the entry's inputs are announced.
  *
  * <p>There is no object per key. The records lie in a {@link ByteLog} in execution order, and a {@link KeyIndex} finds
- * them. Eviction only moves {@code oldest}. The space is freed once no rollback can need it.
+ * them. Eviction only moves {@code oldest}. The space is freed once no rollback and no local snapshot
+ * can need it.
  *
- * <p>Threading: one thread. Another thread may write a {@link Frozen}.
+ * <p>Threading: one thread. Another thread may write a {@link Frozen} or a {@link Shared}, and release a pin.
  *
  * <p>Invariants: {@code oldest <= oldestProtected <= end}. Timestamps never decrease from one record to the next.
  */
@@ -36,6 +38,17 @@ final class KeyTable {
         Position after(KeyRecord record, long nextAddress) {
             return new Position(
                     nextAddress, keys + 1, outputBytes + record.first().output().length, digest + record.digest());
+        }
+
+        void writeTo(DataOutputStream out) throws IOException {
+            out.writeLong(address);
+            out.writeLong(keys);
+            out.writeLong(outputBytes);
+            out.writeLong(digest);
+        }
+
+        static Position readFrom(DataInputStream in) throws IOException {
+            return new Position(in.readLong(), in.readLong(), in.readLong(), in.readLong());
         }
     }
 
@@ -53,6 +66,7 @@ final class KeyTable {
     private final KeyCodec atProtected;
     private final NavigableMap<Long, Milestone> milestones = new TreeMap<>();
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+    private final KeyPins pins = new KeyPins();
     private boolean isUsed;
     private KeyLimits limits = KeyLimits.INITIAL;
     private Position oldest = new Position(0, 0, 0, 0);
@@ -149,7 +163,7 @@ final class KeyTable {
             marks.removeFirst();
         }
         long needed = neededAddress();
-        log.freeBelow(needed);
+        log.freeBelow(pins.lower(needed));
         index.freeBelow(needed);
         while (!milestones.isEmpty() && milestones.firstKey() < needed) {
             milestones.pollFirstEntry();
@@ -160,9 +174,9 @@ final class KeyTable {
         return marks.isEmpty() ? oldest.address : marks.getFirst().oldestAddress;
     }
 
-    /** Overwrites the evicted records that no rollback can need. */
+    /** Overwrites the evicted records that no rollback and no local snapshot can need. */
     void eraseEvicted() {
-        log.eraseBelow(neededAddress());
+        log.eraseBelow(pins.lower(neededAddress()));
     }
 
     long oldestNanos() {
@@ -262,14 +276,18 @@ final class KeyTable {
             return;
         }
         try {
-            limits = format == SnapshotFormat.WITH_COMPACT_KEYS
-                    ? new KeyLimits(in.readLong(), in.readLong(), in.readLong(), in.readLong(), true)
-                    : new KeyLimits(in.readLong(), in.readLong(), in.readLong());
+            limits = readLimits(in, format);
             readRecords(in, in.readLong());
             endProtection(nowNanos);
         } catch (IllegalArgumentException | UncheckedIOException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    private static KeyLimits readLimits(DataInputStream in, SnapshotFormat format) throws IOException {
+        return format == SnapshotFormat.WITH_COMPACT_KEYS
+                ? new KeyLimits(in.readLong(), in.readLong(), in.readLong(), in.readLong(), true)
+                : new KeyLimits(in.readLong(), in.readLong(), in.readLong());
     }
 
     private void readRecords(DataInputStream in, long size) throws IOException {
@@ -291,6 +309,75 @@ final class KeyTable {
         for (KeyCodec cursor = new KeyCodec(log, SCAN_BYTES); end.address < log.end(); ) {
             onAppended(cursor.load(end.address).decode(), cursor.nextAddress());
         }
+    }
+
+    /** Keeps the current records in the storage, until the result is run. */
+    Runnable pin() {
+        return pins.add(oldest.address);
+    }
+
+    /** Like {@link #freeze}, for a local snapshot. */
+    Shared share() {
+        return new Shared(this);
+    }
+
+    /** The contents of a table at one moment, together with all that would take a scan of the records to rebuild. */
+    static final class Shared implements AutoCloseable {
+
+        private final Frozen records;
+        private final List<Position> positions;
+        private final List<Milestone> milestones;
+        private final KeyIndex.Frozen index;
+
+        private Shared(KeyTable table) {
+            positions = List.of(table.oldest, table.oldestProtected, table.end);
+            milestones = List.copyOf(table.milestones.values());
+            index = table.index.freeze();
+            records = table.freeze();
+        }
+
+        /** Writes nothing if the table is unused. */
+        void writeTo(KeyFiles files, DataOutputStream out) throws IOException {
+            if (!records.isUsed()) {
+                return;
+            }
+            for (long field : records.limits().fields()) {
+                out.writeLong(field);
+            }
+            records.view().writeShared(records.from(), files, out);
+            index.writeTo(files, out);
+            out.writeInt(milestones.size());
+            for (Milestone milestone : milestones) {
+                milestone.position().writeTo(out);
+                out.writeLong(milestone.timestampNanos());
+            }
+            for (Position position : positions) {
+                position.writeTo(out);
+            }
+        }
+
+        @Override
+        public void close() {
+            records.close();
+        }
+    }
+
+    /** Fills a new table with the output of {@link Shared#writeTo}. After a failure, the table can only be closed. */
+    void readShared(KeyFiles files, DataInputStream in, SnapshotFormat format) throws IOException {
+        if (!format.hasKeys()) {
+            return;
+        }
+        limits = readLimits(in, format);
+        log.readShared(files, in);
+        index.readFrom(files, in);
+        for (int left = in.readInt(); left > 0; left--) {
+            Milestone milestone = new Milestone(Position.readFrom(in), in.readLong());
+            milestones.put(milestone.position().address(), milestone);
+        }
+        oldest = Position.readFrom(in);
+        oldestProtected = Position.readFrom(in);
+        end = Position.readFrom(in);
+        isUsed = true;
     }
 
     private void evictAll() {

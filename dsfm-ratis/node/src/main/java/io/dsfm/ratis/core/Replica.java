@@ -311,7 +311,7 @@ public final class Replica implements AutoCloseable {
     public void writeSnapshot(OutputStream stream) throws IOException {
         DataOutputStream out = new DataOutputStream(stream);
         writePreamble(out);
-        try (KeyTable.Frozen frozen = freezeKeys()) {
+        try (KeyTable.Frozen frozen = keys.freeze()) {
             frozen.writeTo(out);
         }
         slot.machine().writeSnapshot(out);
@@ -330,8 +330,8 @@ public final class Replica implements AutoCloseable {
         timers.writeTo(out);
     }
 
-    KeyTable.Frozen freezeKeys() {
-        return keys.freeze();
+    KeyTable keys() {
+        return keys;
     }
 
     /** Returns the digest that any variant must reproduce after restoring the snapshot. */
@@ -346,10 +346,22 @@ public final class Replica implements AutoCloseable {
      */
     public void restoreSnapshot(int writtenBy, InputStream stream) throws IOException {
         DataInputStream in = new DataInputStream(stream);
+        restore(writtenBy, in, format -> {
+            keys.readFrom(in, format, cursor.timestampNanos());
+            slot.machine().restoreSnapshot(in);
+        });
+    }
+
+    /** Reads the idempotency keys and the state machine's part, in which the kinds of snapshot differ. */
+    interface Body {
+        void read(SnapshotFormat format) throws IOException;
+    }
+
+    void restore(int writtenBy, DataInputStream in, Body body) throws IOException {
         SnapshotFormat format = SnapshotFormat.readFrom(in, slot::jars, isNew -> cursor.isEraNew = isNew);
         slot.use(writtenBy);
-        long expectedDigest = restore(in, format);
-        slot.machine().restoreSnapshot(in);
+        long expectedDigest = readPreamble(in, format);
+        body.read(format);
         if (in.read() >= 0) {
             throw new IOException("the state machine did not read its whole snapshot: sequence=" + cursor.sequence());
         }
@@ -375,13 +387,15 @@ public final class Replica implements AutoCloseable {
     public static Replica withoutMachine(int version, InputStream snapshot, KeyStorage storage) throws IOException {
         try (Replica replica = new Replica(new ClosedMachine(), version, Versions.NONE, 1 << 10, storage)) {
             DataInputStream in = new DataInputStream(snapshot);
-            replica.restore(in, SnapshotFormat.readFrom(in));
+            SnapshotFormat format = SnapshotFormat.readFrom(in);
+            replica.readPreamble(in, format);
+            replica.keys.readFrom(in, format, replica.timestampNanos());
             return replica;
         }
     }
 
-    /** Restores all but the state machine, and returns the digest recorded in the snapshot. */
-    private long restore(DataInputStream in, SnapshotFormat format) throws IOException {
+    /** Restores all but the keys and the state machine, and returns the digest recorded in the snapshot. */
+    private long readPreamble(DataInputStream in, SnapshotFormat format) throws IOException {
         undo.clear();
         slot.forgetBefore(Long.MAX_VALUE);
         cursor.readFrom(in);
@@ -389,7 +403,6 @@ public final class Replica implements AutoCloseable {
         settings = Settings.readFrom(in);
         sessions.readFrom(in, format);
         timers.readFrom(in);
-        keys.readFrom(in, format, cursor.timestampNanos());
         return digest;
     }
 
@@ -414,6 +427,11 @@ public final class Replica implements AutoCloseable {
     /** Returns the sequence that follows the activation at this index, or 0 if that is not the last one executed here. */
     public long sequenceAfterActivation(long index) {
         return index == activationIndex ? activationSequence + 1 : 0;
+    }
+
+    /** Whether this object has executed an activation after the entry at {@code index}. */
+    public boolean hasActivatedAfter(long index) {
+        return activationIndex > index;
     }
 
     /** Returns the context of the last input. */
@@ -477,6 +495,10 @@ public final class Replica implements AutoCloseable {
     /** Whether this replica has executed an input with a caller since it was created. */
     public boolean hasSeenCaller() {
         return cursor.hasSeenCaller;
+    }
+
+    void hasSeenCaller(boolean hasSeen) {
+        cursor.hasSeenCaller = hasSeen;
     }
 
     /** Returns the index of the entry that executed an idempotency key, or 0 if the key is not retained. */

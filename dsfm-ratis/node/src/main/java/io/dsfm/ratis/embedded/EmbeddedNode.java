@@ -207,7 +207,7 @@ public final class EmbeddedNode implements AutoCloseable {
         return termination.copy();
     }
 
-    /** Takes a snapshot, as {@code dsfm snapshot} does. Completes with its index. */
+    /** Takes a snapshot, as {@code dsfm snapshot --portable} does. Completes with its index. */
     public CompletableFuture<Long> snapshot() {
         return node.snapshot();
     }

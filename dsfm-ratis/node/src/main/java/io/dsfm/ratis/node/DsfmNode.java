@@ -290,7 +290,7 @@ public final class DsfmNode implements AutoCloseable {
         return parts.group().peers().isFitToLead();
     }
 
-    /** Takes a snapshot, as {@code dsfm snapshot} does. Completes with its index. */
+    /** Takes a snapshot, as {@code dsfm snapshot --portable} does. Completes with its index. */
     public CompletableFuture<Long> snapshot() {
         return parts.snapshotParts()
                 .snapshots()

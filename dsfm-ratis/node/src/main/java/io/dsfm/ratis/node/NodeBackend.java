@@ -303,8 +303,8 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
-    public CompletableFuture<SnapshotTaken> snapshot() {
-        return snapshots.take().handle((taken, failure) -> {
+    public CompletableFuture<SnapshotTaken> snapshot(boolean mayBeLocal) {
+        return snapshots.take(mayBeLocal).handle((taken, failure) -> {
             if (failure != null) {
                 throw new RefusedException(RefusalReason.FAILED, "snapshot failed: " + failure.getMessage());
             }
@@ -313,6 +313,7 @@ final class NodeBackend implements NodeService {
                     .setSequence(taken.sequence())
                     .setSizeBytes(taken.sizeBytes())
                     .setFile(taken.stored().file().toString())
+                    .setLocal(taken.isLocal())
                     .build();
         });
     }

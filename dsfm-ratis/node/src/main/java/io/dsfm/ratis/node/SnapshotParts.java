@@ -3,6 +3,7 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.DataVersion;
+import io.dsfm.ratis.node.snapshot.LocalSnapshots;
 import io.dsfm.ratis.node.snapshot.SnapshotLoader;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.raft.server.RatisReplica;
@@ -23,16 +24,22 @@ record SnapshotParts(SnapshotLoader loader, Snapshots snapshots, DataVersion dat
         RatisReplica log = storage.log();
         // A lone voter would elect itself before it has its state, since no other node could reject it.
         Runnable onDeferred = config.members().size() == 1 ? log.elections()::deferFirstElection : () -> {};
-        SnapshotLoader loader = new SnapshotLoader(execution, storage.store(), onDeferred, fatal);
+        LocalSnapshots local = new LocalSnapshots(execution, storage.store());
         DataVersion dataVersion = new DataVersion(storage.store(), stored.directory(), version);
         Snapshots snapshots = new Snapshots(
                 config.snapshots(),
                 storage.store(),
+                local,
                 execution,
                 dataVersion,
                 index -> log.purge(execution.feed().pins().purgeableThrough(storage.purgeableThrough(index))),
                 storage.snapshotProblems(),
                 () -> {});
+        Runnable replaceDamaged = () -> {
+            var unused = snapshots.take(); // it reports its own failure
+        };
+        SnapshotLoader loader =
+                new SnapshotLoader(execution, storage.store(), local, onDeferred, replaceDamaged, fatal);
         return new SnapshotParts(loader, snapshots, dataVersion);
     }
 }

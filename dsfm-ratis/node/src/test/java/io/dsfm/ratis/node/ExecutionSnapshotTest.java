@@ -13,6 +13,7 @@ import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.snapshot.DataVersion;
+import io.dsfm.ratis.node.snapshot.LocalSnapshots;
 import io.dsfm.ratis.node.snapshot.SnapshotLoader;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
@@ -323,7 +324,13 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
     }
 
     private SnapshotLoader loader() {
-        return new SnapshotLoader(execution, store, () -> {}, (what, cause) -> failures.add(what));
+        return new SnapshotLoader(
+                execution,
+                store,
+                new LocalSnapshots(execution, store),
+                () -> {},
+                () -> {},
+                (what, cause) -> failures.add(what));
     }
 
     private CompletableFuture<Snapshots.Taken> takeUntilWritten(Snapshots snapshots) {
@@ -347,6 +354,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         running = new Snapshots(
                 NodeConfig.Snapshots.DEFAULT,
                 store,
+                new LocalSnapshots(execution, store),
                 execution,
                 new DataVersion(store, directory, 1),
                 purged -> {},

@@ -13,12 +13,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "snapshot",
         description = {
-            "Makes nodes take a snapshot and compact their logs.",
+            "Makes nodes take a snapshot, so that they restart quickly.",
             "Waits as long as the nodes make progress, and succeeds only if every selected node ends up with a snapshot."
         })
 public final class SnapshotCommand extends GroupCommand {
@@ -26,12 +27,17 @@ public final class SnapshotCommand extends GroupCommand {
     @Parameters(arity = "0..*", paramLabel = "NODE", description = "The node ids (default: all members).")
     private List<String> chosen = new ArrayList<>();
 
+    @Option(
+            names = "--portable",
+            description = "Write the whole state and compact the log, even on a node that could take a local snapshot.")
+    private boolean isPortable;
+
     @Override
     public Integer call() throws Exception {
         Set<String> asked = ConcurrentHashMap.newKeySet();
         List<NodeAnswer<SnapshotTaken>> answers = NodeRequests.ask(nodes(), group, client -> {
             asked.add(client.welcome().getNode());
-            return group.progress().follow(client).snapshot();
+            return group.progress().follow(client).snapshot(!isPortable);
         });
         if (asked.isEmpty()) {
             throw NodeRequests.noneReachable(answers);
@@ -41,7 +47,8 @@ public final class SnapshotCommand extends GroupCommand {
             SnapshotTaken taken = answer.value();
             if (taken != null) {
                 print(answer.address().node() + " took a snapshot: index=" + taken.getIndex() + ", sequence="
-                        + taken.getSequence() + ", sizeBytes=" + taken.getSizeBytes() + ", file=" + taken.getFile());
+                        + taken.getSequence() + ", sizeBytes=" + taken.getSizeBytes() + ", file=" + taken.getFile()
+                        + (taken.getLocal() ? ", local=true" : ""));
             } else if (answer.exitCode() == ExitCode.UNREACHABLE
                     && asked.contains(answer.address().node())) {
                 problems.add(ExitCode.UNREACHABLE);

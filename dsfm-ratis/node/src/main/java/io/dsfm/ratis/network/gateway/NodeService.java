@@ -156,8 +156,8 @@ public interface NodeService {
     /** Describes how far a long command has got. Polled while its future is incomplete. */
     CommandProgress progress(ClientFrame command);
 
-    /** Takes a snapshot and compacts the log up to it. */
-    CompletableFuture<SnapshotTaken> snapshot();
+    /** Takes a snapshot and compacts the log up to it, unless a local snapshot is accepted and possible. */
+    CompletableFuture<SnapshotTaken> snapshot(boolean mayBeLocal);
 
     /** Changes the membership. Completes when the change is done, or fails with {@link RefusedException}. */
     CompletableFuture<Void> changeMember(MemberRequest request);

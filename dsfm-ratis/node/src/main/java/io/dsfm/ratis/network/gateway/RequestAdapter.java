@@ -91,7 +91,8 @@ final class RequestAdapter {
             case SNAPSHOT ->
                 call(
                         id,
-                        () -> reporting(frame, id, node.snapshot()),
+                        () -> reporting(
+                                frame, id, node.snapshot(frame.getSnapshot().getMayBeLocal())),
                         taken -> reply.setSnapshotTaken(taken.toBuilder().setCorrelationId(id)));
             case BACKUP ->
                 call(

@@ -269,17 +269,7 @@ public final class Execution implements InstanceListener {
             }
             List<Instance> lost = new ArrayList<>();
             Progress first = awaitRestored(file, identity, restored, lost);
-            await(release.restart(first, lost), release::isEnded, "the release thread");
-            for (Instance instance : instances) {
-                if (lost.contains(instance)) {
-                    instance.quarantine().onUnrestored();
-                } else {
-                    instance.quarantine().onRestored();
-                }
-            }
-            isRestoring = false;
-            isLoading = false;
-            instances.forEach(Instance::resume);
+            resumeAt(first, lost);
             return first;
         } catch (ExecutionException e) {
             Object why = e.getCause() instanceof RefusedSnapshotException refused ? refused.getMessage() : e.getCause();
@@ -288,6 +278,40 @@ public final class Execution implements InstanceListener {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while restoring a snapshot: file=" + file, e);
         }
+    }
+
+    /**
+     * Completes a {@linkplain #deferRestore deferred restore} of the only instance, with a state that is committed and
+     * whose last entry is in the log. After a failure, the caller may still {@link #load} a snapshot.
+     */
+    public void loadLocal(Instance.Task<@Nullable Void> restore) throws IOException {
+        Instance only = instances.get(0);
+        try {
+            Progress restored = await(only.replaceState(1, restore), only::isEnded, "instance=" + only);
+            feed.onCommittedThrough(restored.index());
+            resumeAt(restored, List.of());
+        } catch (ExecutionException e) {
+            // Otherwise the node would report the index of a state that it does not have.
+            CompletableFuture<Progress> unused = only.replaceState(1, replica -> null);
+            throw new IOException(String.valueOf(e.getCause()), e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while restoring a local snapshot", e);
+        }
+    }
+
+    private void resumeAt(Progress restored, List<Instance> lost) throws ExecutionException, InterruptedException {
+        await(release.restart(restored, lost), release::isEnded, "the release thread");
+        for (Instance instance : instances) {
+            if (lost.contains(instance)) {
+                instance.quarantine().onUnrestored();
+            } else {
+                instance.quarantine().onRestored();
+            }
+        }
+        isRestoring = false;
+        isLoading = false;
+        instances.forEach(Instance::resume);
     }
 
     private static void restoreVerified(Replica replica, int version, InputStream in, BooleanSupplier isOver)

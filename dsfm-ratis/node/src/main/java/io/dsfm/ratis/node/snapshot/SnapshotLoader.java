@@ -1,15 +1,18 @@
 package io.dsfm.ratis.node.snapshot;
 
+import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.UncommittedTail;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.storage.InterruptedPurge;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Fatal;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * background, while the node already stores entries and votes. If the content is damaged, the instances restore an
  * older snapshot and replay the log from there. Ratis need not know, because those entries are committed.
  *
+ * <p>If there is a usable {@linkplain LocalSnapshots local snapshot}, the instance starts from that instead, and the
+ * portable one is verified afterwards.
+ *
  * <p>The state is restored before joining in two cases:
  *
  * <ul>
@@ -43,7 +49,9 @@ public final class SnapshotLoader {
 
     private final Execution execution;
     private final SnapshotStore store;
+    private final LocalSnapshots local;
     private final Runnable onDeferred;
+    private final Runnable replaceDamaged;
     private final Fatal fatal;
     private final CompletableFuture<Void> outcome = new CompletableFuture<>();
     /** The snapshot that remains to be restored after joining, or null. */
@@ -54,11 +62,24 @@ public final class SnapshotLoader {
     /** The snapshots that an installation replaces. Ratis deletes them under the lock that votes and heartbeats need. */
     private volatile DeferredDeletion replaced = DeferredDeletion.of(List.of());
 
-    /** {@code onDeferred} runs if the node will join its group before it has its state. */
-    public SnapshotLoader(Execution execution, SnapshotStore store, Runnable onDeferred, Fatal fatal) {
+    /**
+     * Creates the loader.
+     *
+     * @param onDeferred runs if the node will join its group before it has its state
+     * @param replaceDamaged asks for a new portable snapshot
+     */
+    public SnapshotLoader(
+            Execution execution,
+            SnapshotStore store,
+            LocalSnapshots local,
+            Runnable onDeferred,
+            Runnable replaceDamaged,
+            Fatal fatal) {
         this.execution = execution;
         this.store = store;
+        this.local = local;
         this.onDeferred = onDeferred;
+        this.replaceDamaged = replaceDamaged;
         this.fatal = fatal;
     }
 
@@ -69,6 +90,7 @@ public final class SnapshotLoader {
      */
     public @Nullable SnapshotName prepare() throws IOException {
         Path segments = store.directory().segments();
+        local.open();
         SnapshotName assumed = store.assumeNewest();
         if (assumed != null && !InterruptedPurge.isPending(segments, assumed.entry())) {
             execution.deferRestore(assumed.entry());
@@ -77,6 +99,7 @@ public final class SnapshotLoader {
             return assumed;
         }
         SnapshotName newest = store.findNewest();
+        local.distrust("the portable snapshot is missing or damaged, or the log does not continue from it");
         if (newest != null) {
             InterruptedPurge.finish(segments, newest.entry());
             execution.restore(newest.file(), store.identity(), newest.entry());
@@ -90,32 +113,60 @@ public final class SnapshotLoader {
         SnapshotName assumed = deferred;
         if (assumed != null) {
             LOG.info("restoring the state; this node already stores entries and votes: snapshot={}", assumed.file());
-            Daemons.start("restore", () -> run(assumed));
+            Daemons.start("restore", () -> {
+                boolean isUnread = restore(assumed);
+                if (isUnread) {
+                    verify(assumed);
+                }
+            });
         }
     }
 
-    private synchronized void run(SnapshotName assumed) {
+    /** Returns whether the state came from the local snapshot. */
+    private synchronized boolean restore(SnapshotName assumed) {
         if (isSuperseded) {
-            return;
+            return false;
         }
         long startNanos = System.nanoTime();
         try {
-            SnapshotName intact = store.findNewest();
-            if (intact != null && intact.index() < assumed.index()) {
-                requireLogAfter(intact);
-            }
-            execution.load(intact == null ? null : intact.file(), store.identity(), () -> isSuperseded);
+            EntryId kept = local.tryRestore(assumed.entry(), () -> isSuperseded);
+            long index = kept == null ? restorePortable(assumed) : kept.index();
             LOG.info(
-                    "restored the state: index={}, tookMillis={}",
-                    intact == null ? 0 : intact.index(),
-                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+                    "restored the state: index={}, tookMillis={}, source={} snapshot",
+                    index,
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
+                    kept == null ? "portable" : "local");
             outcome.complete(null);
+            return kept != null;
         } catch (IOException | RuntimeException | Error e) {
             if (isSuperseded) {
                 LOG.info("abandoned the restore, because the leader has sent a newer snapshot");
             } else {
                 outcome.completeExceptionally(e);
             }
+            return false;
+        }
+    }
+
+    /** Restores the newest intact snapshot, and returns its last index. */
+    private long restorePortable(SnapshotName assumed) throws IOException {
+        SnapshotName intact = store.findNewest();
+        if (intact != null && intact.index() < assumed.index()) {
+            requireLogAfter(intact);
+        }
+        execution.load(intact == null ? null : intact.file(), store.identity(), () -> isSuperseded);
+        return intact == null ? 0 : intact.index();
+    }
+
+    /** Damage would otherwise go unnoticed until a new member, a backup or a full restore needs the file. */
+    private void verify(SnapshotName unread) {
+        try {
+            SnapshotFile.verify(unread.file());
+        } catch (FileSystemException e) {
+            LOG.debug("cannot verify a snapshot, which may have been replaced: {}", e.toString());
+        } catch (IOException e) {
+            LOG.warn("a snapshot is damaged, writing a new one: file={}, {}", unread.file(), e.getMessage());
+            replaceDamaged.run();
         }
     }
 

@@ -12,13 +12,14 @@ import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.stored.snapshot.WriteControl;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
+import java.io.IOError;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,8 @@ import org.slf4j.event.Level;
  * <p>A frozen view delays nothing, so it is written immediately. Otherwise the node {@linkplain #waitingIndex waits} until
  * the group's coordination tells it to {@link #pause} an instance or to {@link #fetch} another node's snapshot.
  *
+ * <p>All of that concerns portable snapshots. {@link LocalSnapshots} are taken with each of those, and in between.
+ *
  * <p>Threading: any thread; only {@link #close} and {@link #deleteBefore} block. Ratis's apply thread calls {@link #onCommitted}.
  */
 public final class Snapshots {
@@ -41,15 +44,12 @@ public final class Snapshots {
     public static final long NONE = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
-    /** With many idempotency keys, the interval grows until snapshots rewrite only this many keys for each entry. */
-    private static final long KEYS_REWRITTEN_PER_ENTRY = 4;
-    /** The interval grows to at most this many times the configured number of entries. */
-    private static final long INTERVAL_FACTOR_MAX = 8;
-
     private static final String OWN = "this node's own snapshot";
 
     private final NodeConfig.Snapshots policy;
     private final SnapshotStore store;
+    private final LocalSnapshots local;
+    private final SnapshotSchedule schedule;
     private final Execution execution;
     private final DataVersion version;
     private final LongConsumer purge;
@@ -63,19 +63,19 @@ public final class Snapshots {
     private volatile @Nullable SnapshotJob job;
     /** Whether the current needs cannot be met with a frozen view. */
     private boolean isWaiting;
+    /** Whether the running job takes only a local snapshot. */
+    private boolean isJobLocal;
 
-    private final AtomicLong entriesSince = new AtomicLong();
-    private final AtomicLong bytesSince = new AtomicLong();
-    private volatile long lastSizeBytes;
     private long failures;
     private volatile boolean isClosed;
     private volatile String waitingFor = "starting a snapshot";
     private volatile boolean isLeaderAlone;
 
     /** A need for a snapshot that includes {@code index}. */
-    private record Need(long index, CompletableFuture<Taken> taken) {}
+    private record Need(long index, boolean mayBeLocal, CompletableFuture<Taken> taken) {}
 
-    public record Taken(SnapshotName stored, long sequence, long sizeBytes) {}
+    /** For a local snapshot, the file is a directory, and {@code sizeBytes} excludes the files that it shares. */
+    public record Taken(SnapshotName stored, long sequence, long sizeBytes, boolean isLocal) {}
 
     /** The step in which jobs differ. */
     private interface Drafting {
@@ -92,6 +92,7 @@ public final class Snapshots {
     public Snapshots(
             NodeConfig.Snapshots policy,
             SnapshotStore store,
+            LocalSnapshots local,
             Execution execution,
             DataVersion version,
             LongConsumer purge,
@@ -99,6 +100,8 @@ public final class Snapshots {
             Runnable beforeSeal) {
         this.policy = policy;
         this.store = store;
+        this.local = local;
+        this.schedule = new SnapshotSchedule(policy);
         this.execution = execution;
         this.version = version;
         this.purge = purge;
@@ -108,59 +111,62 @@ public final class Snapshots {
 
     /** Counts a committed entry, and asks for a snapshot if one is due. */
     public void onCommitted(int sizeBytes) {
-        long entries = entriesSince.incrementAndGet();
-        long bytes = bytesSince.addAndGet(sizeBytes);
-        boolean isDueByEntries = entries >= policy.everyEntries() && entries >= entriesForKeys();
-        if (isDueByEntries || bytes >= everyBytes(policy.everyBytes(), lastSizeBytes)) {
+        schedule.onCommitted(sizeBytes);
+        if (schedule.isPortableDue(store.latestBytes(), this::keys, local.isInUse())) {
             // A follower's snapshot from the second half of the interval saves writing another.
-            onDue(execution.feed().committed().index() - entries / 2);
+            onDue(execution.feed().committed().index() - schedule.entriesSincePortable() / 2);
         }
+    }
+
+    private long keys() {
+        return execution.mostAdvanced().progress().keys().keys();
     }
 
     private synchronized void onDue(long index) {
         if (isIdle()) {
-            CompletableFuture<Taken> unused = need(Math.max(0, index));
-            resetInterval();
+            CompletableFuture<Taken> unused = need(Math.max(0, index), false);
+            schedule.onPortable();
         }
     }
 
-    /** Each snapshot rewrites all idempotency keys. The limit bounds the replay, and the heap for the log's index. */
-    private long entriesForKeys() {
-        long keys = execution.mostAdvanced().progress().keys().keys();
-        return Math.min(keys / KEYS_REWRITTEN_PER_ENTRY, INTERVAL_FACTOR_MAX * policy.everyEntries());
-    }
-
-    /** The log bytes between snapshots. The interval grows with the last snapshot's size, up to a limit. */
-    static long everyBytes(long configured, long lastSizeBytes) {
-        return Math.max(configured, Math.min(4 * lastSizeBytes, 16 * configured));
-    }
-
-    private void resetInterval() {
-        entriesSince.set(0);
-        bytesSince.set(0);
-    }
-
-    /** Asks for a snapshot that includes every entry that this node has executed or knows to be committed. */
+    /** Asks for a portable snapshot that includes every entry that this node has executed or knows to be committed. */
     public CompletableFuture<Taken> take() {
-        return need(Math.max(execution.feed().committed().index(), execution.executedOfLog()));
+        return take(false);
     }
 
-    private synchronized CompletableFuture<Taken> need(long index) {
+    /** Like {@link #take()}. If {@code mayBeLocal}, a node that takes local snapshots writes no portable one. */
+    public CompletableFuture<Taken> take(boolean mayBeLocal) {
+        return need(Math.max(execution.feed().committed().index(), execution.executedOfLog()), mayBeLocal);
+    }
+
+    private synchronized CompletableFuture<Taken> need(long index, boolean mayBeLocal) {
         if (isClosed) {
             return CompletableFuture.failedFuture(shuttingDown());
         }
-        Need need = new Need(index, new CompletableFuture<>());
+        Need need = new Need(index, mayBeLocal, new CompletableFuture<>());
         needs.add(need);
         return need.taken();
     }
 
     /** Starts on pending needs, by trying a frozen view. Called periodically. */
     public synchronized void tick() {
-        boolean isUnfit = !execution.isFit();
-        if (!needs.isEmpty() && (!isWaiting || isUnfit) && !isRestoring()) {
+        if (isRestoring()) {
+            return;
+        }
+        local.check();
+        if (wantsOnlyLocal()) {
+            startLocal();
+        } else if (!needs.isEmpty() && (!isWaiting || !execution.isFit())) {
             // If no instance is trusted, this job fails the needs.
             start(new WriteControl(true), leastNeeded(), false, SnapshotJob::freeze);
         }
+    }
+
+    private boolean wantsOnlyLocal() {
+        if (needs.isEmpty()) {
+            return local.isInUse() ? schedule.isLocalDue(local.lastWrittenBytes()) : local.isMissing();
+        }
+        return (local.isInUse() || local.isMissing()) && needs.stream().allMatch(Need::mayBeLocal);
     }
 
     /** Whether the instances are loading a snapshot. */
@@ -214,8 +220,9 @@ public final class Snapshots {
         return job != null && job.isPausing();
     }
 
+    /** Whether no snapshot is needed or in progress, apart from a local one that nobody waits for. */
     public synchronized boolean isIdle() {
-        return job == null && needs.isEmpty();
+        return (job == null || isJobLocal) && needs.isEmpty();
     }
 
     /** The number of jobs that have failed since the node started. */
@@ -260,10 +267,39 @@ public final class Snapshots {
         if (job != null || isClosed) {
             return;
         }
-        SnapshotJob started = new SnapshotJob(execution, store, new JobSteps(execution, control, neededIndex), isPausing);
+        SnapshotJob started =
+                new SnapshotJob(execution, store, new JobSteps(execution, control, neededIndex), isPausing);
         Daemons.start("snapshot", () -> run(started, drafting));
         job = started;
-        resetInterval();
+        isJobLocal = false;
+        schedule.onPortable();
+    }
+
+    private void startLocal() {
+        if (job != null || isClosed) {
+            return;
+        }
+        JobSteps steps = new JobSteps(execution, new WriteControl(true), leastNeeded());
+        Daemons.start("snapshot", () -> runLocal(steps));
+        job = new SnapshotJob(execution, store, steps, false);
+        isJobLocal = true;
+        schedule.onLocal();
+    }
+
+    /** The needs remain after a failure, and then get a portable snapshot. */
+    private void runLocal(JobSteps steps) {
+        try {
+            Taken taken = local.tryTake(steps, store.latestIndex(), store.latestBytes());
+            end(
+                            false,
+                            need -> taken != null
+                                    && need.mayBeLocal()
+                                    && indexOf(need) <= taken.stored().index())
+                    .forEach(need -> need.taken().complete(taken));
+        } catch (JobSteps.ObsoleteException e) {
+            LOG.debug("local snapshot abandoned: {}", e.getMessage());
+            end(false, need -> false);
+        }
     }
 
     private void run(SnapshotJob running, Drafting drafting) {
@@ -293,6 +329,9 @@ public final class Snapshots {
             warning.log(
                     LOG, Level.WARN, "not taken", "snapshot failed, keeping the log until the next one: " + failure);
         }
+        if (failure instanceof IOError || failure instanceof UncheckedIOException) {
+            local.distrust("its rows or keys could not be read: " + failure);
+        }
         synchronized (this) {
             failures++;
         }
@@ -311,6 +350,11 @@ public final class Snapshots {
     private Taken publish(SnapshotJob running, SnapshotJob.Draft draft) throws IOException {
         Taken taken;
         try {
+            // First, so that the node is never left with a local snapshot that this one has made stale.
+            local.tryTake(
+                    running.steps(),
+                    draft.file().stored().index(),
+                    Files.size(draft.file().file()));
             beforeSeal.run();
             var sealed = running.seal(draft);
             synchronized (directoryLock) {
@@ -319,7 +363,7 @@ public final class Snapshots {
                 }
                 SnapshotName stored = store.publish(draft.file(), sealed);
                 version.update();
-                taken = new Taken(stored, draft.sequence(), Files.size(stored.file()));
+                taken = new Taken(stored, draft.sequence(), Files.size(stored.file()), false);
             }
         } finally {
             store.discard(draft.file()); // already gone if it was published
@@ -330,7 +374,6 @@ public final class Snapshots {
                 taken.sequence(),
                 taken.sizeBytes(),
                 draft.source());
-        lastSizeBytes = taken.sizeBytes();
         running.steps().awaitRollbacks();
         compact();
         return taken;
@@ -357,12 +400,13 @@ public final class Snapshots {
         }
     }
 
-    /** Cancels the job, so that shutdown does not wait for it, and fails all needs. Waits only for a rename. */
+    /** Cancels the job, so that shutdown does not wait for it, and fails all needs. Waits only while one is published. */
     public void close() {
         List<Need> failed;
         synchronized (directoryLock) {
             isClosed = true;
         }
+        local.close();
         synchronized (this) {
             if (job != null) {
                 job.cancel();

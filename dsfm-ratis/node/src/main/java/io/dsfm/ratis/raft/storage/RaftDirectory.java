@@ -40,6 +40,11 @@ public record RaftDirectory(Path path) {
         return path.resolve("sm");
     }
 
+    /** The directory for local snapshots, which Ratis does not know of. It exists only once there has been one. */
+    public Path localSnapshots() {
+        return path.resolve("local");
+    }
+
     /** The directory for incomplete snapshots. */
     public Path temporary() {
         return path.resolve("tmp");

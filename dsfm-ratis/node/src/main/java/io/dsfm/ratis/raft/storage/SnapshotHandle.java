@@ -27,6 +27,10 @@ public record SnapshotHandle(SnapshotName name, SingleFileSnapshotInfo info) {
         return new SnapshotHandle(name, info(name, info.getFile().getFileDigest()));
     }
 
+    public long sizeBytes() {
+        return info.getFile().getFileSize();
+    }
+
     public void saveChecksum() throws IOException {
         MD5FileUtil.saveMD5File(name.file().toFile(), info.getFile().getFileDigest());
     }

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * may call {@link #latest}.
  *
  * <p>Invariants: {@code latest} was verified or written by this process, except from {@link #assumeNewest} or
- * {@link #assumeInstalled} until {@link #findNewest}. No newer snapshot is used.
+ * {@link #assumeInstalled} until {@link #findNewest}, which a start from a local snapshot omits. No newer snapshot is used.
  */
 public final class SnapshotStore {
 
@@ -61,6 +61,7 @@ public final class SnapshotStore {
         Files.createDirectories(directory.temporary());
         InterruptedInstallation.undo(directory.snapshots());
         new IncomingSnapshots(directory).deleteAll();
+        KeyFile.deleteAll(directory.temporary());
     }
 
     /** Fsyncs what has arrived of incoming snapshots. */
@@ -78,8 +79,8 @@ public final class SnapshotStore {
     }
 
     /**
-     * Makes the newest snapshot the latest without reading its content. {@link #findNewest} must follow before the
-     * content is used.
+     * Makes the newest snapshot the latest without reading its content. The content must be verified before
+     * it is used.
      *
      * @return null if there is no snapshot, or its header or length is wrong
      */
@@ -253,6 +254,12 @@ public final class SnapshotStore {
         return newest == null ? -1 : newest.name().index();
     }
 
+    /** Returns the size of the newest snapshot, or 0. */
+    public long latestBytes() {
+        SnapshotHandle newest = latest;
+        return newest == null ? 0 : newest.sizeBytes();
+    }
+
     public EntryId latestEntry() {
         SnapshotHandle newest = latest;
         return newest == null ? EntryId.NONE : newest.name().entry();
@@ -263,9 +270,9 @@ public final class SnapshotStore {
         return latest;
     }
 
-    /** Returns scratch space for the idempotency keys of one replica. */
+    /** Returns a file for the idempotency keys of one replica. */
     public KeyFile newKeyFile() {
-        return new KeyFile(directory.temporary());
+        return KeyFile.named(directory.temporary());
     }
 
     public RaftDirectory directory() {

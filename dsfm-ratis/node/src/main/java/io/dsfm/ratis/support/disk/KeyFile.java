@@ -3,20 +3,28 @@ package io.dsfm.ratis.support.disk;
 import io.dsfm.ratis.core.KeyStorage;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
+import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,8 +32,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Keeps a replica's idempotency keys in a scratch file, and reuses the slots of freed chunks. The file is created for the
- * first chunk and unlinked immediately, so a crash leaves nothing behind.
+ * Keeps a replica's idempotency keys in a file, and reuses the slots of freed chunks. The file is created for the first
+ * chunk. A tool's file is unlinked immediately, so a crash leaves nothing behind. A node's file has a name until it is
+ * closed, so that a local snapshot can {@linkplain #share share} it through a hard link.
  *
  * <p>Threading: a background thread owns the slots and writes. {@link #store} blocks only if that thread is far behind.
  *
@@ -40,10 +49,13 @@ public final class KeyFile implements KeyStorage {
     /** Without these fsyncs, the kernel would write the file in bursts that delay the log's fsync. */
     private static final int CHUNKS_PER_FSYNC = 16;
 
+    private static final String PREFIX = "dsfm-keys-";
+
     /** Not a channel, which an interrupt of one reader would close for all. */
-    private record Handles(RandomAccessFile writing, RandomAccessFile reading) {}
+    private record Handles(Path name, RandomAccessFile writing, RandomAccessFile reading) {}
 
     private final Path directory;
+    private final boolean isNamed;
     private final Executor writer;
     private final Semaphore unwritten = new Semaphore(UNWRITTEN_CHUNKS_MAX);
     private final BitSet usedSlots = new BitSet();
@@ -61,12 +73,24 @@ public final class KeyFile implements KeyStorage {
     }
 
     public KeyFile(Path directory) {
-        this(directory, writerThread());
+        this(directory, false, writerThread());
     }
 
-    KeyFile(Path directory, Executor writer) {
+    KeyFile(Path directory, boolean isNamed, Executor writer) {
         this.directory = directory;
+        this.isNamed = isNamed;
         this.writer = writer;
+    }
+
+    /** Returns a file that can be shared. After a crash, {@link #deleteAll} must clean the directory. */
+    public static KeyFile named(Path directory) {
+        return new KeyFile(directory, true, writerThread());
+    }
+
+    public static void deleteAll(Path directory) throws IOException {
+        for (Path file : FileTree.list(directory, PREFIX + "*")) {
+            Files.deleteIfExists(file);
+        }
     }
 
     /** The thread ends when it is idle, so it needs no shutdown. */
@@ -133,22 +157,100 @@ public final class KeyFile implements KeyStorage {
     private void closeHandles() {
         Handles open = handles;
         if (open != null) {
-            CloseHelper.quietCloseAll(open.reading, open.writing); // the content is no longer needed
+            CloseHelper.quietCloseAll(open.reading, open.writing); // what is still needed was fsynced
+            unlink(open.name);
         }
     }
 
     private Handles open() throws IOException {
-        if (handles == null) {
-            File file = Files.createTempFile(directory, "dsfm-keys-", ".tmp").toFile();
-            try {
-                handles = new Handles(new RandomAccessFile(file, "rw"), new RandomAccessFile(file, "r"));
-            } finally {
-                if (!file.delete()) {
-                    file.deleteOnExit(); // Windows cannot unlink an open file
-                }
+        return handles == null ? open(Files.createTempFile(directory, PREFIX, ".tmp")) : handles;
+    }
+
+    private Handles open(Path name) throws IOException {
+        try {
+            File file = name.toFile();
+            Handles opened = new Handles(name, new RandomAccessFile(file, "rw"), new RandomAccessFile(file, "r"));
+            handles = opened;
+            if (isNamed && !tryLock(opened.writing)) {
+                throw new IOException("another instance still writes to the file of idempotency keys");
+            }
+            return opened;
+        } finally {
+            if (!isNamed || handles == null) {
+                unlink(name);
             }
         }
-        return handles;
+    }
+
+    /** Two replicas that adopted the same file would overwrite each other's slots. */
+    private static boolean tryLock(RandomAccessFile file) throws IOException {
+        try {
+            return file.getChannel().tryLock() != null;
+        } catch (OverlappingFileLockException e) {
+            return false;
+        }
+    }
+
+    private static void unlink(Path name) {
+        File file = name.toFile();
+        if (!file.delete() && file.exists()) {
+            file.deleteOnExit(); // Windows cannot unlink an open file
+        }
+    }
+
+    /**
+     * Makes chunks durable, gives the file another name, and writes the slot and the checksum of each chunk. Any thread
+     * may call this. The chunks must not be freed or erased while that name is in use.
+     */
+    public void share(List<Chunk> chunks, Path link, DataOutput out) throws IOException {
+        out.writeInt(chunks.size());
+        if (chunks.isEmpty()) {
+            return;
+        }
+        CompletableFuture.runAsync(() -> {}, writer).join(); // waits for the pending writes
+        for (Chunk chunk : chunks) {
+            FileChunk stored = (FileChunk) chunk;
+            if (stored.bytes != null) {
+                throw new IOException("some idempotency keys could not be written: directory=" + directory);
+            }
+            out.writeInt(stored.slot);
+            out.writeInt(stored.checksum);
+        }
+        Handles open = Objects.requireNonNull(handles);
+        Files.createLink(link, open.name);
+        open.writing.getFD().sync();
+    }
+
+    /** Continues in a file that {@link #share} has linked, and returns its verified chunks. Call it before any other method. */
+    public List<Chunk> adopt(Path link, DataInput in) throws IOException {
+        List<Chunk> chunks = new ArrayList<>();
+        int count = in.readInt();
+        if (count == 0) {
+            return chunks;
+        }
+        isUsed = true;
+        Handles open = open(Files.createLink(directory.resolve(PREFIX + UUID.randomUUID() + ".tmp"), link));
+        byte[] content = new byte[chunkBytes()];
+        while (chunks.size() < count) {
+            FileChunk chunk = new FileChunk(in.readInt(), in.readInt());
+            chunk.read(0, content, 0, content.length);
+            if (checksumOf(content) != chunk.checksum) {
+                throw new IOException("idempotency keys are damaged: file=" + link + ", slot=" + chunk.slot);
+            }
+            usedSlots.set(chunk.slot);
+            chunks.add(chunk);
+        }
+        // The other slots hold keys that were evicted before the snapshot, or stored after it.
+        open.writing.setLength((long) usedSlots.length() * chunkBytes());
+        unerasedSlots.set(0, usedSlots.length());
+        unerasedSlots.andNot(usedSlots);
+        return chunks;
+    }
+
+    private static int checksumOf(byte[] content) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(content);
+        return (int) checksum.getValue();
     }
 
     private final class FileChunk implements Chunk {
@@ -156,17 +258,25 @@ public final class KeyFile implements KeyStorage {
         private volatile byte @Nullable [] bytes;
 
         private int slot;
+        private int checksum;
 
         FileChunk(byte[] bytes) {
             this.bytes = bytes;
         }
 
+        FileChunk(int slot, int checksum) {
+            this.slot = slot;
+            this.checksum = checksum;
+        }
+
         void write() {
+            byte[] content = Objects.requireNonNull(bytes);
+            checksum = checksumOf(content);
             slot = usedSlots.nextClearBit(0);
             usedSlots.set(slot);
             unerasedSlots.clear(slot);
             try {
-                writeSlot(slot, bytes);
+                writeSlot(slot, content);
                 bytes = null;
             } catch (IOException e) {
                 failedChunks++;

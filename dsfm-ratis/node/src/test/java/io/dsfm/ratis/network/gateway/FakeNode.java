@@ -360,7 +360,7 @@ public final class FakeNode implements NodeService, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<SnapshotTaken> snapshot() {
+    public CompletableFuture<SnapshotTaken> snapshot(boolean mayBeLocal) {
         return CompletableFuture.failedFuture(new IllegalStateException("disk full"));
     }
 

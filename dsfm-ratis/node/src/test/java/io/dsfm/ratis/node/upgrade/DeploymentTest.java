@@ -9,6 +9,7 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.node.snapshot.DataVersion;
+import io.dsfm.ratis.node.snapshot.LocalSnapshots;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.node.upgrade.shadow.Shadows;
 import io.dsfm.ratis.proto.DeployAction;
@@ -39,6 +40,7 @@ final class DeploymentTest extends JarFixture {
         snapshots = new Snapshots(
                 config.snapshots(),
                 keeper.snapshots,
+                new LocalSnapshots(running.execution, keeper.snapshots),
                 running.execution,
                 version,
                 index -> {},

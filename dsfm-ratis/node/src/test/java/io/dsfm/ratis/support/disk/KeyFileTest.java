@@ -17,7 +17,7 @@ final class KeyFileTest {
 
     @Test
     void chunksMoveToAnUnlinkedFileWhoseSlotsAreReused() {
-        KeyFile file = new KeyFile(directory, Runnable::run);
+        KeyFile file = new KeyFile(directory, false, Runnable::run);
         Chunk first = store(file, 1);
         Chunk second = store(file, 2);
         first.free();
@@ -35,7 +35,7 @@ final class KeyFileTest {
 
     @Test
     void erasesFreedSlotsUnlessTheyWereReused() {
-        KeyFile file = new KeyFile(directory, Runnable::run);
+        KeyFile file = new KeyFile(directory, false, Runnable::run);
         Chunk first = store(file, 1);
         Chunk second = store(file, 2);
         first.free();
@@ -51,7 +51,7 @@ final class KeyFileTest {
     @Test
     void aChunkIsReadableBeforeItsWriteAndAfterAFailedOne() {
         ArrayDeque<Runnable> writes = new ArrayDeque<>();
-        Chunk chunk = store(new KeyFile(directory.resolve("missing"), writes::add), 7);
+        Chunk chunk = store(new KeyFile(directory.resolve("missing"), false, writes::add), 7);
 
         assertThat(read(chunk)).isEqualTo(7);
         writes.remove().run();
@@ -60,7 +60,7 @@ final class KeyFileTest {
 
     @Test
     void chunksThatCannotBeWrittenDoNotFillTheHeap() {
-        KeyFile file = new KeyFile(directory.resolve("missing"), Runnable::run);
+        KeyFile file = new KeyFile(directory.resolve("missing"), false, Runnable::run);
         store(file, 1).free();
         for (int i = 0; i < 128; i++) {
             store(file, 1);

@@ -260,6 +260,14 @@ public final class EntryFeed {
         committed = id;
     }
 
+    /** The entries through {@code index} are committed, although Ratis may not have said so since the node started. */
+    public void onCommittedThrough(long index) throws IOException {
+        open();
+        for (EntryId held : scan(committed.index(), index)) {
+            onCommitted(held);
+        }
+    }
+
     /** Whether entries after this one are already committed, so that more {@link #onCommitted} calls will follow. */
     public boolean hasMoreCommitted(long index) {
         return log.committedIndex() > index;

@@ -1,0 +1,204 @@
+package io.dsfm.ratis.stored.snapshot;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.KeyFiles;
+import io.dsfm.ratis.core.KeyStorage;
+import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.support.disk.DeferredDeletion;
+import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.support.disk.KeyFile;
+import io.dsfm.statemachine.internal.KeptFiles;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files of one local snapshot. It exists once {@code state} has its name, which it gets after all else is durable.
+ *
+ * <pre>
+ * TERM_INDEX_ID/state         the sessions, the timers and the digest, and the description of every other file
+ *               keys          a hard link to the replica's file of idempotency keys
+ *               index-*       the parts of their index; those that are unchanged are links to the previous snapshot's
+ *               kept-files    the path of the state machine's directory, if it keeps files
+ * </pre>
+ *
+ * <p>Threading: one thread writes or reads it. Another may delete it, which makes that thread fail.
+ */
+public final class LocalSnapshotDirectory implements KeyFiles {
+
+    private static final Pattern NAME = Pattern.compile("(\\d{1,18})_(\\d{1,18})_\\d+");
+    private static final String STATE = "state";
+    private static final String UNPUBLISHED_STATE = STATE + DurableFile.TEMP_SUFFIX;
+    private static final String KEYS = "keys";
+    private static final String PART_PREFIX = "index-";
+    private static final String KEPT_FILES = "kept-files";
+
+    private final Path path;
+    private final EntryId entry;
+    private final SnapshotFile.Identity identity;
+    // Both apply only while the snapshot is written.
+    private final @Nullable Path previous;
+    private final WriteControl control;
+
+    private LocalSnapshotDirectory(
+            Path path, EntryId entry, SnapshotFile.Identity identity, @Nullable Path previous, WriteControl control) {
+        this.path = path;
+        this.entry = entry;
+        this.identity = identity;
+        this.previous = previous;
+        this.control = control;
+    }
+
+    static LocalSnapshotDirectory create(
+            Path parent, EntryId entry, SnapshotFile.Identity identity, @Nullable Path previous, WriteControl control)
+            throws IOException {
+        long id = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE); // one entry can have several attempts
+        Path path = Files.createDirectory(parent.resolve(entry.term() + "_" + entry.index() + "_" + id));
+        return new LocalSnapshotDirectory(path, entry, identity, previous, control);
+    }
+
+    /** Returns null if the name is not that of a local snapshot. */
+    static @Nullable LocalSnapshotDirectory existing(Path path, SnapshotFile.Identity identity) {
+        Matcher name = NAME.matcher(String.valueOf(path.getFileName()));
+        if (!name.matches()) {
+            return null;
+        }
+        EntryId entry = new EntryId(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)));
+        return new LocalSnapshotDirectory(path, entry, identity, null, new WriteControl(false));
+    }
+
+    /** The absolute path, which the state machine's kept files name as their owner. */
+    public Path path() {
+        return path;
+    }
+
+    /** The last included entry, according to the name. */
+    public EntryId entry() {
+        return entry;
+    }
+
+    boolean isPublished() {
+        return Files.exists(path.resolve(STATE));
+    }
+
+    /** Writes and fsyncs the main file. {@code version} is that of the state, or {@link Versions#ANY}. */
+    public void write(int version, SnapshotFile.Writer content) throws IOException {
+        write(UNPUBLISHED_STATE, version == Versions.ANY ? identity : identity.with(version), content);
+        DurableFile.force(path);
+    }
+
+    private void write(String name, SnapshotFile.Identity header, SnapshotFile.Writer content) throws IOException {
+        SnapshotFile.writeUnforced(path.resolve(name), header, content, control);
+        DurableFile.force(path.resolve(name));
+    }
+
+    /** Makes the state machine's directory part of this snapshot, so that they are deleted together. */
+    public void adopt(Path keptFiles) throws IOException {
+        DurableFile.write(path, KEPT_FILES, keptFiles.toString().getBytes(UTF_8));
+    }
+
+    void publish() throws IOException {
+        Files.move(path.resolve(UNPUBLISHED_STATE), path.resolve(STATE), StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.force(path);
+        DurableFile.force(Objects.requireNonNull(path.getParent()));
+    }
+
+    /** Verifies the main file, and then reads it. */
+    public void read(SnapshotFile.Reader content) throws IOException {
+        SnapshotFile.read(path.resolve(STATE), identity, content);
+    }
+
+    @Override
+    public void writeChunks(KeyStorage storage, List<KeyStorage.Chunk> chunks, DataOutputStream out)
+            throws IOException {
+        keyFile(storage).share(chunks, path.resolve(KEYS), out);
+    }
+
+    @Override
+    public List<KeyStorage.Chunk> readChunks(KeyStorage storage, DataInputStream in) throws IOException {
+        return keyFile(storage).adopt(path.resolve(KEYS), in);
+    }
+
+    private static KeyFile keyFile(KeyStorage storage) throws IOException {
+        if (storage instanceof KeyFile file) {
+            return file;
+        }
+        throw new IOException("the idempotency keys are in no file");
+    }
+
+    @Override
+    public void writePart(String name, PartWriter content) throws IOException {
+        Path unchanged = previous == null ? null : previous.resolve(PART_PREFIX + name);
+        if (unchanged != null && Files.exists(unchanged)) {
+            Files.createLink(path.resolve(PART_PREFIX + name), unchanged);
+            return;
+        }
+        write(PART_PREFIX + name, identity, stream -> {
+            DataOutputStream out = new DataOutputStream(stream);
+            out.writeUTF(name);
+            content.writeTo(out);
+        });
+    }
+
+    @Override
+    public void readPart(String name, PartReader content) throws IOException {
+        Path file = path.resolve(PART_PREFIX + name);
+        SnapshotFile.read(file, identity, (version, stream) -> {
+            DataInputStream in = new DataInputStream(stream);
+            if (!in.readUTF().equals(name)) {
+                throw new IOException("the file has the content of another: file=" + file);
+            }
+            content.readFrom(in);
+        });
+    }
+
+    /** Ends the snapshot's existence durably, and then deletes its files. A second call does nothing. */
+    void delete() throws IOException {
+        if (Files.deleteIfExists(path.resolve(STATE))) {
+            DurableFile.force(path);
+        }
+        Path kept = keptFiles();
+        if (kept != null) {
+            // The owner's name goes last, so that an interrupted deletion is resumed.
+            for (Path each : FileTree.list(kept, "*")) {
+                if (!each.endsWith(KeptFiles.OWNER_FILE)) {
+                    deleteInBackground(each);
+                }
+            }
+            FileTree.delete(kept);
+        }
+        deleteInBackground(path);
+    }
+
+    private static void deleteInBackground(Path tree) throws IOException {
+        try (DeferredDeletion held = DeferredDeletion.of(FileTree.files(tree))) {
+            FileTree.delete(tree);
+        }
+    }
+
+    /** Returns the state machine's directory, or null. A copy of the data directory does not own the original's. */
+    private @Nullable Path keptFiles() {
+        try {
+            Path kept = Path.of(Files.readString(path.resolve(KEPT_FILES)));
+            boolean isOwn = Files.getOwner(kept, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(path))
+                    && Files.readString(kept.resolve(KeptFiles.OWNER_FILE)).equals(path.toString());
+            return isOwn ? kept : null;
+        } catch (IOException | InvalidPathException e) {
+            return null; // there is none, or the engine will find it to be an orphan
+        }
+    }
+}

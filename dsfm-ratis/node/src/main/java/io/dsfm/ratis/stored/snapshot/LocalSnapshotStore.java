@@ -1,0 +1,127 @@
+package io.dsfm.ratis.stored.snapshot;
+
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.support.disk.FileTree;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's one local snapshot. It only makes a restart quicker: the portable snapshots and the log hold the whole state,
+ * so it may be deleted at any time.
+ *
+ * <p>Threading: any thread. {@link #current} never blocks.
+ */
+public final class LocalSnapshotStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalSnapshotStore.class);
+
+    private final Path directory;
+    private final SnapshotFile.Identity identity;
+    private volatile @Nullable LocalSnapshotDirectory current;
+    /** Lets the replica reuse the space of the keys that only the current snapshot needs. */
+    private Runnable unpin = () -> {};
+
+    private boolean isClosed;
+
+    public LocalSnapshotStore(RaftDirectory group, SnapshotFile.Identity identity) {
+        this.directory = group.localSnapshots().toAbsolutePath().normalize();
+        this.identity = identity;
+    }
+
+    /** Finds the newest snapshot without reading it, and deletes whatever else a crash has left. */
+    public synchronized void open() throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        List<LocalSnapshotDirectory> all = FileTree.list(directory, "*").stream()
+                .map(path -> LocalSnapshotDirectory.existing(path, identity))
+                .filter(Objects::nonNull)
+                .toList();
+        current = all.stream()
+                .filter(LocalSnapshotDirectory::isPublished)
+                .max(Comparator.comparingLong(each -> each.entry().index()))
+                .orElse(null);
+        all.stream().filter(each -> each != current).forEach(LocalSnapshotStore::delete);
+    }
+
+    public @Nullable LocalSnapshotDirectory current() {
+        return current;
+    }
+
+    /** Records the pin of the replica that was restored from the current snapshot. */
+    public synchronized void onRestored(Runnable unpinKeys) {
+        unpin = unpinKeys;
+    }
+
+    /** Creates the directory of the next snapshot, which must be {@linkplain #tryPublish published} or deleted. */
+    public LocalSnapshotDirectory create(EntryId entry, WriteControl control) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectory(directory);
+            DurableFile.force(Objects.requireNonNull(directory.getParent()));
+        }
+        LocalSnapshotDirectory previous = current;
+        return LocalSnapshotDirectory.create(
+                directory, entry, identity, previous == null ? null : previous.path(), control);
+    }
+
+    /**
+     * Makes a complete snapshot the current one, and deletes the previous one.
+     *
+     * @param unpinKeys runs once the new snapshot is deleted
+     * @return false if the store is closed
+     */
+    public synchronized boolean tryPublish(LocalSnapshotDirectory next, Runnable unpinKeys) throws IOException {
+        if (isClosed) {
+            return false;
+        }
+        next.publish();
+        replaceWith(next, unpinKeys);
+        return true;
+    }
+
+    /** Deletes a snapshot, unless another has replaced it. Returns whether it did. */
+    public synchronized boolean discard(LocalSnapshotDirectory snapshot) {
+        if (isClosed || snapshot != current) {
+            return false;
+        }
+        replaceWith(null, () -> {});
+        return true;
+    }
+
+    private void replaceWith(@Nullable LocalSnapshotDirectory next, Runnable unpinNext) {
+        LocalSnapshotDirectory previous = current;
+        current = next;
+        if (previous != null) {
+            delete(previous);
+        }
+        unpin.run(); // if the deletion has failed, a restore finds the keys overwritten by their checksums
+        unpin = unpinNext;
+    }
+
+    /** Deletes a snapshot that is not the current one. Logs a failure. */
+    public static void delete(LocalSnapshotDirectory snapshot) {
+        try {
+            snapshot.delete();
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn(
+                    "cannot delete a local snapshot, the next start will retry: directory={}, {}",
+                    snapshot.path(),
+                    e.toString());
+        }
+    }
+
+    /** After this, the current snapshot stays as it is. */
+    public synchronized void close() {
+        isClosed = true;
+    }
+}
