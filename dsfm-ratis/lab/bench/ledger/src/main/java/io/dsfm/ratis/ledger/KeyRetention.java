@@ -2,19 +2,29 @@ package io.dsfm.ratis.ledger;
 
 import io.dsfm.bench.ledger.TableLedger;
 import io.dsfm.ratis.config.Idempotency;
+import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.FrozenReplica;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.KeyLimits;
+import io.dsfm.ratis.core.LocalSnapshot;
 import io.dsfm.ratis.core.OutcomeKind;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.RequestKey;
 import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
+import io.dsfm.ratis.stored.snapshot.LocalSnapshotStore;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.stored.snapshot.WriteControl;
 import io.dsfm.ratis.support.disk.KeyFile;
 import io.dsfm.service.Services;
+import io.dsfm.statemachine.StateMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +34,7 @@ import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Executes keyed transfers on one replica in accelerated log time, restores its snapshot, and retries old keys. */
+/** Executes keyed transfers on one replica in accelerated log time, restores both kinds of snapshot, and retries old keys. */
 @Command(name = "keys", description = "Measures the cost of retaining idempotency keys.")
 final class KeyRetention extends LedgerBench.Benchmark {
 
@@ -34,6 +44,8 @@ final class KeyRetention extends LedgerBench.Benchmark {
     private static final long FIRST_TRANSFER_SEQUENCE = 2;
 
     private static final int RETRIES = 10_000;
+    /** The transfers between the two local snapshots. */
+    private static final int CHANGES = 1_000;
 
     @Option(names = "--rate", defaultValue = "1000", description = "Transfers per second of log time.")
     int perSecond;
@@ -51,23 +63,24 @@ final class KeyRetention extends LedgerBench.Benchmark {
 
     @Override
     int run() throws Exception {
-        long count = 60L * minutes * perSecond;
+        long count = 60L * minutes * perSecond + CHANGES;
         long nanos = Duration.ofMinutes(retentionMinutes).toNanos();
         var limits = new KeyLimits(nanos, nanos, Long.MAX_VALUE, Idempotency.DEFAULT.softMaxBytes(), true);
         var identity = new SnapshotFile.Identity("bench", "ledger", 1);
         Path file = LedgerBench.scratchDirectory().resolve("snapshot");
+        RaftDirectory group = new RaftDirectory(LedgerBench.scratchDirectory());
+        LocalSnapshotStore local = new LocalSnapshotStore(group, identity);
         try (Replica replica = replica()) {
             List<Input> first = List.of(new Input.ChangeKeyLimits(limits), new Input.OpenSession(1, 1));
             replica.execute(InputBatch.of(1, 1, 0, first, new byte[0]), outcome -> {});
             submit(replica, OPENING_KEY, OutcomeKind.EXECUTED);
-            for (long tenth = 1, key = 0; tenth <= 10; tenth++) {
-                long start = System.nanoTime();
-                for (; key < count * tenth / 10; key++) {
-                    nowNanos += 1_000_000_000L / perSecond;
-                    submit(replica, key, OutcomeKind.EXECUTED);
-                }
-                report(replica, count / 10 + " transfers", start);
+            long tenthOfAll = (count - CHANGES) / 10;
+            for (int tenth = 0; tenth < 10; tenth++) {
+                transfer(replica, tenth * tenthOfAll, (tenth + 1) * tenthOfAll);
             }
+            takeLocal(replica, local);
+            transfer(replica, count - CHANGES, count);
+            takeLocal(replica, local);
             long start = System.nanoTime();
             FrozenReplica frozen = Objects.requireNonNull(FrozenReplica.of(replica, Integer.MAX_VALUE));
             report(replica, "snapshot pause", start);
@@ -75,23 +88,62 @@ final class KeyRetention extends LedgerBench.Benchmark {
             frozen.release();
             report(replica, "snapshot of " + Files.size(file) + " bytes", start);
         }
+        long lastNumber = number;
         try (Replica replica = replica()) {
             long start = System.nanoTime();
             SnapshotFile.read(file, identity, (version, in) -> replica.restoreSnapshot(in));
             report(replica, "restore", start);
-            long retained = Math.min(count, 60L * retentionMinutes * perSecond);
-            start = System.nanoTime();
-            for (int i = 0; i < RETRIES; i++) {
-                submit(replica, count - retained + retained * i / RETRIES, OutcomeKind.KEY_REPEATED);
-            }
-            report(replica, RETRIES + " retries of all ages", start);
+            retry(replica, count);
+        }
+        number = lastNumber;
+        try (Replica replica = replica()) {
+            long start = System.nanoTime();
+            LocalSnapshotDirectory kept = Objects.requireNonNull(local.current());
+            kept.read((version, in) -> LocalSnapshot.restore(
+                    replica, version, new DataInputStream(in), kept, StateMachine::restoreSnapshot));
+            report(replica, "restore of the local snapshot", start);
+            retry(replica, count);
         }
         return 0;
     }
 
+    private void transfer(Replica replica, long firstKey, long endKey) {
+        long start = System.nanoTime();
+        for (long key = firstKey; key < endKey; key++) {
+            nowNanos += 1_000_000_000L / perSecond;
+            submit(replica, key, OutcomeKind.EXECUTED);
+        }
+        report(replica, (endKey - firstKey) + " transfers", start);
+    }
+
+    private void takeLocal(Replica replica, LocalSnapshotStore store) throws IOException {
+        WriteControl control = new WriteControl(true);
+        long start = System.nanoTime();
+        try (LocalSnapshot frozen = Objects.requireNonNull(LocalSnapshot.tryFreeze(replica, Integer.MAX_VALUE))) {
+            out().printf("local snapshot pause: %,.1f ms%n", (System.nanoTime() - start) / 1e6);
+            LocalSnapshotDirectory next = store.create(new EntryId(1, replica.lastIndex()), control);
+            next.write(1, out -> {
+                frozen.writeTo(new DataOutputStream(out), next);
+                replica.machine().writeSnapshot(out);
+            });
+            store.tryPublish(next, frozen.unpin());
+        }
+        report(replica, "local snapshot of " + control.bytes() + " new bytes", start);
+    }
+
+    private void retry(Replica replica, long count) {
+        long retained = Math.min(count, 60L * retentionMinutes * perSecond);
+        long start = System.nanoTime();
+        for (int i = 0; i < RETRIES; i++) {
+            submit(replica, count - retained + retained * i / RETRIES, OutcomeKind.KEY_REPEATED);
+        }
+        report(replica, RETRIES + " retries of all ages", start);
+    }
+
     private static Replica replica() {
         var machine = Services.variant(TableLedger.class, "heap").create();
-        return new Replica(machine, Versions.ANY, Versions.NONE, 1 << 20, new KeyFile(LedgerBench.scratchDirectory()));
+        return new Replica(
+                machine, Versions.ANY, Versions.NONE, 1 << 20, KeyFile.named(LedgerBench.scratchDirectory()));
     }
 
     /** Executes one entry speculatively, as a node does. */

@@ -52,7 +52,7 @@ enum Requests {
     static final int ACCOUNTS_PER_OPEN = 1_000;
 
     /** Enough that no transfer is rejected. */
-    private static final long OPENING_CENTS = 1_000_000_000;
+    static final long OPENING_CENTS = 1_000_000_000;
 
     private static final int TRANSFER_CENTS_MAX = 10_000;
 
