@@ -290,11 +290,8 @@ public final class Snapshots {
     private void runLocal(JobSteps steps) {
         try {
             Taken taken = local.tryTake(steps, store.latestIndex(), store.latestBytes());
-            end(
-                            false,
-                            need -> taken != null
-                                    && need.mayBeLocal()
-                                    && indexOf(need) <= taken.stored().index())
+            long index = taken == null ? NONE : taken.stored().index();
+            end(false, need -> need.mayBeLocal() && indexOf(need) <= index)
                     .forEach(need -> need.taken().complete(taken));
         } catch (JobSteps.ObsoleteException e) {
             LOG.debug("local snapshot abandoned: {}", e.getMessage());
