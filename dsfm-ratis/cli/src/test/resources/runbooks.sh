@@ -1,4 +1,4 @@
-# The steps that the runbooks give in prose, for RunbooksIT. Expects `ports` and the script ../certificates.
+# The steps that the runbooks give in prose, for EveryRunbookIT. Expects `ports` and the script ../certificates.
 set -o pipefail
 declare -A pid
 trap 'kill -9 "${pid[@]}" 2>/dev/null' EXIT

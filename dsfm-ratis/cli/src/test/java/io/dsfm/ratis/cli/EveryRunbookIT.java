@@ -18,8 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Types the commands of the runbooks into one group that has TLS, changed members and an activated version. The steps
  * that the pages give in prose are the shell functions in {@code runbooks.sh}.
+ *
+ * <p>Classes start in alphabetical order. This one takes minutes, so its name makes it start early.
  */
-final class RunbooksIT {
+final class EveryRunbookIT {
 
     private static final Path PAGES = Path.of("../../docs/operating");
     private static final Pattern PORT = Pattern.compile("(?:127\\.0\\.0\\.1|10\\.0\\.0\\.7):([78])10([1-4])");
