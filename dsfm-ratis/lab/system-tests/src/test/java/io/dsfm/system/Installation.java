@@ -1,5 +1,6 @@
 package io.dsfm.system;
 
+import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.system.Workspace.Program;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -25,9 +26,15 @@ final class Installation {
     /** The value of {@code DSFM_CACHE} with which the launcher in {@link #home} finds the archive. */
     static final String CACHE = HOME.resolve("cache").toString();
 
-    /** The launcher's environment for a small, short-lived JVM that uses the archive. */
-    static final Map<String, String> ENVIRONMENT =
-            Map.of("DSFM_CACHE", CACHE, "DSFM_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
+    /**
+     * The launcher's environment for a small, short-lived JVM that uses the archive. The nodes that a command starts do not
+     * warm up. With a longer class path than the archive's, they would also replace the archive under the other tests.
+     */
+    static final Map<String, String> ENVIRONMENT = Map.of(
+            "DSFM_CACHE",
+            CACHE,
+            "DSFM_JAVA_OPTS",
+            "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -D" + NodeCommandLine.NO_WARM_UP + "=true");
 
     private static boolean isInstalled;
 

@@ -22,7 +22,9 @@ final class KeyedLoad implements AutoCloseable {
 
     private static final int CALLERS = 6;
     private static final int ROUNDS_PER_STEP = 100;
-    private static final int PAUSE_MILLIS = 100; // starting nodes need the processors too
+    private static final int PAUSE_MILLIS = 100;
+    /** A starting node needs the processors, and takes longer than all other steps together. */
+    private static final int PAUSE_DURING_START_MILLIS = 500;
 
     private final LedgerProject project;
     private final TransferBook book;
@@ -31,6 +33,7 @@ final class KeyedLoad implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Future<?>> callers = new ArrayList<>();
     private volatile boolean isFinished;
+    private volatile int pauseMillis = PAUSE_MILLIS;
 
     private interface Call<T> {
         T on(OverJson port) throws IOException, InterruptedException;
@@ -57,6 +60,13 @@ final class KeyedLoad implements AutoCloseable {
             }
             return lastNumber.get() >= goal;
         });
+    }
+
+    /** Waits until every running node is serving, and calls less often meanwhile. */
+    void awaitServing() throws Exception {
+        pauseMillis = PAUSE_DURING_START_MILLIS;
+        project.awaitServing();
+        pauseMillis = PAUSE_MILLIS;
     }
 
     /** Lets the callers end their rounds, and then retries every transfer once more. */
@@ -88,7 +98,7 @@ final class KeyedLoad implements AutoCloseable {
                             number + 1,
                             port -> port.balance(TransferBook.transfer(number).from())));
             transfer(1 + random.nextLong(number), number + 2);
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(pauseMillis);
         }
         return null;
     }

@@ -51,7 +51,7 @@ final class LedgerProject implements AutoCloseable {
 
     /** Creates and builds the project. Maven would take much longer, and the tutorial's test covers it. */
     LedgerProject(Path directory) throws IOException, InterruptedException {
-        this(directory, install(directory.resolve("home")), new LedgerJars(directory.resolve("build"), PACKAGE));
+        this(directory, Installation.home(), new LedgerJars(directory.resolve("build"), PACKAGE));
     }
 
     /** Creates the project with the DSFM in {@code home}, which then also runs the nodes by default. */
@@ -121,6 +121,7 @@ final class LedgerProject implements AutoCloseable {
     void start(int node, Path home) throws IOException {
         Map<String, String> environment = new HashMap<>(defaults);
         environment.put("DSFM_HOME", home.toString());
+        environment.put("DSFM_CACHE", Installation.cacheOf(home));
         start(node, environment);
     }
 

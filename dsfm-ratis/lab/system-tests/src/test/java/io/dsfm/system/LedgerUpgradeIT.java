@@ -46,7 +46,9 @@ final class LedgerUpgradeIT {
 
     private static final int ACCOUNTS = Integer.getInteger("dsfm.ledger.accounts", 20_000);
     private static final boolean IS_FULL_SCALE = ACCOUNTS >= 1_000_000;
-    private static final int PER_SECOND = IS_FULL_SCALE ? 10_000 : 1_000;
+    /** The deploy waits until shadows of low priority have caught up with the load, on cores that other tests share. */
+    private static final int PER_SECOND = IS_FULL_SCALE ? 10_000 : 200;
+
     private static final int WINDOW = 4_096;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final InstanceProfile HEAP = InstanceProfile.of("heap");

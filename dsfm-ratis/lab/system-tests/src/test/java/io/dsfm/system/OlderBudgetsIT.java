@@ -47,7 +47,7 @@ final class OlderBudgetsIT {
         Path data = SharedData.released().resolve("format-4/data.tgz");
         assumeThat(data).isRegularFile();
         workspace = new Workspace(directory);
-        home = LedgerProject.install(directory.resolve("home"));
+        home = Installation.home();
         Path jar = build(olderLibrary(data));
         configure("first", jar);
         configure("second", jar);
@@ -156,8 +156,8 @@ final class OlderBudgetsIT {
     }
 
     private Program dsfm(String options, String command) throws IOException {
-        Map<String, String> environment =
-                Map.of("DSFM_CACHE", "off", "DSFM_JAVA_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1 " + options);
+        Map<String, String> environment = Map.of(
+                "DSFM_CACHE", Installation.CACHE, "DSFM_JAVA_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1 " + options);
         return workspace.start(
                 environment,
                 "bash",

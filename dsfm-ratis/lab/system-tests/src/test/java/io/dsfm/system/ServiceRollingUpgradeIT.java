@@ -35,7 +35,7 @@ final class ServiceRollingUpgradeIT {
     @ValueSource(strings = "5e7dcb03")
     void keepsEveryTransferAndKeyThroughAnUpgradeFrom(String commit) throws Exception {
         Path earlier = build(commit);
-        Path current = LedgerProject.install(directory.resolve("current"));
+        Path current = Installation.home();
         Path serviceLibrary = Workspace.jars(earlier.resolve("dsfm-ratis/package/target/lib/api"), "dsfm-service-\\d.*")
                 .get(0);
         LedgerJars jars = new LedgerJars(directory.resolve("build"), LedgerProject.PACKAGE, earlier, serviceLibrary);
@@ -82,7 +82,7 @@ final class ServiceRollingUpgradeIT {
     }
 
     private static void assertIdsJumpAfterARestore(LedgerProject project, Path home) throws Exception {
-        String dsfm = "DSFM_HOME='" + home + "' ./dsfm ";
+        String dsfm = launcherOf(home);
         project.shell(dsfm + "backup b --deadline 2m --config n1.yaml").finish();
         project.close();
         project.shell("rm -r data; sed -i 's/^group:.*/group: restored/' n?.yaml")
@@ -99,7 +99,7 @@ final class ServiceRollingUpgradeIT {
 
     /** The earlier version would execute the restored group's log without the jump of the ids. */
     private static void assertRestoredGroupRefuses(LedgerProject project, Path earlier, Path current) throws Exception {
-        String dsfm = "DSFM_HOME='" + current + "' ./dsfm ";
+        String dsfm = launcherOf(current);
         String refusal = "feature level too low: node=n3, featureLevel=1, required=4; the group was restored";
         project.start(3, earlier);
 
@@ -121,6 +121,11 @@ final class ServiceRollingUpgradeIT {
                 .contains("the membership is unchanged", refusal);
     }
 
+    /** Returns the start of a shell command that runs the DSFM in {@code home}. */
+    private static String launcherOf(Path home) {
+        return "DSFM_HOME='" + home + "' DSFM_CACHE='" + Installation.cacheOf(home) + "' ./dsfm ";
+    }
+
     private static void lead(LedgerProject project, KeyedLoad load, int node) throws Exception {
         project.transferLeadership(node);
         load.awaitProgress();
@@ -130,7 +135,7 @@ final class ServiceRollingUpgradeIT {
     private static void restart(LedgerProject project, KeyedLoad load, int node, Path home) throws Exception {
         load.awaitProgress();
         project.start(node, home);
-        project.awaitServing();
+        load.awaitServing();
     }
 
     /** Returns a built checkout of a commit. */

@@ -42,6 +42,8 @@ final class SiteLossIT {
     private static final String ARCHIVE = "s3://backups/ledger";
     private static final int SAVERS = 50;
     private static final int BURST = 20;
+    /** Paces the load. Several commands replay all of it. */
+    private static final int PAUSE_MILLIS = 100;
     /** One cent from account 101 to account 102, whose balance thus counts the transfers. */
     private static final byte[] TRANSFER = new Envelope("Transfer", new byte[] {8, 101, 16, 102, 24, 1}).encode();
 
@@ -168,7 +170,7 @@ final class SiteLossIT {
                     result.get();
                 }
                 acknowledged.put(Instant.now(), count);
-                TimeUnit.MILLISECONDS.sleep(20); // paces the load
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
         }
     }
@@ -232,7 +234,7 @@ final class SiteLossIT {
 
     private void awaitTransfers() throws Exception {
         long before = transfers();
-        project.await("transfers succeed", () -> transfers() > before + 500);
+        project.await("transfers succeed", () -> transfers() > before + 10 * BURST);
     }
 
     private long transfers() {

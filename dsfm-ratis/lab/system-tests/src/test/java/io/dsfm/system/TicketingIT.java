@@ -43,6 +43,10 @@ final class TicketingIT {
     private static final int SEATS = Integer.getInteger("dsfm.seats", 500_000);
     private static final int SECTIONS = 100;
     private static final List<String> BUYERS = List.of("ann", "bob", "cem");
+    private static final int RUSH_PAUSE_MILLIS = 20;
+    /** Until the deploy has ended, because its shadows must catch up with all sales at a low priority. */
+    private static final int CALM_PAUSE_MILLIS = 100;
+
     private static final long SLOW_ORDER = 1;
     private static final long CANCELLED_ORDER = 2;
     private static final ServiceCodec CODEC = ServiceCodec.of(TicketingProto.class);
@@ -71,6 +75,7 @@ final class TicketingIT {
 
     private LedgerProject project;
     private TicketCallers callers;
+    private volatile int pauseMillis = CALM_PAUSE_MILLIS;
 
     private record Reservation(long seat, String buyer) {}
 
@@ -78,8 +83,7 @@ final class TicketingIT {
     void sellsNoSeatTwiceThroughADeployALeaderKillAndARollback() throws Exception {
         Path first = ServiceJar.write(Ticketing.class, directory.resolve("ticketing-1.jar"));
         ServiceJar.write(IndexedTicketing.class, directory.resolve("ticketing-2.jar"));
-        try (LedgerProject created =
-                new LedgerProject(directory, LedgerProject.install(directory.resolve("home")), "ticketing", first)) {
+        try (LedgerProject created = new LedgerProject(directory, Installation.home(), "ticketing", first)) {
             project = created;
             startNodes();
             loadSeats();
@@ -93,6 +97,7 @@ final class TicketingIT {
             cancelAsSupportOnly();
 
             assertThat(dsfm("deploy ../ticketing-2.jar --activate")).contains("the group runs version 2");
+            pauseMillis = RUSH_PAUSE_MILLIS;
             killAndRestartLeader();
             await("the index is complete", () -> countSeats().status() == 200);
             assertThat(countSeats().body().get("seats").asInt()).isEqualTo(SEATS / SECTIONS);
@@ -182,7 +187,7 @@ final class TicketingIT {
 
     /** Each seat is requested four times. All buyers use the same idempotency keys, which must not mix. */
     private Void buy(String buyer) throws Exception {
-        for (int call = 0; !salesEnd.await(20, TimeUnit.MILLISECONDS); call++) {
+        for (int call = 0; !salesEnd.await(pauseMillis, TimeUnit.MILLISECONDS); call++) {
             long seat = 1 + attempts.getAndIncrement() / 4;
             Reply reply = callers.call(buyer, "call-" + call, "Reserve", Map.of("seat", seat));
             if (reply.status() == 200) {
