@@ -58,6 +58,20 @@ record Image(Path home, Map<String, String> environment) {
                         "off"));
     }
 
+    /**
+     * Returns this image with a CDS archive, for a test that starts many nodes and probes. As in the Dockerfile, a training
+     * that fails only makes starts slower.
+     */
+    Image withClassArchive() throws Exception {
+        Map<String, String> cached = new HashMap<>(environment);
+        cached.put("DSFM_CACHE", home.resolve("cache").toString());
+        Map<String, String> training = new HashMap<>(cached);
+        training.put("DSFM_JAVA_OPTS", JAVA_OPTIONS);
+        Run prepared = Programs.run(home, training, List.of(home + "/bin/dsfm", "prepare", "--training=1s"));
+        System.out.println(prepared.output());
+        return new Image(home, Map.copyOf(cached));
+    }
+
     /** A directory at the front of the containers' PATH. */
     Path bin() {
         return home.resolveSibling("bin");

@@ -42,7 +42,7 @@ final class PodsIT {
     @Test
     void nodesStartAndFindEachOtherWhateverTheNameServerSaysAtFirst() throws Exception {
         Network.require("helm", "openssl");
-        Image image = Image.build(folder);
+        Image image = Image.build(folder).withClassArchive();
         try (Network network = new Network(folder, image.environment())) {
             network.machine().output("bash", "-ec", CERTIFICATES, folder + "/tls");
             List<String> values = new ArrayList<>(Image.values());

@@ -22,7 +22,7 @@ final class RolloutIT {
     @Test
     void anUpgradeUnderLoadWaitsForANodeThatIsDownAndLosesNothing() throws Exception {
         Network.require("helm", "kubectl", "etcd", "kube-apiserver", "kube-controller-manager");
-        image = Image.build(folder);
+        image = Image.build(folder).withClassArchive();
         try (Network network = new Network(folder, image.environment())) {
             ControlPlane api = new ControlPlane(network, folder.resolve("control"));
             operator = network.container(
