@@ -63,10 +63,13 @@ final class PeersIT {
                 .contains("snapshot restored");
     }
 
-    /** Stands in for the real launcher, whose jars may not be packaged yet. */
+    /** Stands in for the real launcher, whose jars may not be packaged yet. Its nodes do not warm up. */
     private Path launcher(String java, String flags) throws IOException {
-        String script = "#!/bin/sh\nexec '" + java + "' " + flags + " $DSFM_JAVA_OPTS -cp '"
-                + System.getProperty("java.class.path") + "' io.dsfm.ratis.cli.Dsfm \"$@\"\n";
+        String script = """
+                #!/bin/sh
+                [ "$1" != node ] || set -- "$@" --no-warm-up
+                exec '%s' %s $DSFM_JAVA_OPTS -cp '%s' io.dsfm.ratis.cli.Dsfm "$@"
+                """.formatted(java, flags, System.getProperty("java.class.path"));
         Path launcher = Files.writeString(directory.resolve("dsfm"), script);
         return Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
     }
