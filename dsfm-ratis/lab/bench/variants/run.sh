@@ -1,26 +1,22 @@
 #!/usr/bin/env bash
-# Races instances of the matching engine that differ only in their JVM options. JAVA_HOME selects the JDK, 25 or later.
-#   dsfm-ratis/lab/bench/variants/run.sh [ROUNDS [SECONDS [ORDERS_PER_SECOND]]]
-# The defaults are 2, 10 and 5000; accepted: 1 to 99999. A round takes 20 times SECONDS, plus five starts.
+# Builds and runs the variant race. JAVA_HOME selects the JDK. Needs Linux with taskset, two cores and 6 GB of memory.
+#   dsfm-ratis/lab/bench/variants/run.sh [--help]
 set -euo pipefail
 unset CDPATH # otherwise `cd` may pick another directory, and prints it
 
-bin=${JAVA_HOME:+$JAVA_HOME/bin/}
-if ! [[ "${*:-1} " =~ ^([1-9][0-9]{0,4}\ ){1,3}$ && $("${bin}javac" -version) =~ \ ([0-9]+) ]] || ((BASH_REMATCH[1] < 25)); then
-    sed -n '2,4s/^# *//p' "${BASH_SOURCE[0]}" >&2
-    exit 2
-fi
-module=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-lib=${module%/lab/bench}/dist/package/target/lib
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
+"$here/../../../../.mvn/build" dsfm-ratis/lab/bench/variants -Pvariants
 
-# Builds DSFM if necessary. The node shares the peer benchmark's AOT cache.
-prepared=$(DSFM_CLASSPATH='' DSFM_CACHE=$module/peers/target/cache "$module/../../../dsfm" prepare)
-scratch=$(mktemp -d "$module/target/variants.XXXXXX")
+scratch=$(mktemp -d "$here/target/run.XXXXXX") # not in /tmp, which may be in memory
 trap 'rm -rf "$scratch"' EXIT
-"${bin}javac" -d "$scratch/classes" -cp "$lib/*:$lib/lab/*" "$module/variants/Race.java"
-"${bin}jar" cf "$scratch/race.jar" -C "$scratch/classes" . # an AOT cache cannot cover a directory
 
-# The node inherits these flags, and its instances do not.
-"${bin}java" -XX:TieredStopAtLevel=4 -XX:+UseG1GC -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 \
-    -Dio.netty.leakDetection.level=disabled --enable-native-access=ALL-UNNAMED "-Ddsfm.class-archive=/${prepared#*/}" \
-    -cp "$lib/*:$lib/lab/*:$scratch/race.jar" Race "$scratch" "${1:-2}" "${2:-10}" "${3:-5000}"
+# The node inherits these flags, and its instances do not. C2 would occupy a core for longer than a run lasts.
+flags=(-XX:TieredStopAtLevel=1 -Dio.netty.leakDetection.level=disabled --enable-native-access=ALL-UNNAMED)
+
+# As in a deployment, the service and its libraries get a class loader of their own, which guards the calls.
+libraries=$(tr : '\n' <"$here/target/class-path" | grep -E '/(dsfm-service|protobuf-java|rocksdbjni)-[^/]*$' | paste -sd: -)
+flags+=("-Ddsfm.classpath=$here/target/classes:$libraries")
+
+"${JAVA_HOME:+$JAVA_HOME/bin/}java" "${flags[@]}" -Xms512m -Xmx512m -Xmn384m "-Ddsfm.bench.scratch=$scratch" \
+    "-Ddsfm.bench.output=$here/target/race" -cp "$here/target/classes:$(<"$here/target/class-path")" \
+    io.dsfm.ratis.variants.VariantRace "$@"

@@ -1,0 +1,95 @@
+package io.dsfm.ratis.variants;
+
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.ProcessOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * A cause of pauses, and the instances that race to hide it.
+ *
+ * <p>The young generations are small, and the Parallel collector's old generation has little room, so that a short run
+ * includes each kind of collection. The sizes within a pair have no simple ratio, or the pauses would often coincide.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // the fields are immutable records, which the checker cannot tell
+enum Scenario {
+    PARALLEL(
+            Workload.OBJECTS,
+            objects("a", "-XX:+UseParallelGC", "-Xms1280m", "-Xmx1280m", "-Xmn64m"),
+            objects("b", "-XX:+UseParallelGC", "-Xms1300m", "-Xmx1300m", "-Xmn45m")),
+    G1(
+            Workload.OBJECTS,
+            objects("a", "-XX:+UseG1GC", "-Xms2g", "-Xmx2g", "-Xmn64m"),
+            objects("b", "-XX:+UseG1GC", "-Xms2g", "-Xmx2g", "-Xmn45m")),
+    /** The alternative to a race. Without the interval, a short run might include no collection of the old generation. */
+    ZGC(Workload.OBJECTS, objects("alone", "-XX:+UseZGC", "-Xms2g", "-Xmx2g", "-XX:ZCollectionInterval=10")),
+    ENGINES(
+            Workload.TABLE,
+            instance("heap", "heap", Map.of(), "-XX:+UseG1GC", "-Xms2g", "-Xmx2g", "-Xmn64m"),
+            instance(
+                    "disk",
+                    "disk",
+                    Map.of(
+                            "directory",
+                            VariantRace.scratchDirectory().resolve("tables").toString()),
+                    "-XX:+UseG1GC",
+                    "-Xms256m",
+                    "-Xmx256m")),
+    RESIZE(Workload.IDS, ids("a", "0.75"), ids("b", "0.55"));
+
+    final Workload workload;
+    private final List<InstanceProfile> instances;
+
+    Scenario(Workload workload, InstanceProfile... instances) {
+        this.workload = workload;
+        this.instances = List.of(instances);
+    }
+
+    private static InstanceProfile objects(String name, String... options) {
+        return instance(DocumentMap.VARIANT, name, Map.of(), options);
+    }
+
+    private static InstanceProfile ids(String name, String loadFactor) {
+        return instance(IdSet.VARIANT, name, Map.of(IdSet.LOAD_FACTOR, loadFactor), "-XX:+UseG1GC", "-Xms1g", "-Xmx1g");
+    }
+
+    private static InstanceProfile instance(
+            String variant, String name, Map<String, String> settings, String... options) {
+        return new InstanceProfile(variant, name, settings, ProcessOptions.of(options));
+    }
+
+    /** Whether each instance is confined to one core. An alternative to the race gets the cores of both instances. */
+    boolean isRace() {
+        return instances.size() > 1;
+    }
+
+    List<Setup> singles() {
+        return instances.stream()
+                .map(instance -> new Setup(this, List.of(instance)))
+                .toList();
+    }
+
+    /** The different instances together. Only for a {@linkplain #isRace race}. */
+    Setup pair() {
+        return new Setup(this, instances);
+    }
+
+    /** Each instance alone, two identical ones if the race is within a variant, and the pair. */
+    List<Setup> setups() {
+        List<Setup> setups = new ArrayList<>(singles());
+        if (isRace()) {
+            InstanceProfile first = instances.get(0);
+            if (first.variant().equals(instances.get(1).variant())) {
+                setups.add(new Setup(this, List.of(first, first)));
+            }
+            setups.add(pair());
+        }
+        return setups;
+    }
+
+    String title() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

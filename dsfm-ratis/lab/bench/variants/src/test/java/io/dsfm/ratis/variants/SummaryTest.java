@@ -1,0 +1,62 @@
+package io.dsfm.ratis.variants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SummaryTest {
+
+    private static final Conditions CONDITIONS = atRate(2_000);
+    private static final Setup FIRST = Scenario.G1.singles().get(0);
+    private static final Setup SECOND = Scenario.G1.singles().get(1);
+    private static final Setup PAIR = Scenario.G1.pair();
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void comparesAllRoundsOfThePairWithTheBetterInstance() throws IOException {
+        store(FIRST, CONDITIONS, 1, 400);
+        store(SECOND, CONDITIONS, 2, 100);
+        store(PAIR, CONDITIONS, 3, 20);
+        store(PAIR, CONDITIONS, 3, 10);
+
+        assertThat(summary().ratios().text()).containsPattern("g1 a\\+b +1.50 +0.200 +0.200");
+        assertThat(summary().plot().svg()).contains("G1 alone", "G1 pair").doesNotContain("ZGC");
+    }
+
+    @Test
+    void comparesNothingUntilBothInstancesHaveRunAloneUnderTheseConditions() throws IOException {
+        store(FIRST, CONDITIONS, 1, 400);
+        store(SECOND, atRate(500), 2, 100);
+        store(PAIR, CONDITIONS, 3, 20);
+
+        assertThat(summary().ratios().isEmpty()).isTrue();
+    }
+
+    private static Conditions atRate(int perSecond) {
+        return new Conditions(perSecond, 5, 20, NodeCollector.ZGC, "25");
+    }
+
+    /** Stores a run in which one request in a hundred is slow. */
+    private void store(Setup setup, Conditions conditions, long usualMillis, long slowMillis) throws IOException {
+        Histogram waits = new Histogram(3);
+        waits.recordValueWithCount(TimeUnit.MILLISECONDS.toNanos(usualMillis), 990);
+        waits.recordValueWithCount(TimeUnit.MILLISECONDS.toNanos(slowMillis), 10);
+        results().add(Run.of(setup, conditions, waits, Pauses.of(List.of(List.of()), List.of())));
+    }
+
+    private Summary summary() throws IOException {
+        return new Summary(results());
+    }
+
+    private Results results() throws IOException {
+        return new Results(directory.resolve("results.jsonl"), CONDITIONS);
+    }
+}
