@@ -993,6 +993,7 @@
             <modules>
                 <module>dsfm-ratis/lab/bench/ledger</module>
                 <module>dsfm-ratis/lab/bench/peers</module>
+                <module>dsfm-ratis/lab/bench/variants</module>
                 <module>dsfm-ratis/lab/export-tests</module>
             </modules>
             <properties>
@@ -1032,6 +1033,13 @@
             <id>ledger</id>
             <modules>
                 <module>dsfm-ratis/lab/bench/ledger</module>
+            </modules>
+        </profile>
+        <profile>
+            <!-- Adds the variant race. -->
+            <id>variants</id>
+            <modules>
+                <module>dsfm-ratis/lab/bench/variants</module>
             </modules>
         </profile>
         <profile>
