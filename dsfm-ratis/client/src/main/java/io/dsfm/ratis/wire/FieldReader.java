@@ -13,9 +13,10 @@ import io.netty.buffer.Unpooled;
  * Reads Protobuf fields in place. Protobuf's own reader would copy a direct buffer first. Internal: the client and the
  * gateway share this class, and it may change in any version.
  *
- * <p>Each method takes {@code end}, the exclusive end of the enclosing message, and never reads beyond it.
+ * <p>Each method takes {@code end}, the exclusive end of the enclosing message, and never uses a byte beyond it.
  *
- * <p>Threading: single-threaded. The reader borrows its buffer and never modifies it.
+ * <p>Threading: single-threaded. The reader borrows its buffer and never modifies it. After a change to the buffer,
+ * call {@link #wrap} again.
  *
  * <p>Failure: {@link UnusualEncoding}.
  */
@@ -33,14 +34,21 @@ public final class FieldReader {
 
     private static final int INT_VARINT_BYTES_MAX = 5;
     private static final byte[] EMPTY = {};
+    /** The start of a word that ends before the first byte. */
+    private static final int NO_WORD = -Long.BYTES;
 
     private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
     private int position;
+    /** The eight bytes from {@link #wordStart} on, lowest first. A buffer's checks cost as much for one as for eight. */
+    private long word;
+
+    private int wordStart = NO_WORD;
 
     /** Continues at an index of another buffer. */
     public void wrap(ByteBuf buffer, int index) {
         bytes = buffer;
         position = index;
+        wordStart = NO_WORD;
     }
 
     public int position() {
@@ -115,7 +123,16 @@ public final class FieldReader {
 
     private byte nextByte(int end) {
         require(position < end);
-        return bytes.getByte(position++);
+        int index = position++;
+        boolean isInWord = index >= wordStart && index - wordStart < Long.BYTES;
+        if (!isInWord) {
+            if (bytes.writerIndex() - index < Long.BYTES) {
+                return bytes.getByte(index);
+            }
+            word = bytes.getLongLE(index);
+            wordStart = index;
+        }
+        return (byte) (word >>> (Byte.SIZE * (index - wordStart)));
     }
 
     private void require(boolean isUsual) {
