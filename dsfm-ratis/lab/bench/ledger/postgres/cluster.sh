@@ -2,8 +2,9 @@
 # A PostgreSQL primary with two standbys and quorum commit, for `run.sh postgres`. PG_BIN selects the installation.
 #   cluster.sh DIRECTORY start PORT ACCOUNTS CONNECTIONS
 #   cluster.sh DIRECTORY load uniform|hot ACCOUNTS CONNECTIONS SECONDS
-#   cluster.sh DIRECTORY stop
-# `load` prints each latency in microseconds, and then the transfers per second.
+#   cluster.sh DIRECTORY checkpoint|checkpoints|stop
+# `load` prints each latency in microseconds, and then the transfers per second. `checkpoint` requests one on each server,
+# and `checkpoints` counts those that are complete. A standby calls its checkpoints restartpoints.
 set -euo pipefail
 unset CDPATH # otherwise `cd` may pick another directory, and prints it
 
@@ -29,7 +30,8 @@ case $2 in
         ((EUID != 0)) || { chmod o+x .. && chown -R nobody .; }
         server initdb --no-sync -U postgres -A md5 --pwfile password primary
         printf '%s\n' "listen_addresses = '$PGHOST'" "unix_socket_directories = ''" "max_connections = $(($5 * 2 + 10))" \
-            'shared_buffers = 512MB' 'max_wal_size = 4GB' "synchronous_standby_names = 'ANY 1 (*)'" >>primary/postgresql.conf
+            'shared_buffers = 512MB' 'max_wal_size = 4GB' 'log_checkpoints = on' \
+            "synchronous_standby_names = 'ANY 1 (*)'" >>primary/postgresql.conf
         server pg_ctl start -D primary -l primary.log
         for standby in standby1 standby2; do
             server pg_basebackup --checkpoint fast --write-recovery-conf --create-slot --slot $standby -D $standby
@@ -46,6 +48,14 @@ case $2 in
         awk '{ now = $5 + $6 / 1e6 } NR == 1 { start = now + 1 } now > start { count++; print $3 }
             END { print count ? count / (now - start) : 0 }' pgbench_log.*
         rm pgbench_log.*
+        ;;
+    checkpoint)
+        for host in "$PGHOST" @dsfm-standby1 @dsfm-standby2; do
+            "$bin/psql" -Xq -h "$host" -c CHECKPOINT
+        done
+        ;;
+    checkpoints)
+        awk '/(checkpoint|restartpoint) complete/ { count++ } END { print count + 0 }' ./*.log
         ;;
     stop)
         for data in standby1 standby2 primary; do

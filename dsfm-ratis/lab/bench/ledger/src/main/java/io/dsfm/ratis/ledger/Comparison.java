@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -30,27 +32,63 @@ final class Comparison {
 
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    /** The warm-up of each load on servers that only have caches to fill. */
+    private static final Duration CACHE_WARM_UP = Duration.ofSeconds(2);
+
     /** A closed loop of transfers, which throws if one fails. */
     interface Route {
         Sample measure(int inFlight, Duration time) throws IOException, InterruptedException;
     }
 
-    record Sample(Histogram latencyNanos, double perSecond) {}
+    record Sample(Histogram latencyNanos, double perSecond) {
+        double millis(double percentile) {
+            return latencyNanos.getValueAtPercentile(percentile) / 1e6;
+        }
+    }
 
-    private record Turn(Route route, int inFlight, List<Sample> samples) {
+    /** One measurement, and the checkpoints that its system's servers completed meanwhile. */
+    private record Turn(Sample sample, long checkpoints) {
+        String text() {
+            return String.format(
+                    Locale.ROOT,
+                    "%,.0f/s, p50 %.2f ms, p99 %.2f ms, longest %.0f ms, %d snapshots or checkpoints",
+                    sample.perSecond(),
+                    sample.millis(50),
+                    sample.millis(99),
+                    sample.millis(100),
+                    checkpoints);
+        }
+    }
+
+    private record Load(int inFlight, List<Turn> turns) {
         double median(ToDoubleFunction<Sample> figure) {
-            return Numbers.median(samples.stream().mapToDouble(figure).sorted().toArray());
+            return Numbers.median(turns.stream()
+                    .map(Turn::sample)
+                    .mapToDouble(figure)
+                    .sorted()
+                    .toArray());
+        }
+
+        double perSecond() {
+            return median(Sample::perSecond);
         }
 
         String millis(double percentile) {
-            return Numbers.fixed(median(sample -> sample.latencyNanos().getValueAtPercentile(percentile)) / 1e6, 2);
+            return Numbers.fixed(median(sample -> sample.millis(percentile)), 2);
+        }
+
+        long checkpoints() {
+            return turns.stream().mapToLong(Turn::checkpoints).sum();
         }
     }
+
+    /** The first load is the single transfer. */
+    private record Row(String name, Servers servers, Route route, List<Load> loads) {}
 
     @Option(names = "--accounts", defaultValue = "100000", description = "Accounts, rounded up to thousands.")
     int accounts;
 
-    @Option(names = "--warm-up", defaultValue = "180", description = "Seconds of warm-up, shared by all rows.")
+    @Option(names = "--warm-up", defaultValue = "180", description = "Seconds of warm-up, shared by DSFM's rows.")
     int warmUpSeconds;
 
     @Option(names = "--rounds", defaultValue = "5", description = "Rounds; each measures every row.")
@@ -59,50 +97,94 @@ final class Comparison {
     @Option(names = "--seconds", defaultValue = "2", description = "Seconds per load, row and round.")
     int seconds;
 
-    private final Map<String, List<Turn>> rows = new LinkedHashMap<>();
+    @Option(
+            names = "--checkpoint",
+            description = "In each turn, make every server of the measured system take a snapshot or checkpoint.")
+    boolean requestsCheckpoints;
+
+    private final List<Row> rows = new ArrayList<>();
 
     /** Adds a row, which shows a single transfer and the best of the windows. */
-    void add(String name, List<Integer> windows, Route route) {
-        rows.put(
-                name,
-                Stream.concat(Stream.of(1), windows.stream())
-                        .map(inFlight -> new Turn(route, inFlight, new ArrayList<>()))
-                        .toList());
+    void add(String name, List<Integer> windows, Servers servers, Route route) {
+        List<Load> loads = Stream.concat(Stream.of(1), windows.stream())
+                .map(inFlight -> new Load(inFlight, new ArrayList<>()))
+                .toList();
+        rows.add(new Row(name, servers, route, loads));
     }
 
-    void run(PrintWriter out) throws IOException, InterruptedException {
+    void run(PrintWriter out) throws IOException, InterruptedException, ExecutionException {
         out.printf("warming up for %d s%n", warmUpSeconds);
-        Duration perRow = Duration.ofSeconds(warmUpSeconds).dividedBy(rows.size());
-        for (List<Turn> turns : rows.values()) {
-            for (Turn turn : turns) {
-                turn.route().measure(turn.inFlight(), perRow.dividedBy(turns.size()));
-            }
-        }
+        warmUp();
         for (int round = 1; round <= rounds; round++) {
-            for (Map.Entry<String, List<Turn>> row : rows.entrySet()) {
+            for (Row row : rows) {
                 TimeUnit.SECONDS.sleep(1); // for the background work that the previous row has left
-                out.printf("round %d, %s:", round, row.getKey());
-                for (Turn turn : row.getValue()) {
-                    Sample sample = turn.route().measure(turn.inFlight(), Duration.ofSeconds(seconds));
-                    turn.samples().add(sample);
-                    out.printf("  %,.0f/s with %d", sample.perSecond(), turn.inFlight());
+                for (Load load : row.loads()) {
+                    Turn turn = takeTurn(row, load.inFlight());
+                    load.turns().add(turn);
+                    out.printf("round %d, %s, %d in flight: %s%n", round, row.name(), load.inFlight(), turn.text());
                 }
-                out.println();
             }
         }
+        out.printf("%n%s", summary().text());
+    }
+
+    private void warmUp() throws IOException, InterruptedException {
+        long compiledRows =
+                rows.stream().filter(row -> row.servers().hasJitCompiler()).count();
+        for (Row row : rows) {
+            Duration perLoad = row.servers().hasJitCompiler()
+                    ? Duration.ofSeconds(warmUpSeconds)
+                            .dividedBy(compiledRows * row.loads().size())
+                    : CACHE_WARM_UP;
+            // The windows come first, because cold servers would execute few single transfers.
+            for (int i = row.loads().size() - 1; i >= 0; i--) {
+                row.route().measure(row.loads().get(i).inFlight(), perLoad);
+            }
+        }
+    }
+
+    private Turn takeTurn(Row row, int inFlight) throws IOException, InterruptedException, ExecutionException {
+        Duration time = Duration.ofSeconds(seconds);
+        long before = row.servers().checkpoints();
+        FutureTask<Boolean> requested = new FutureTask<>(() -> {
+            row.servers().checkpoint();
+            return true;
+        });
+        if (requestsCheckpoints) {
+            // Early enough for the checkpoints and their after-effects to fall into the turn.
+            CompletableFuture.delayedExecutor(time.dividedBy(4).toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(requested);
+        }
+        Sample sample = row.route().measure(inFlight, time);
+        long checkpoints = row.servers().checkpoints() - before;
+        if (requestsCheckpoints) {
+            requested.get(); // a late one counts for no turn, and must not disturb the next
+        }
+        return new Turn(sample, checkpoints);
+    }
+
+    private Table summary() {
         Table table = new Table(
                 "medians of the rounds",
                 ">single p50 ms",
                 ">p99 ms",
                 ">peak per second",
                 ">in flight",
-                ">p99 at the peak");
-        rows.forEach((name, turns) -> {
-            Turn best = Collections.max(turns, Comparator.comparingDouble(turn -> turn.median(Sample::perSecond)));
-            String peak = Numbers.count(Math.round(best.median(Sample::perSecond)));
-            table.row(name, turns.get(0).millis(50), turns.get(0).millis(99), peak, best.inFlight(), best.millis(99));
-        });
-        out.printf("%n%s", table.text());
+                ">p99 at the peak",
+                ">all checkpoints, single / peak");
+        for (Row row : rows) {
+            Load single = row.loads().get(0);
+            Load best = Collections.max(row.loads(), Comparator.comparingDouble(Load::perSecond));
+            table.row(
+                    row.name(),
+                    single.millis(50),
+                    single.millis(99),
+                    Numbers.count(Math.round(best.perSecond())),
+                    best.inFlight(),
+                    best.millis(99),
+                    single.checkpoints() + " / " + best.checkpoints());
+        }
+        return table;
     }
 
     /** A route that asks for its sender before each turn, because the leader may have changed. */

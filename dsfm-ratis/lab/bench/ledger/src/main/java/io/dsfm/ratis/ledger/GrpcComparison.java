@@ -2,6 +2,7 @@ package io.dsfm.ratis.ledger;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,10 +27,11 @@ final class GrpcComparison extends LedgerBench.Benchmark {
     private int calls;
 
     @Override
-    int run() throws IOException, InterruptedException {
+    int run() throws IOException, InterruptedException, ExecutionException {
         try (LedgerGroup group = LedgerGroup.withApiPorts(window)) {
             group.openAccounts(comparison.accounts);
-            comparison.add("native client", List.of(window), Comparison.through(() -> group.nativeClient(false)));
+            comparison.add(
+                    "native client", List.of(window), group, Comparison.through(() -> group.nativeClient(false)));
             add("gRPC, leader", group, false, 0);
             add("gRPC, leader, keys", group, true, 0);
             add("gRPC, follower", group, false, 1);
@@ -43,7 +45,7 @@ final class GrpcComparison extends LedgerBench.Benchmark {
     /** Adds a route over the given nodes, of which 0 is the leader. */
     private void add(String name, LedgerGroup group, boolean hasKeys, int... nodes) {
         if (selected.matcher(name).find()) {
-            comparison.add(name, List.of(window), Comparison.through(() -> {
+            comparison.add(name, List.of(window), group, Comparison.through(() -> {
                 List<GrpcSender> ports = group.ports();
                 return () -> ports.get(nodes[Math.floorMod(calls++, nodes.length)])
                         .send(group.nextRequest(false), hasKeys ? group.nextKey() : null);

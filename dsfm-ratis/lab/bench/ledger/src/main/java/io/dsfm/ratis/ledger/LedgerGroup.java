@@ -4,6 +4,7 @@ import io.dsfm.bench.ledger.TableLedger;
 import io.dsfm.bench.ledger.proto.TransferRequest;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.cluster.ClusterOptions;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.cluster.LocalCluster;
@@ -13,6 +14,8 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.harness.load.Sender;
 import io.dsfm.ratis.harness.process.GcLogs;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -27,14 +30,16 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Three node processes with the default configuration, and one client. */
-final class LedgerGroup implements AutoCloseable {
+final class LedgerGroup implements Servers, AutoCloseable {
 
     private static final int NODES = 3;
     private static final int OPENS_IN_FLIGHT = 16;
     private static final int HEAP_MEGABYTES = 1024;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String SNAPSHOT_MESSAGE = "snapshot taken:";
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final Requests requests;
@@ -121,6 +126,33 @@ final class LedgerGroup implements AutoCloseable {
                 throw new IllegalStateException("a transfer was rejected");
             }
         });
+    }
+
+    @Override
+    public void checkpoint() {
+        for (NodeProcess node : cluster.nodes()) {
+            try (NodeClient admin =
+                    NodeClient.connect(node.clientAddress(), node.config().group(), TIMEOUT)) {
+                admin.snapshot().join();
+            }
+        }
+    }
+
+    @Override
+    public long checkpoints() throws IOException {
+        long snapshots = 0;
+        for (NodeProcess node : cluster.nodes()) {
+            try (Stream<String> lines = Files.lines(node.logFile())) {
+                snapshots +=
+                        lines.filter(line -> line.contains(SNAPSHOT_MESSAGE)).count();
+            }
+        }
+        return snapshots;
+    }
+
+    @Override
+    public boolean hasJitCompiler() {
+        return true;
     }
 
     @Override
