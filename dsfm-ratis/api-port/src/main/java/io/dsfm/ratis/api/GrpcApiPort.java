@@ -29,8 +29,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's API port. One event loop serves the callers' connections and runs the clients of the group, so a call never
- * changes threads here.
+ * A node's API port. One event loop serves the callers' connections, the clients of the group, and the node's end of
+ * their connections to this node. On the leader, a call therefore reaches the log without changing threads.
  *
  * <pre>
  * serving   -- drain -->  health is NOT_SERVING, streams end, connections get GOAWAY, calls in flight finish
@@ -46,6 +46,7 @@ final class GrpcApiPort implements ApiPort {
     /** Completes as the listener starts, so no call waits for it. */
     private final CompletableFuture<EventLoop> loop = new CompletableFuture<>();
 
+    private final ApiHost host;
     private final Forwarder forwarder;
     private final MethodTable methods;
     private final GrpcServices services;
@@ -54,6 +55,7 @@ final class GrpcApiPort implements ApiPort {
     private boolean isDraining;
 
     GrpcApiPort(ApiHost host) throws IOException, ConfigException {
+        this.host = host;
         Api api = host.api();
         Admission admission = new Admission(api.maxCalls(), api.maxBytes());
         CallMetrics metrics = new CallMetrics(host.metrics());
@@ -88,7 +90,7 @@ final class GrpcApiPort implements ApiPort {
     }
 
     private Transport transport() {
-        return new SharedLoops(loop.join());
+        return host.transport(new SharedLoops(loop.join()));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.dsfm.ratis.network.access.CallerPolicy;
 import io.dsfm.ratis.network.api.ApiHost;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.NodeTls;
+import io.dsfm.ratis.wire.Transport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,11 @@ final class LeaderlessHost implements ApiHost {
     @Override
     public ClientOptions.Builder clientOptions() {
         return ClientOptions.builder(List.of(config.self().clientAddress()));
+    }
+
+    @Override
+    public Transport transport(Transport sockets) {
+        return sockets;
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -105,8 +106,9 @@ final class NodeLink {
         this.listener = listener;
         askedNanos = nowNanos;
         heardNanos = nowNanos;
+        SocketAddress remote = transport.address(dial.host(), dial.port());
         var connecting = transport
-                .connecting(eventLoop, (int) TimeUnit.NANOSECONDS.toMillis(RESPONSE_NANOS))
+                .connecting(eventLoop, (int) TimeUnit.NANOSECONDS.toMillis(RESPONSE_NANOS), remote)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .handler(new ChannelInitializer<>() {
                     @Override
@@ -119,7 +121,7 @@ final class NodeLink {
                         ch.pipeline().addLast(DECODER, decoder).addLast(FrameEncoder.INSTANCE, new FrameAdapter());
                     }
                 })
-                .connect(transport.address(dial.host(), dial.port()));
+                .connect(remote);
         channel = connecting.channel();
         connecting.addListener(connected -> {
             if (!connected.isSuccess()) {

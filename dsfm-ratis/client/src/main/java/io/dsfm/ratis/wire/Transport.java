@@ -78,6 +78,14 @@ public interface Transport {
     /** Returns a client bootstrap with the given connect timeout. The caller adds the handler. */
     Bootstrap connecting(EventLoop eventLoop, int timeoutMillis);
 
+    /**
+     * Like {@link #connecting(EventLoop, int)}, for a transport whose kind of channel depends on the address. The caller
+     * must connect to {@code remote}.
+     */
+    default Bootstrap connecting(EventLoop eventLoop, int timeoutMillis, SocketAddress remote) {
+        return connecting(eventLoop, timeoutMillis);
+    }
+
     /** Returns the address to connect to. The host is resolved again for each connection. */
     SocketAddress address(String host, int port);
 

@@ -13,7 +13,7 @@ import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.network.access.TokenVerifier;
 import io.dsfm.ratis.network.api.ApiHost;
 import io.dsfm.ratis.network.api.ApiPorts;
-import io.dsfm.ratis.network.gateway.Denials;
+import io.dsfm.ratis.network.gateway.Gateway;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
@@ -22,6 +22,7 @@ import io.dsfm.ratis.proto.VersionSchema;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.ClientTls;
 import io.dsfm.ratis.tls.NodeTls;
+import io.dsfm.ratis.wire.Transport;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,7 @@ final class NodeApiHost implements ApiHost {
     private final Members members;
     private final NodeVersions versions;
     private final Execution execution;
-    private final Denials denials;
+    private final Gateway gateway;
     private final MonitoringParts monitoring;
     private final InstalledBuilds builds;
     private final @Nullable ClientTls clientTls;
@@ -59,7 +60,7 @@ final class NodeApiHost implements ApiHost {
             Members members,
             NodeVersions versions,
             Execution execution,
-            Denials denials,
+            Gateway gateway,
             MonitoringParts monitoring)
             throws ConfigException {
         this.config = config;
@@ -68,7 +69,7 @@ final class NodeApiHost implements ApiHost {
         this.members = members;
         this.versions = versions;
         this.execution = execution;
-        this.denials = denials;
+        this.gateway = gateway;
         this.monitoring = monitoring;
         this.builds = versions.builds();
         this.clientTls = ClientTls.of(config, "configuration");
@@ -101,7 +102,7 @@ final class NodeApiHost implements ApiHost {
 
     @Override
     public void onDenied(Caller caller, Right right, String message) {
-        denials.add(caller, right, message);
+        gateway.denials().add(caller, right, message);
     }
 
     @Override
@@ -112,6 +113,11 @@ final class NodeApiHost implements ApiHost {
                 .distinct()
                 .toList();
         return ClientOptions.builder(addresses).group(config.group()).tls(clientTls);
+    }
+
+    @Override
+    public Transport transport(Transport sockets) {
+        return gateway.inProcess(config.self().clientAddress(), sockets);
     }
 
     @Override
@@ -174,7 +180,7 @@ final class NodeApiHost implements ApiHost {
 
     @Override
     public String deny(Caller caller, Right right) {
-        return denials.add(caller, right);
+        return gateway.denials().add(caller, right);
     }
 
     @Override

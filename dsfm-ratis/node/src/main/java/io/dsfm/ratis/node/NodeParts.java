@@ -269,14 +269,7 @@ final class NodeParts {
         Api settings = config.api();
         if (settings != null) {
             NodeApiHost host = new NodeApiHost(
-                    config,
-                    surroundings.tls(),
-                    access,
-                    group.members(),
-                    versions,
-                    execution,
-                    clients.denials(),
-                    monitoring);
+                    config, surroundings.tls(), access, group.members(), versions, execution, clients, monitoring);
             ports.openApi(settings, host);
         }
     }

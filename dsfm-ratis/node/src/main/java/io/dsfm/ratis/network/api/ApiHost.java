@@ -10,6 +10,7 @@ import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.network.access.TokenVerifier;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.NodeTls;
+import io.dsfm.ratis.wire.Transport;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,9 @@ public interface ApiHost {
 
     /** Returns a new builder for a client of the node's group, with the current members and the node's certificate. */
     ClientOptions.Builder clientOptions();
+
+    /** Returns a transport for such a client. It reaches this node in-process, and the others through {@code sockets}. */
+    Transport transport(Transport sockets);
 
     /**
      * The schema of the application version that the node runs; empty for a state machine that has none. Cheap, and the

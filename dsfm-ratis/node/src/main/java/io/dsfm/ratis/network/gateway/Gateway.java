@@ -1,6 +1,7 @@
 package io.dsfm.ratis.network.gateway;
 
 import com.codahale.metrics.MetricRegistry;
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.Goodbye;
@@ -18,6 +19,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.UncheckedIOException;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * A node's client port. It accepts connections, passes requests to the node and sends results back.
  *
  * <p>Threading: any thread may call any method. Connections share {@link #EVENT_LOOPS} threads, or the transport's own
- * event loops.
+ * event loops. An {@linkplain #inProcess in-process} connection runs on its client's event loop.
  *
  * <p>Failure: a client that violates the protocol, times out or stops reading is disconnected. It uses bounded memory
  * and does not affect other clients' requests.
@@ -92,6 +94,23 @@ public final class Gateway implements AutoCloseable {
     /** Returns the bound address, with the actual port. Only for a socket transport. */
     public InetSocketAddress address() {
         return (InetSocketAddress) server.localAddress();
+    }
+
+    /**
+     * Returns a transport for clients inside this node. Their connections to {@code own}, the node's client address, skip
+     * the socket and run on the client's event loop. They have the same handlers as any other, TLS included, and so the
+     * same checks and limits. Close these clients before the gateway.
+     *
+     * @param others provides the event loops and the connections to other addresses
+     */
+    public Transport inProcess(HostPort own, Transport others) {
+        ChannelInitializer<Channel> accepting = new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                onConnection(channel);
+            }
+        };
+        return new OwnNodeTransport(others, others.address(own.host(), own.port()), accepting);
     }
 
     public int connections() {
