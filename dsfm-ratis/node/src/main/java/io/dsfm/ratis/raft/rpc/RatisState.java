@@ -7,14 +7,18 @@ import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.MemoizedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,8 +57,30 @@ public final class RatisState {
     private static final Method HAS_ENTRIES = method(OPEN_SEGMENT.getReturnType(), "hasEntries");
     private static final Method CLOSE_FILE = method(WORKER.getType(), "closeLogSegment", OPEN_SEGMENT.getReturnType());
     private static final Field EXECUTOR = field(STATE.getDeclaringClass(), "serverExecutor");
+    private static final Field LOG_SUPPLIER = field(STATE.getReturnType(), "log");
+    private static final Field LOG_LOCK = field(RaftLogBase.class, "lock");
 
     private RatisState() {}
+
+    /**
+     * Gives the division's log a non-fair lock. Call it before the division starts.
+     *
+     * <p>A fair lock also queues a reader behind readers that have been woken but have no core yet. While a node catches
+     * up on busy cores, that queue never empties, and each read of an entry waits for the scheduler. Nothing depends on
+     * the order in which threads get the lock.
+     *
+     * <p>The lock is replaced after Ratis has opened the log and before it publishes the log, so no thread holds or awaits
+     * the old lock. The log's worker never takes it, and its eviction thread only after a read or an append.
+     */
+    public static void useNonFairLogLock(RaftServer.Division division) throws IOException {
+        Object state = call(STATE, division);
+        Supplier<?> open = (Supplier<?>) read(LOG_SUPPLIER, state);
+        write(LOG_SUPPLIER, state, MemoizedSupplier.valueOf(() -> {
+            Object log = open.get();
+            write(LOG_LOCK, log, new ReentrantReadWriteLock());
+            return log;
+        }));
+    }
 
     /** Wraps the call with which the log worker tells a leader of a new flush index. The worker makes it in every role. */
     static void wrapAfterFlush(RaftLog log, UnaryOperator<Runnable> wrap) {
@@ -184,7 +210,7 @@ public final class RatisState {
         }
     }
 
-    private static void write(Field field, Object target, Object value) {
+    private static void write(Field field, @Nullable Object target, Object value) {
         try {
             field.set(target, value);
         } catch (IllegalAccessException e) {

@@ -107,6 +107,7 @@ public final class RatisReplica implements Raft {
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         division = built.getDivision(RatisSettings.groupId(config.group()));
+        RatisState.useNonFairLogLock(division);
         server = built;
     }
 
