@@ -46,8 +46,12 @@ final class Frame {
 
     private static final int READ_BYTES_MIN = 4 << 10;
     private static final int READ_BYTES_MAX = 64 << 10;
-    /** Consecutive reads from one connection before others get their turn; Netty's default for sockets. */
-    private static final int READS_MAX = 16;
+    /**
+     * Consecutive reads from one connection before the others get their turn. A follower appends entries inline, and
+     * Netty's default of 16 reads holds thousands of small ones. A cold JVM can need longer for those than the other
+     * nodes wait for a reply.
+     */
+    private static final int READS_MAX = 1;
 
     private Frame() {}
 

@@ -9,6 +9,7 @@ import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerReceiver;
 import io.dsfm.ratis.wire.SocketTransport;
+import io.netty.channel.EventLoopGroup;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -299,6 +301,43 @@ final class PeerSocketsTest {
 
             assertThat(System.nanoTime() - deadlineNanos).isNegative();
             assertThatThrownBy(answer::join).hasMessageContaining("connection lost");
+        }
+    }
+
+    /** The backlog stands for the entries that a restarted follower has missed. */
+    @Test
+    void aBacklogOnOneConnectionDoesNotHoldUpAnother() throws Exception {
+        int backlog = 32;
+        Map<String, InetSocketAddress> others = Map.of("n2", address(1), "n3", address(2));
+        EventLoopGroup loop = SocketTransport.INSTANCE.eventLoops(1, "n1");
+        Events events = new Events();
+        try (PeerSockets first = new PeerSockets("g", "n1", "same", address(0), others, ANSWER, null, loop)) {
+            first.start(events);
+            try (Socket leader = call(new Hello("g", "n2", "n1", "same"));
+                    Socket follower = call(new Hello("g", "n3", "n1", "same"))) {
+                leader.setTcpNoDelay(true);
+                CompletableFuture<Void> isPaused = new CompletableFuture<>();
+                CompletableFuture<Void> isSent = new CompletableFuture<>();
+                loop.execute(() -> {
+                    isPaused.complete(null);
+                    isSent.join();
+                });
+                try {
+                    isPaused.join();
+                    for (int i = 0; i < backlog; i++) {
+                        leader.getOutputStream().write(frame(Frame.TELL, new byte[1 << 10]));
+                    }
+                    follower.getOutputStream().write(frame(Frame.TELL, new byte[1]));
+                } finally {
+                    isSent.complete(null);
+                }
+
+                List<String> told = new ArrayList<>();
+                while (told.size() <= backlog) {
+                    told.add(events.next());
+                }
+                assertThat(told).containsOnlyOnce("told by n3").endsWith("told by n2");
+            }
         }
     }
 
