@@ -57,6 +57,14 @@ record ArchiveOrigin(String program, String layout, boolean hasTls, long loadMil
         return program + "layout=" + layout + "\ntls=" + hasTls + "\nloadMillis=" + loadMillis + "\n";
     }
 
+    /**
+     * Whether the wanted program's JVM accepts an archive of this origin. Its class path may have further jars at the end,
+     * as that of the demo's nodes has.
+     */
+    boolean isUsableBy(ArchiveOrigin wanted) {
+        return wanted.program.startsWith(program);
+    }
+
     /** Whether an archive of this origin is at least as good as the wanted one. */
     boolean covers(ArchiveOrigin wanted) {
         return program.equals(wanted.program)

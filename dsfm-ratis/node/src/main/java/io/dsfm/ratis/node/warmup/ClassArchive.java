@@ -81,8 +81,8 @@ public final class ClassArchive {
     }
 
     /**
-     * Builds the archive beside a running node, at low priority, unless one exists for this JVM and these jars or another process is building
-     * it.
+     * Builds the archive beside a running node, at low priority, unless one exists that this JVM can use or another
+     * process is building it.
      *
      * <p>An archive for other JVM options is kept, since nodes that share it would otherwise keep replacing it. After a
      * failed build only {@link #make} retries, unless the cause was a busy machine.
@@ -91,8 +91,8 @@ public final class ClassArchive {
      */
     public boolean makeIfMissing(Training training) throws IOException, InterruptedException {
         ArchiveOrigin wanted = ArchiveOrigin.of(training);
-        Predicate<ArchiveOrigin> isOfProgram = present -> present.program().equals(wanted.program());
-        Optional<ArchiveOrigin> fitting = present().filter(isOfProgram);
+        Predicate<ArchiveOrigin> isUsable = present -> present.isUsableBy(wanted);
+        Optional<ArchiveOrigin> fitting = present().filter(isUsable);
         if (fitting.isPresent()) {
             if (!fitting.get().layout().equals(wanted.layout())) {
                 LOG.info(
@@ -103,7 +103,7 @@ public final class ClassArchive {
         }
         ClassArchive writable = new ClassArchive(Path.of(System.getProperty(REPLACEMENT, file.toString())));
         try (FileChannel lock = writable.openLock()) {
-            if (lock.tryLock() == null || writable.exists(isOfProgram)) {
+            if (lock.tryLock() == null || writable.exists(isUsable)) {
                 return false;
             }
             writable.tryOnce(training, wanted);

@@ -23,6 +23,15 @@ final class ArchiveOriginTest {
     }
 
     @Test
+    void anArchiveIsUsableWithFurtherJarsOnlyAtTheEndOfTheClassPath() {
+        ArchiveOrigin present = new ArchiveOrigin("a.jar\nb.jar\n", "", false, 0);
+
+        assertThat(List.of("a.jar\nb.jar\n", "a.jar\nb.jar\nlab.jar\n", "a.jar\n", "lab.jar\na.jar\nb.jar\n"))
+                .map(program -> present.isUsableBy(new ArchiveOrigin(program, "", false, 0)))
+                .containsExactly(true, true, false, false);
+    }
+
+    @Test
     void onlyAWholeTextIsRead() throws Exception {
         ArchiveOrigin origin = ArchiveOrigin.of(new Training(List.of(), Duration.ofSeconds(40), true));
         String text = origin.text();
