@@ -113,6 +113,22 @@ final class LauncherTest {
     }
 
     @Test
+    void aNewProjectAndTheDemoRenewAnArchiveThatMavenHasOutdated() throws Exception {
+        Map<String, String> cached =
+                Map.of("DSFM_CACHE", folder.resolve("cache").toString());
+        Path archive = Path.of(archive(dsfm(cached, "prepare").out));
+        assertThat(dsfm(cached, "new").err).as("without an archive").isEmpty();
+        writeArchive(archive);
+        assertThat(dsfm(cached, "new").err).as("with a current archive").isEmpty();
+
+        age(archive);
+
+        assertThat(dsfm(cached, "node").err).isEmpty();
+        assertThat(dsfm(cached, "new").err).contains("creating the CDS archive");
+        assertThat(dsfm(cached, "demo").err).contains("creating the CDS archive");
+    }
+
+    @Test
     void buildsAgainWhenASourceIsNewerOrALibraryIsGone() throws Exception {
         dsfm(Map.of(), "status");
         for (String module : MODULES) {
