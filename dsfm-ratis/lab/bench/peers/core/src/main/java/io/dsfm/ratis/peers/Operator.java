@@ -24,6 +24,11 @@ public interface Operator extends AutoCloseable {
 
     State state(Node node, LineProcess server) throws IOException, InterruptedException;
 
+    /** The number of requests that the node has applied. It is polled while the node catches up, so it must be cheap. */
+    default long count(Node node, LineProcess server) throws IOException, InterruptedException {
+        return state(node, server).count();
+    }
+
     /**
      * Makes the servers take a snapshot, and waits until they have.
      *

@@ -124,7 +124,7 @@ public final class ServerCluster implements AutoCloseable {
         while (true) {
             long expected = count.getAsLong();
             Thread.sleep(POLL_MILLIS);
-            long applied = operator.state(node, servers.get(node)).count();
+            long applied = operator.count(node, servers.get(node));
             if (applied >= expected) {
                 return;
             }

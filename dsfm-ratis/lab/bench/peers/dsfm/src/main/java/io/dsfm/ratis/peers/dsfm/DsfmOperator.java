@@ -99,6 +99,12 @@ final class DsfmOperator implements Operator {
         return new State(instance.getSequence(), instance.getDigest());
     }
 
+    /** The full status would interrupt the instances and collect every metric, whereas the peers only read a field. */
+    @Override
+    public long count(Node node, LineProcess server) throws IOException {
+        return glance(node).getInstances(0).getSequence();
+    }
+
     /** The node's status without digests and metrics. */
     Status glance(Node node) throws IOException {
         return ask(node, NodeClient::glance);
