@@ -7,6 +7,7 @@ import io.dsfm.demo.fault.Fault;
 import io.dsfm.demo.fault.FaultInjector;
 import io.dsfm.demo.load.Gate;
 import io.dsfm.demo.load.OrderLoad;
+import io.dsfm.demo.load.PhaseRecorder;
 import io.dsfm.demo.remote.ClientProcess;
 import io.dsfm.demo.report.DemoDocument;
 import io.dsfm.demo.report.DemoReport;
@@ -62,6 +63,7 @@ final class Demo {
     private final Scenario scenario;
     private final int window;
     private final List<String> findings = new ArrayList<>();
+    private final PhaseRecorder phases = new PhaseRecorder();
     private final long startNanos = System.nanoTime();
     private final Instant startedAt = Instant.now().truncatedTo(ChronoUnit.SECONDS);
 
@@ -123,7 +125,7 @@ final class Demo {
     private DemoReport run(LocalCluster cluster, Clients clients, Monitor monitor, boolean staysUp)
             throws IOException, InterruptedException {
         try (FaultInjector faults = new FaultInjector(
-                        cluster, flow.schedule(options.kills()), options.fault(), staysUp, progress::event);
+                        cluster, flow.schedule(options.kills()), options.fault(), staysUp, phases, progress::event);
                 scenario) {
             scenario.start(cluster, progress::event);
             OrderLoad load = submit(cluster, clients, monitor, faults);
@@ -160,9 +162,10 @@ final class Demo {
                         flow.schedule(options.clientKills()),
                         faults::lastFaultAfter,
                         inFlightAtKill,
+                        phases,
                         progress::event));
         Gate gate = killer.<Gate>map(faults::then).orElse(faults).then(scenario);
-        OrderLoad load = new OrderLoad(clients.traders(), gate, faults, window, options.rate());
+        OrderLoad load = new OrderLoad(clients.traders(), gate, faults, phases, window, options.rate());
         cluster.onDeath(faults::onDeath);
         Future<?> progressLine = monitor.start(progress, load, flow.count());
         try (DemoFlow.OpenFlow orders = flow.open()) {
@@ -199,6 +202,7 @@ final class Demo {
                 ReportData.checks(verdict, convergence.findings().isEmpty()),
                 List.of(),
                 ReportData.latency(scenario.excludesWarmUp() ? latencies.settled() : latencies.total()),
+                scenario.isDrill() ? Map.of() : ReportData.phases(phases.latencies()),
                 activeSeconds > 0 ? Numbers.rounded(verdict.acknowledged() / activeSeconds) : 0,
                 scenario.reportsWins() ? monitor.winsByVariant() : Map.of(),
                 ReportData.instances(convergence.statuses()),

@@ -8,6 +8,7 @@ import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.support.thread.Daemons;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,7 +56,10 @@ final class Monitor implements AutoCloseable {
     }
 
     void poll() {
-        Map<NodeProcess, Status> statuses = cluster.statuses();
+        Map<NodeProcess, Status> statuses = new LinkedHashMap<>();
+        for (NodeProcess node : cluster.nodes()) {
+            node.glance().ifPresent(status -> statuses.put(node, status));
+        }
         leader = LocalCluster.leader(statuses).map(NodeProcess::id).orElse("-");
         statuses.forEach((node, status) -> {
             for (InstanceStatus instance : status.getInstancesList()) {

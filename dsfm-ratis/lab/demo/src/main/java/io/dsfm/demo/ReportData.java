@@ -2,12 +2,14 @@ package io.dsfm.demo;
 
 import io.dsfm.demo.check.Verdict;
 import io.dsfm.demo.fault.Fault;
+import io.dsfm.demo.load.Phase;
 import io.dsfm.demo.report.DemoReport.Checks;
 import io.dsfm.demo.report.DemoReport.FaultLine;
 import io.dsfm.demo.report.DemoReport.InstanceLine;
 import io.dsfm.demo.report.DemoReport.LatencyMicros;
 import io.dsfm.demo.report.DemoReport.MemoryLine;
 import io.dsfm.demo.report.DemoReport.PercentilePoint;
+import io.dsfm.demo.report.DemoReport.PhaseLine;
 import io.dsfm.demo.report.DemoReport.Timeline;
 import io.dsfm.demo.report.DemoReport.TimelinePoint;
 import io.dsfm.ratis.cluster.NodeProcess;
@@ -16,6 +18,7 @@ import io.dsfm.ratis.harness.load.LatencyRecorder;
 import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.proto.Status;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +55,12 @@ final class ReportData {
                 micros(nanos.getValueAtPercentile(99)),
                 micros(nanos.getValueAtPercentile(99.9)),
                 micros(nanos.getMaxValue()));
+    }
+
+    static Map<Phase, PhaseLine> phases(Map<Phase, Histogram> latencies) {
+        Map<Phase, PhaseLine> lines = new EnumMap<>(Phase.class);
+        latencies.forEach((phase, nanos) -> lines.put(phase, new PhaseLine(nanos.getTotalCount(), latency(nanos))));
+        return lines;
     }
 
     static List<PercentilePoint> percentiles(Histogram nanos) {

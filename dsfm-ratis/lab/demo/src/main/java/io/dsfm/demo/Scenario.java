@@ -56,6 +56,11 @@ class Scenario implements Gate, AutoCloseable {
         return config;
     }
 
+    /** A drill disturbs the group in its own ways, so its run is not divided into phases. */
+    final boolean isDrill() {
+        return getClass() != Scenario.class;
+    }
+
     /** Whether the reported latency excludes the first seconds of the load. */
     boolean excludesWarmUp() {
         return false;

@@ -65,6 +65,12 @@ class DemoIT {
         assertThat(report.get("takeoverMillis")).hasSize(1);
         assertThat(report.get("ratisTakeoverMillis")).hasSize(1);
         assertThat(report.at("/faults/0/underWay").asLong()).isPositive();
+        assertThat(report.at("/phases/failover/orders").asLong()).isPositive();
+        assertThat(report.get("phases").findValues("orders").stream()
+                        .mapToLong(JsonNode::asLong)
+                        .sum())
+                .as("every order is in one phase")
+                .isEqualTo(3_000);
         assertThat(report.path("wins").path("tree").asLong()).isPositive();
         assertThat(report.path("wins").path("ladder").asLong()).isPositive();
         assertThat(Files.readString(html)).contains("SIGKILL");

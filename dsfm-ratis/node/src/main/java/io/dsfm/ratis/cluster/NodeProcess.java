@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -229,6 +230,15 @@ public final class NodeProcess {
 
     /** The node's status, or empty if the node does not answer within a second. */
     public Optional<Status> status() {
+        return ask(NodeClient::status);
+    }
+
+    /** Internal: like {@link #status}, but without digests and metrics, so that polling does not delay results. */
+    public Optional<Status> glance() {
+        return ask(NodeClient::glance);
+    }
+
+    private Optional<Status> ask(Function<NodeClient, CompletableFuture<Status>> request) {
         synchronized (clientLock) {
             try {
                 if (!isAlive()) {
@@ -238,7 +248,7 @@ public final class NodeProcess {
                 if (client == null) {
                     client = NodeClient.connect(clientAddress(), config.group(), tls, STATUS_TIMEOUT);
                 }
-                return Optional.of(client.status().join());
+                return Optional.of(request.apply(client).join());
             } catch (GroupClientException | CompletionException e) {
                 disconnect();
                 return Optional.empty();

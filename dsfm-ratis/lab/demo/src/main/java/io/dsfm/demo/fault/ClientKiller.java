@@ -1,6 +1,7 @@
 package io.dsfm.demo.fault;
 
 import io.dsfm.demo.load.Gate;
+import io.dsfm.demo.load.PhaseRecorder;
 import io.dsfm.demo.load.Trader;
 import io.dsfm.demo.remote.ClientProcess;
 import io.dsfm.ratis.cluster.ClusterException;
@@ -30,6 +31,7 @@ public final class ClientKiller implements Gate {
     private final FaultSchedule schedule;
     private final LongSupplier lastFaultAfter;
     private final int minInFlight;
+    private final PhaseRecorder phases;
     private final Consumer<String> events;
     private int kills;
     /** The number of submitted orders when the next kill became due. */
@@ -49,12 +51,14 @@ public final class ClientKiller implements Gate {
             FaultSchedule schedule,
             LongSupplier lastFaultAfter,
             int minInFlight,
+            PhaseRecorder phases,
             Consumer<String> events) {
         this.trader = trader;
         this.process = process;
         this.schedule = schedule;
         this.lastFaultAfter = lastFaultAfter;
         this.minInFlight = minInFlight;
+        this.phases = phases;
         this.events = events;
     }
 
@@ -88,6 +92,7 @@ public final class ClientKiller implements Gate {
         long start = System.nanoTime();
         events.accept("SIGKILL to client " + trader.clientId() + " (process " + process.pid() + ") after " + submitted
                 + " orders, " + inFlight + " of its orders in flight");
+        phases.beginRecovery();
         try {
             process.kill();
             int withoutResult = trader.inFlight();
@@ -106,6 +111,8 @@ public final class ClientKiller implements Gate {
             return took;
         } catch (IOException | ExecutionException | TimeoutException | IllegalStateException e) {
             throw new ClusterException("client did not restart: clientId=" + trader.clientId() + ", " + e, e);
+        } finally {
+            phases.endRecovery(System.nanoTime());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.dsfm.demo.fault;
 
 import io.dsfm.demo.load.Gate;
+import io.dsfm.demo.load.PhaseRecorder;
 import io.dsfm.demo.load.ResultListener;
 import io.dsfm.ratis.cluster.ClusterException;
 import io.dsfm.ratis.cluster.LocalCluster;
@@ -54,6 +55,7 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
     private final FaultSchedule schedule;
     private final FaultKind kind;
     private final boolean staysUp;
+    private final PhaseRecorder phases;
     private final Consumer<String> events;
 
     private final FailoverTimer failoverTimer = new FailoverTimer();
@@ -79,11 +81,17 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
      * @param events receives progress messages
      */
     public FaultInjector(
-            LocalCluster cluster, FaultSchedule schedule, FaultKind kind, boolean staysUp, Consumer<String> events) {
+            LocalCluster cluster,
+            FaultSchedule schedule,
+            FaultKind kind,
+            boolean staysUp,
+            PhaseRecorder phases,
+            Consumer<String> events) {
         this.cluster = cluster;
         this.schedule = schedule;
         this.kind = kind;
         this.staysUp = staysUp;
+        this.phases = phases;
         this.events = events;
     }
 
@@ -120,18 +128,21 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
         target = null;
         injected++;
         lastFaultAfter = submitted;
+        phases.beginFailover();
         // Taken before the signal, so that the failover time can be overstated but never understated.
         long injectedNanos = System.nanoTime();
         switch (kind) {
             case KILL -> leader.kill();
             case STOP -> leader.suspend();
         }
-        CompletableFuture<Long> failover = failoverTimer.begin(submitted, injectedNanos);
+        CompletableFuture<Long> failover = failoverTimer
+                .begin(submitted, injectedNanos)
+                .whenComplete((tookNanos, failure) -> phases.endFailover(System.nanoTime()));
         events.accept(kind.signal() + " to " + leader.id() + " (leader) after " + submitted + " orders, " + inFlight
                 + " of them in flight");
         // A warm-up takes CPU from the other nodes, and pays off only in a later failover.
         WarmUpMode warmUp = staysUp || injected < schedule.faults() ? WarmUpMode.BACKGROUND : WarmUpMode.NEVER;
-        recover(() -> recoverTarget(leader, warmUp, inFlight, injectedNanos, failover));
+        recover(leader, () -> recoverTarget(leader, warmUp, inFlight, injectedNanos, failover));
     }
 
     /** The number of orders submitted before the last fault, or 0. For the submitting thread. */
@@ -153,8 +164,8 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
             return;
         }
         events.accept(death.node() + " was killed externally, exit status " + death.exitStatus());
-        recover(() -> {
-            NodeProcess node = cluster.node(death.node());
+        NodeProcess node = cluster.node(death.node());
+        recover(node, () -> {
             node.restart();
             awaitCaughtUp(node);
             return null;
@@ -183,8 +194,27 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
         recoverers.shutdownNow();
     }
 
-    private void recover(Callable<?> recovery) {
-        recoveries.add(recoverers.submit(recovery));
+    private void recover(NodeProcess node, Callable<?> recovery) {
+        phases.beginRecovery();
+        recoveries.add(recoverers.submit(() -> {
+            recovery.call();
+            if (tryAwaitKeepingUp(node)) {
+                phases.endRecovery(System.nanoTime());
+            }
+            return null;
+        }));
+    }
+
+    /**
+     * Waits until the node is less than one poll behind the load, because more orders were acknowledged while it caught
+     * up. At an unlimited rate, that may never happen before the load pauses.
+     */
+    private boolean tryAwaitKeepingUp(NodeProcess node) throws InterruptedException {
+        AtomicLong atLastPoll = new AtomicLong(answered.get());
+        return Polling.until(TIMEOUT, POLL_MILLIS, () -> {
+            long target = atLastPoll.getAndSet(answered.get());
+            return !node.isAlive() || reached(node) >= target; // another exit starts its own recovery
+        });
     }
 
     private Fault recoverTarget(
@@ -231,7 +261,7 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
     }
 
     private static long reached(NodeProcess node) {
-        return node.status()
+        return node.glance()
                 .map(status -> Math.min(executed(status), status.getReleasedSequence()))
                 .orElse(0L);
     }

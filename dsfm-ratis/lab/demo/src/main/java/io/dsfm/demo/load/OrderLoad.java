@@ -35,6 +35,7 @@ public final class OrderLoad implements Trader.Listener {
     private final List<Trader> traders;
     private final Gate gate;
     private final ResultListener listener;
+    private final PhaseRecorder phases;
     private final int window;
     private final Throttle throttle;
     private final Pace pace;
@@ -53,10 +54,17 @@ public final class OrderLoad implements Trader.Listener {
      * @param window the limit on orders in flight across all traders; at most one client's window
      * @param ratePerSecond orders per second, or 0 for no limit
      */
-    public OrderLoad(List<Trader> traders, Gate gate, ResultListener listener, int window, double ratePerSecond) {
+    public OrderLoad(
+            List<Trader> traders,
+            Gate gate,
+            ResultListener listener,
+            PhaseRecorder phases,
+            int window,
+            double ratePerSecond) {
         this.traders = List.copyOf(traders);
         this.gate = gate;
         this.listener = listener;
+        this.phases = phases;
         this.window = window;
         long now = System.nanoTime();
         this.pace = Pace.fixed(ratePerSecond, now);
@@ -131,6 +139,7 @@ public final class OrderLoad implements Trader.Listener {
     public synchronized void onReleased(long order, long dueNanos) {
         long now = System.nanoTime();
         latencies.record(dueNanos, now);
+        phases.record(dueNanos, now);
         listener.onResult(order, now);
     }
 

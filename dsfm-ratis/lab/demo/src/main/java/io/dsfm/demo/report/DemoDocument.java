@@ -4,9 +4,11 @@ import static io.dsfm.ratis.harness.report.Numbers.count;
 import static io.dsfm.ratis.harness.report.Numbers.fixed;
 import static io.dsfm.ratis.harness.report.Numbers.micros;
 
+import io.dsfm.demo.load.Phase;
 import io.dsfm.demo.report.DemoReport.Checks;
 import io.dsfm.demo.report.DemoReport.InstanceLine;
 import io.dsfm.demo.report.DemoReport.LatencyMicros;
+import io.dsfm.demo.report.DemoReport.PhaseLine;
 import io.dsfm.demo.report.DemoReport.RunLine;
 import io.dsfm.demo.report.DemoReport.TimelinePoint;
 import io.dsfm.ratis.harness.report.Axis;
@@ -45,21 +47,16 @@ public final class DemoDocument {
 
     /** Renders the report for a terminal of 80 columns. */
     public String text(boolean isColoured) {
-        LatencyMicros latency = report.latencyMicros();
-        Map<String, String> figures = new LinkedHashMap<>();
-        figures.put("p50", time(latency.p50()));
-        figures.put("p90", time(latency.p90()));
-        figures.put("p99", time(latency.p99()));
-        figures.put("p99.9", time(latency.p999()));
-        figures.put("max", time(latency.max()));
-        figures.put("results/s", count(Math.round(report.throughputPerSecond())));
-        return new Report("DSFM demo: " + nodeList(run.nodes()), run.flow() + "\n" + load() + ", " + duration())
+        boolean hasPhases = !report.phases().isEmpty();
+        String throughput = count(Math.round(report.throughputPerSecond())) + " results/s";
+        String summary = run.flow() + "\n" + load() + ", " + throughput + "\n" + duration();
+        return new Report("DSFM demo: " + nodeList(run.nodes()), summary)
                 .verdict(report.passed(), report.passed() ? "PASSED" : "FAILED")
                 .section("Checks against an independent model", "", checks())
                 .section(
                         "Latency, from each order's due time to its result",
-                        "",
-                        new Block.Tiles(figures),
+                        hasPhases ? LatencyTable.LEGEND : "",
+                        hasPhases ? LatencyTable.of(report) : latencyTiles(),
                         latencyOverTime(
                                 "p99 over time", List.of(latency("p99", Series.ORANGE, TimelinePoint::p99Micros))))
                 .section("Failover", FAILOVER, faults(), failoverSummary())
@@ -80,6 +77,7 @@ public final class DemoDocument {
                 .section(Layout.BARE, "", "", headline())
                 .section("Problems", "", problems())
                 .section("Events", "", Block.Items.of(Tone.PLAIN, report.events()))
+                .section("Latency by phase", LatencyTable.LEGEND, LatencyTable.of(report))
                 .section(
                         "Latency over time",
                         "From each order's due time to its result. A dashed line marks where the leader was killed or paused.",
@@ -112,13 +110,29 @@ public final class DemoDocument {
                 .collect(Collectors.joining(", "));
     }
 
+    private Block latencyTiles() {
+        LatencyMicros latency = report.latencyMicros();
+        Map<String, String> figures = new LinkedHashMap<>();
+        figures.put("p50", time(latency.p50()));
+        figures.put("p90", time(latency.p90()));
+        figures.put("p99", time(latency.p99()));
+        figures.put("p99.9", time(latency.p999()));
+        figures.put("max", time(latency.max()));
+        return new Block.Tiles(figures);
+    }
+
     private Block headline() {
         Map<String, String> figures = new LinkedHashMap<>();
         figures.put("acknowledged", count(report.checks().acknowledged()));
         figures.put("results per second", count(Math.round(report.throughputPerSecond())));
-        figures.put("median latency", time(report.latencyMicros().p50()));
-        figures.put("p99 latency", time(report.latencyMicros().p99()));
-        figures.put("max latency", time(report.latencyMicros().max()));
+        PhaseLine steady = report.phases().get(Phase.STEADY_STATE);
+        LatencyMicros typical = steady == null ? report.latencyMicros() : steady.latencyMicros();
+        String scope = steady == null ? " latency" : ", steady state";
+        figures.put("median" + scope, time(typical.p50()));
+        figures.put("p99" + scope, time(typical.p99()));
+        figures.put(
+                steady == null ? "max latency" : "max, whole run",
+                time(report.latencyMicros().max()));
         List<Double> failovers = report.failoverMillis();
         if (!failovers.isEmpty()) {
             figures.put(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.dsfm.demo.load.Phase;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param checks its fields appear at the top level of the JSON
  * @param ratisFailoverMillis the failover times of plain Ratis with the same election timeouts, rate and machine; empty if not measured
  * @param latencyMicros from each order's due time to its result
+ * @param phases the same latencies, for each phase that had an order; empty for a drill
  * @param throughputPerSecond results per second, from the first order's due time to the last result
  * @param wins how often each variant's output came first on its node, summed over all nodes and restarts
  * @param instances the final state of each instance
@@ -29,6 +31,7 @@ public record DemoReport(
         @JsonUnwrapped Checks checks,
         @JsonProperty("ratisTakeoverMillis") List<Double> ratisFailoverMillis,
         LatencyMicros latencyMicros,
+        Map<Phase, PhaseLine> phases,
         double throughputPerSecond,
         Map<String, Long> wins,
         List<InstanceLine> instances,
@@ -57,6 +60,7 @@ public record DemoReport(
                 checks,
                 concat(ratisFailoverMillis, moreRatisFailovers),
                 latencyMicros,
+                phases,
                 throughputPerSecond,
                 wins,
                 instances,
@@ -97,6 +101,9 @@ public record DemoReport(
 
     /** Latency percentiles, in microseconds. */
     public record LatencyMicros(long p50, long p90, long p99, long p999, long max) {}
+
+    /** The orders of one phase that had a result. */
+    public record PhaseLine(long orders, LatencyMicros latencyMicros) {}
 
     public record PercentilePoint(double percentile, long micros) {}
 

@@ -20,6 +20,26 @@ class DemoDocumentTest {
         assertThat(text).doesNotContain("✗", "FAILED", "\u001b");
     }
 
+    @Test
+    void showsEachPhaseAndTheWholeRun() {
+        assertThat(cleanText())
+                .containsPattern("cold start +12,500 +1.4 ms")
+                .containsPattern("steady state +28,900 +1.1 ms +1.5 ms +2.7 ms")
+                .containsPattern("failover +240 +45 ms")
+                .containsPattern("recovery +8,360 +1.3 ms")
+                .containsPattern("whole run +50,000 .* 4.2 ms +71 ms +88 ms");
+        assertThat(new DemoDocument(SampleReport.of(SampleReport.CLEAN, List.of())).html())
+                .contains("Latency by phase", "cold start", "p99, steady state", "whole run");
+    }
+
+    @Test
+    void claimsNoSteadyStateForADrill() {
+        DemoDocument drill = new DemoDocument(SampleReport.ofDrill());
+
+        assertThat(List.of(drill.text(false), drill.html()))
+                .allSatisfy(shown -> assertThat(shown).contains("4.2 ms").doesNotContain("steady", "cold start"));
+    }
+
     /** The sample's n3 has no instance: it had died. */
     @Test
     void claimsEqualDigestsOnlyOfTheNodesThatToldThem() {

@@ -29,7 +29,7 @@ class JsonReportTest {
                 .toIterable()
                 .containsExactlyInAnyOrder(
                         "signal", "node", "underWay", "atSeconds", "takeoverMillis", "recoveryMillis");
-        assertThat(json.toString()).doesNotContainIgnoringCase("failover");
+        assertThat(json.toString()).doesNotContainIgnoringCase("failoverMillis");
         for (String name : List.of("p50", "p90", "p99", "p999", "max")) {
             assertThat(json.path("latencyMicros").path(name).isIntegralNumber())
                     .as(name)
@@ -37,6 +37,18 @@ class JsonReportTest {
         }
         assertThat(json.get("throughputPerSecond").asDouble()).isEqualTo(2_498.7);
         assertThat(json.path("wins").path("ladder").asLong()).isEqualTo(71_344);
+    }
+
+    @Test
+    void hasThePhasesBesideTheLatencyOfTheWholeRun() throws Exception {
+        JsonNode json = parse(SampleReport.of(SampleReport.CLEAN, List.of()));
+
+        assertThat(json.get("phases").fieldNames())
+                .toIterable()
+                .containsExactly("coldStart", "steadyState", "failover", "recovery");
+        assertThat(json.at("/phases/steadyState/orders").asLong()).isEqualTo(28_900);
+        assertThat(json.at("/phases/steadyState/latencyMicros/p99").asLong()).isEqualTo(2_700);
+        assertThat(json.at("/latencyMicros/p99").asLong()).isEqualTo(4_200);
     }
 
     @Test

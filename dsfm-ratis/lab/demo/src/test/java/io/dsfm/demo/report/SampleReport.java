@@ -1,15 +1,18 @@
 package io.dsfm.demo.report;
 
+import io.dsfm.demo.load.Phase;
 import io.dsfm.demo.report.DemoReport.Checks;
 import io.dsfm.demo.report.DemoReport.FaultLine;
 import io.dsfm.demo.report.DemoReport.InstanceLine;
 import io.dsfm.demo.report.DemoReport.LatencyMicros;
 import io.dsfm.demo.report.DemoReport.MemoryLine;
 import io.dsfm.demo.report.DemoReport.PercentilePoint;
+import io.dsfm.demo.report.DemoReport.PhaseLine;
 import io.dsfm.demo.report.DemoReport.RunLine;
 import io.dsfm.demo.report.DemoReport.Timeline;
 import io.dsfm.demo.report.DemoReport.TimelinePoint;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,19 @@ final class SampleReport {
     private SampleReport() {}
 
     static DemoReport of(Checks checks, List<String> findings) {
+        Map<Phase, PhaseLine> phases = new EnumMap<>(Phase.class);
+        phases.put(Phase.COLD_START, new PhaseLine(12_500, new LatencyMicros(1_400, 2_900, 9_000, 21_000, 25_000)));
+        phases.put(Phase.STEADY_STATE, new PhaseLine(28_900, new LatencyMicros(1_100, 1_500, 2_700, 5_000, 6_000)));
+        phases.put(Phase.FAILOVER, new PhaseLine(240, new LatencyMicros(45_000, 80_000, 87_000, 88_000, 88_000)));
+        phases.put(Phase.RECOVERY, new PhaseLine(8_360, new LatencyMicros(1_300, 2_500, 5_000, 12_000, 14_000)));
+        return of(checks, findings, phases);
+    }
+
+    static DemoReport ofDrill() {
+        return of(CLEAN, List.of(), Map.of());
+    }
+
+    private static DemoReport of(Checks checks, List<String> findings, Map<Phase, PhaseLine> phases) {
         Map<String, List<String>> nodes = new LinkedHashMap<>();
         nodes.put("n1", List.of("tree", "ladder"));
         nodes.put("n2", List.of("ladder"));
@@ -31,6 +47,7 @@ final class SampleReport {
                 checks,
                 List.of(612.5),
                 new LatencyMicros(1_150, 1_900, 4_200, 71_000, 88_000),
+                phases,
                 2_498.7,
                 Map.of("ladder", 71_344L),
                 List.of(
