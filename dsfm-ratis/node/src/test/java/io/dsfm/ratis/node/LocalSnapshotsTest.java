@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
@@ -12,6 +13,7 @@ import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
@@ -19,14 +21,19 @@ import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.ByteArrayOutputStream;
+import java.io.IOError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,6 +65,7 @@ final class LocalSnapshotsTest {
     private final Map<String, AtomicInteger> executed = new ConcurrentHashMap<>();
 
     private final AtomicInteger viewsWritten = new AtomicInteger();
+    private volatile boolean areRowsDamaged;
 
     @AfterEach
     void stop() {
@@ -117,6 +125,51 @@ final class LocalSnapshotsTest {
 
         assertWhole();
         assertThat(executed.get("n1")).hasValue(ALL - BEFORE_PORTABLE);
+    }
+
+    @Test
+    void aLocalSnapshotIsNotUsedIfTheStoredResultsEndBeforeIt() throws Exception {
+        start("n1");
+        fill();
+        group.stop("n1");
+        Path newest = Collections.max(FileTree.list(directory.resolve("n1/stream"), "*.results"));
+        try (FileChannel file = FileChannel.open(newest, StandardOpenOption.WRITE)) {
+            file.truncate(file.size() - (AFTER_LOCAL + 2) * 20_000);
+        }
+
+        restart("n1");
+
+        assertWhole();
+        assertThat(executed.get("n1")).hasValue(ALL - BEFORE_PORTABLE);
+        assertThat(group.node("n1").parts().execution().stream().oldest()).isEqualTo(1);
+    }
+
+    @Test
+    void anInstanceWithDamagedRowsTakesNoMoreLocalSnapshots() throws Exception {
+        start("n1");
+        fill();
+        areRowsDamaged = true;
+        assertThatThrownBy(() -> snapshot("n1", false)).hasMessageContaining("digest mismatch");
+        areRowsDamaged = false;
+
+        assertThat(snapshot("n1", true).getLocal()).isFalse();
+        assertThat(localDirectories("n1")).isEmpty();
+    }
+
+    @Test
+    void aDamagedPortableSnapshotKeepsTheChecksumThatFollowersReject() throws Exception {
+        start("n1");
+        fill();
+        SnapshotStore before = group.node("n1").parts().storage().store();
+        var checksum = Objects.requireNonNull(before.latest()).info().getFile().getFileDigest();
+        group.stop("n1");
+        flipAByte(raft("n1").allSnapshots().get(0).file());
+
+        SnapshotStore store = new SnapshotStore(raft("n1"), before.identity());
+        store.assumeNewest();
+
+        assertThat(Objects.requireNonNull(store.latest()).info().getFile().getFileDigest())
+                .isEqualTo(checksum);
     }
 
     @Test
@@ -327,6 +380,9 @@ final class LocalSnapshotsTest {
                 throw new UncheckedIOException(e);
             }
             return out -> {
+                if (areRowsDamaged) {
+                    throw new IOError(new IOException("digest mismatch"));
+                }
                 state.writeTo(out);
                 viewsWritten.incrementAndGet();
             };

@@ -7,6 +7,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotStore;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
@@ -45,6 +46,8 @@ public final class LocalSnapshots {
     private volatile long refusedIndex = Snapshots.NONE;
 
     private volatile long lastWrittenBytes;
+    /** Whether the instance's rows or keys have turned out to be damaged. Only a restart rebuilds them. */
+    private volatile boolean isDamaged;
 
     public LocalSnapshots(Execution execution, SnapshotStore portable) {
         this.execution = execution;
@@ -76,7 +79,7 @@ public final class LocalSnapshots {
 
     /** A full restore re-executes the log, which may heal a state that has gone wrong. */
     private boolean isInDoubt() {
-        return !execution.isFit() || execution.alarm().count() > 0;
+        return isDamaged || !execution.isFit() || execution.alarm().count() > 0;
     }
 
     /**
@@ -120,7 +123,7 @@ public final class LocalSnapshots {
             return;
         }
         if (isInDoubt()) {
-            discardSoon(current, "the instance was quarantined or has diverged");
+            discardSoon(current, "the instance is damaged, quarantined or has diverged");
         } else if (current.entry().index() < portable.latestIndex()) {
             discardSoon(current, "the portable snapshot is newer");
         }
@@ -137,6 +140,12 @@ public final class LocalSnapshots {
         }
     }
 
+    /** The instance's rows or keys could not be read back. No local snapshot may carry them into the next start. */
+    void onDamaged(Throwable failure) {
+        isDamaged = true;
+        distrust("the instance's rows or keys are damaged: " + failure);
+    }
+
     /** Deletes the snapshot, if there is one, and warns that the next start needs a full restore. */
     void distrust(String reason) {
         LocalSnapshotDirectory current = store.current();
@@ -151,17 +160,17 @@ public final class LocalSnapshots {
     /**
      * Starts the instance from the local snapshot. The log must be open.
      *
-     * @param newest the last entry of the newest portable snapshot
+     * @param newest the newest portable snapshot
      * @return null if the caller must restore a portable snapshot instead
      * @throws IOException if the restore was cancelled, or the node is shutting down
      */
     @Nullable
-    EntryId tryRestore(EntryId newest, BooleanSupplier isCancelled) throws IOException {
+    EntryId tryRestore(SnapshotName newest, BooleanSupplier isCancelled) throws IOException {
         LocalSnapshotDirectory current = store.current();
         if (current == null) {
             return null;
         }
-        String doubt = doubtAbout(current.entry(), newest);
+        String doubt = doubtAbout(current.entry(), newest.entry());
         if (doubt != null) {
             distrust(doubt);
             return null;
@@ -169,6 +178,7 @@ public final class LocalSnapshots {
         try {
             execution.loadLocal(replica -> {
                 restore(current, replica);
+                requireContinuity(replica, newest);
                 return null;
             });
             return current.entry();
@@ -198,6 +208,17 @@ public final class LocalSnapshots {
                 replica, version, new DataInputStream(in), directory, LocalSnapshotJob::restoreMachine)));
         if (!directory.entry().equals(new EntryId(replica.lastTerm(), replica.lastIndex()))) {
             throw new IOException("it has the content of another snapshot: index=" + replica.lastIndex());
+        }
+    }
+
+    /** Refuses a restored state that skips something which only executing the log brings about. */
+    private void requireContinuity(Replica restored, SnapshotName newest) throws IOException {
+        if (restored.version() != SnapshotFile.versionOf(newest.file())) {
+            throw new IOException("the node stopped before it had a portable snapshot of the new version");
+        }
+        long stored = execution.stream().foundSequence();
+        if (stored > 0 && stored < restored.sequence()) {
+            throw new IOException("it would leave a gap in the result stream, which ends at sequence " + stored);
         }
     }
 

@@ -6,7 +6,6 @@ import io.dsfm.ratis.core.UncommittedTail;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.storage.InterruptedPurge;
 import io.dsfm.ratis.raft.storage.SnapshotName;
-import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
 import io.dsfm.ratis.support.thread.Daemons;
@@ -129,7 +128,7 @@ public final class SnapshotLoader {
         }
         long startNanos = System.nanoTime();
         try {
-            EntryId kept = local.tryRestore(assumed.entry(), () -> isSuperseded);
+            EntryId kept = local.tryRestore(assumed, () -> isSuperseded);
             long index = kept == null ? restorePortable(assumed) : kept.index();
             LOG.info(
                     "restored the state: index={}, tookMillis={}, source={} snapshot",
@@ -161,7 +160,7 @@ public final class SnapshotLoader {
     /** Damage would otherwise go unnoticed until a new member, a backup or a full restore needs the file. */
     private void verify(SnapshotName unread) {
         try {
-            SnapshotFile.verify(unread.file());
+            store.verifyAssumed(unread);
         } catch (FileSystemException e) {
             LOG.debug("cannot verify a snapshot, which may have been replaced: {}", e.toString());
         } catch (IOException e) {

@@ -327,7 +327,7 @@ public final class Snapshots {
                     LOG, Level.WARN, "not taken", "snapshot failed, keeping the log until the next one: " + failure);
         }
         if (failure instanceof IOError || failure instanceof UncheckedIOException) {
-            local.distrust("its rows or keys could not be read: " + failure);
+            local.onDamaged(failure);
         }
         synchronized (this) {
             failures++;

@@ -22,6 +22,18 @@ public record SnapshotHandle(SnapshotName name, SingleFileSnapshotInfo info) {
         return new SnapshotHandle(name, info(name, null));
     }
 
+    /**
+     * Reads only the checksum that was saved with the snapshot, so that a follower rejects a file that has been damaged
+     * since. Without one, this is the same as {@link #unread}.
+     */
+    public static SnapshotHandle withSavedChecksum(SnapshotName name) {
+        try {
+            return new SnapshotHandle(name, info(name, MD5FileUtil.readStoredMd5ForFile(name.file().toFile())));
+        } catch (IOException | IllegalArgumentException e) {
+            return unread(name);
+        }
+    }
+
     /** Returns the handle to use once the file has its name. Ratis reads the size when a handle is created. */
     public SnapshotHandle renamed() {
         return new SnapshotHandle(name, info(name, info.getFile().getFileDigest()));

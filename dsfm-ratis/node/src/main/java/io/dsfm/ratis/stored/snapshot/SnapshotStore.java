@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * may call {@link #latest}.
  *
  * <p>Invariants: {@code latest} was verified or written by this process, except from {@link #assumeNewest} or
- * {@link #assumeInstalled} until {@link #findNewest}, which a start from a local snapshot omits. No newer snapshot is used.
+ * {@link #assumeInstalled} until {@link #findNewest} or {@link #verifyAssumed}. No newer snapshot is used.
  */
 public final class SnapshotStore {
 
@@ -90,8 +90,19 @@ public final class SnapshotStore {
         if (newest == null || !SnapshotFile.looksIntact(newest.file(), identity)) {
             return null;
         }
-        latest = SnapshotHandle.unread(newest);
+        latest = SnapshotHandle.withSavedChecksum(newest);
         return newest;
+    }
+
+    /** Verifies the result of {@link #assumeNewest} while the node runs. Unlike {@link #findNewest}, it renames nothing. */
+    public void verifyAssumed(SnapshotName assumed) throws IOException {
+        SnapshotFile.verify(assumed.file());
+        SnapshotHandle verified = SnapshotHandle.of(assumed, assumed.file()); // the saved checksum may be damaged
+        synchronized (this) {
+            if (latestIndex() == assumed.index()) {
+                latest = verified;
+            }
+        }
     }
 
     /**

@@ -71,6 +71,9 @@ public final class StreamAgent implements Runnable {
     private volatile int subscribers;
 
     private final CompletableFuture<Long> foundIndex = new CompletableFuture<>();
+    /** Written before {@link #foundIndex} completes. */
+    private long foundSequence;
+
     private final AtomicInteger gaps = new AtomicInteger();
 
     private volatile long oldest = 1;
@@ -99,6 +102,12 @@ public final class StreamAgent implements Runnable {
      */
     public long foundIndex() {
         return foundIndex.join();
+    }
+
+    /** Like {@link #foundIndex}, but returns that result's sequence, or 0. */
+    public long foundSequence() {
+        foundIndex.join();
+        return foundSequence;
     }
 
     /** Stops the thread once it has fsynced the stored results. */
@@ -270,6 +279,7 @@ public final class StreamAgent implements Runnable {
     public void run() {
         try {
             store.open(directory);
+            foundSequence = store.last();
             foundIndex.complete(store.foundIndex());
             while (!isStopped) {
                 if (!doWork()) {
