@@ -12,6 +12,7 @@ import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.wire.FrameDecoder;
 import io.dsfm.ratis.wire.FrameEncoder;
+import io.dsfm.ratis.wire.OwnNodeTransport;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.ratis.wire.Transport;
 import io.dsfm.ratis.wire.WireProtocol;
@@ -110,7 +111,7 @@ public final class Gateway implements AutoCloseable {
                 onConnection(channel);
             }
         };
-        return new OwnNodeTransport(others, others.address(own.host(), own.port()), accepting);
+        return new OwnNodeTransport(others, others.address(own.host(), own.port()), () -> new PipeChannel(accepting));
     }
 
     public int connections() {

@@ -1,32 +1,31 @@
-package io.dsfm.ratis.network.gateway;
+package io.dsfm.ratis.wire;
 
-import io.dsfm.ratis.wire.Transport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.Future;
 import java.net.SocketAddress;
 
 /**
- * The transport of a client inside a node. It reaches that node through a {@link PipeChannel}, and leaves everything else
- * to another transport.
+ * The transport of a client inside a node. It reaches that node without a socket, and leaves everything else
+ * to another transport. Internal: it may change in any version.
  *
  * <p>Threading: thread-safe.
  *
  * @param own the node's client address, as an address of {@code others}
- * @param gateway sets up the node's end of a connection; must be sharable
+ * @param pipes creates the channels that lead to the node
  */
-record OwnNodeTransport(Transport others, SocketAddress own, ChannelHandler gateway) implements Transport {
+public record OwnNodeTransport(Transport others, SocketAddress own, ChannelFactory<Channel> pipes)
+        implements Transport {
 
     @Override
     public Bootstrap connecting(EventLoop eventLoop, int timeoutMillis, SocketAddress remote) {
         if (!remote.equals(own)) {
             return others.connecting(eventLoop, timeoutMillis, remote);
         }
-        ChannelFactory<PipeChannel> pipes = () -> new PipeChannel(gateway);
         return new Bootstrap().group(eventLoop).channelFactory(pipes).disableResolver();
     }
 
