@@ -28,7 +28,9 @@ public record SnapshotHandle(SnapshotName name, SingleFileSnapshotInfo info) {
      */
     public static SnapshotHandle withSavedChecksum(SnapshotName name) {
         try {
-            return new SnapshotHandle(name, info(name, MD5FileUtil.readStoredMd5ForFile(name.file().toFile())));
+            return new SnapshotHandle(
+                    name,
+                    info(name, MD5FileUtil.readStoredMd5ForFile(name.file().toFile())));
         } catch (IOException | IllegalArgumentException e) {
             return unread(name);
         }
