@@ -220,7 +220,7 @@ public final class Snapshots {
         return job != null && job.isPausing();
     }
 
-    /** Whether no snapshot is needed or in progress, apart from a local one that nobody waits for. */
+    /** Whether no snapshot is needed or in progress, apart from a local one that was not requested. */
     public synchronized boolean isIdle() {
         return (job == null || isJobLocal) && needs.isEmpty();
     }
