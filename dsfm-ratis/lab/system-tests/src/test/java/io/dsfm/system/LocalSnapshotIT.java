@@ -34,6 +34,8 @@ final class LocalSnapshotIT {
 
     private static final int POWER_CUTS = Integer.getInteger("dsfm.power-cuts", 3);
     private static final int WINDOW = 32;
+    /** Paces the load, which also runs while nodes start. */
+    private static final long PAUSE_NANOS = 10_000_000;
 
     private final Random random = new Random(1);
     private LedgerProject project;
@@ -109,7 +111,7 @@ final class LocalSnapshotIT {
             inFlight.add(client.submit(input("Touch", rows.nextInt(5_000)), options));
             if (inFlight.size() == WINDOW) {
                 inFlight.removeFirst().join();
-                LockSupport.parkNanos(1_000_000);
+                LockSupport.parkNanos(PAUSE_NANOS);
             }
         }
         return inFlight.getLast().join().sequence();
