@@ -78,6 +78,7 @@ tests:
           - exp_labels: {severity: critical, group: g}
             exp_annotations:
               summary: Group g has no leader
+              runbook_url: docs/operating/runbooks.md#dsfmnoleader
               description: Clients are blocked. A quorum of nodes must be running and able to reach each other. Check /readyz on each node.
 
   - name: alerts name the call
@@ -93,6 +94,7 @@ tests:
           - exp_labels: {severity: warning, group: g, node: n1, variant: heap, call: input, method: Open, stack: a < b}
             exp_annotations:
               summary: Instance heap on node n1 of group g failed on an input
+              runbook_url: docs/operating/runbooks.md#dsfminputsfail
               description: "A bug in the application made it roll an input back: method=Open, sequence=12345678, stack=a < b. The node's log has the stack trace. Deploy the fix as a new version."
       - eval_time: 1m
         alertname: DsfmInstanceStuck
@@ -100,6 +102,7 @@ tests:
           - exp_labels: {severity: critical, group: g, node: n1, variant: heap, call: timer, method: Book.onTimer, stack: c < d}
             exp_annotations:
               summary: Instance heap on node n1 of group g is stuck in Book.onTimer
+              runbook_url: docs/operating/runbooks.md#dsfminstancestuck
               description: "The timer hangs or has thrown: sequence=12345679, stack=c < d. If no node can finish an input or timer, deploy a fix or use `dsfm skip`."
 
   - name: all nodes are down

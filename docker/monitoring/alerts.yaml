@@ -1,4 +1,5 @@
 # Alert rules for DSFM. Add this file to `rule_files` in Prometheus. Test it with `promtool test rules alerts-test.yaml`.
+# Each runbook_url is a path in the DSFM archive. docs/operating/monitoring.md shows how to point them at your copy.
 groups:
   - name: dsfm
     rules:
@@ -8,6 +9,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The node at {{ $labels.instance }} is unreachable
+          runbook_url: docs/operating/runbooks.md#dsfmnodemissing
           description: The group stays available while it has a quorum. Check the node's log for the cause, and restart the node.
 
       - alert: DsfmNoLeader
@@ -16,6 +18,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Group {{ $labels.group }} has no leader
+          runbook_url: docs/operating/runbooks.md#dsfmnoleader
           description: Clients are blocked. A quorum of nodes must be running and able to reach each other. Check /readyz on each node.
 
       - alert: DsfmResultsHalted
@@ -23,6 +26,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Node {{ $labels.node }} of group {{ $labels.group }} has stopped releasing results
+          runbook_url: docs/operating/runbooks.md#dsfmresultshalted
           description: Its instances diverged and no output has a majority. Find the faulty variant with `dsfm replay --compare`, and restart the node without it.
 
       - alert: DsfmInstancesDiffer
@@ -31,6 +35,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Instances diverged on node {{ $labels.node }} of group {{ $labels.group }}
+          runbook_url: docs/operating/runbooks.md#dsfminstancesdiffer
           description: At least one variant has a bug. `dsfm status` shows the input and both outputs.
 
       - alert: DsfmInstanceQuarantined
@@ -38,6 +43,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: An instance was quarantined on node {{ $labels.node }} of group {{ $labels.group }}
+          runbook_url: docs/operating/runbooks.md#dsfminstancequarantined
           description: The instance diverged, threw an exception or was too slow, and is being rebuilt from a snapshot. See the node's log for the cause.
 
       - alert: DsfmInputsFail
@@ -50,6 +56,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Instance {{ $labels.variant }} on node {{ $labels.node }} of group {{ $labels.group }} failed on an input
+          runbook_url: docs/operating/runbooks.md#dsfminputsfail
           description: >-
             A bug in the application made it roll an input back{{ if $labels.method }}: method={{ $labels.method }},
             sequence={{ printf "%.0f" $value }}, stack={{ $labels.stack }}{{ end }}. The node's log has the stack trace.
@@ -60,6 +67,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Instance {{ $labels.variant }} on node {{ $labels.node }} of group {{ $labels.group }} is stuck in {{ $labels.method }}
+          runbook_url: docs/operating/runbooks.md#dsfminstancestuck
           description: >-
             The {{ $labels.call }} hangs or has thrown: sequence={{ printf "%.0f" $value }}, stack={{ $labels.stack }}.
             If no node can finish an input or timer, deploy a fix or use `dsfm skip`.
@@ -70,6 +78,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Instance {{ $labels.variant }} on node {{ $labels.node }} of group {{ $labels.group }} has not recovered
+          runbook_url: docs/operating/runbooks.md#dsfminstanceout
           description: The instance is still restoring its state, or was quarantined and is being rebuilt or keeps failing. See the node's log for the cause.
 
       - alert: DsfmNodeNotReady
@@ -78,6 +87,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Node {{ $labels.node }} of group {{ $labels.group }} is not ready
+          runbook_url: docs/operating/runbooks.md#dsfmnodenotready
           description: See the node's /readyz for the reason.
 
       - alert: DsfmNodeLagging
@@ -86,6 +96,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Node {{ $labels.node }} of group {{ $labels.group }} has been lagging for a minute
+          runbook_url: docs/operating/runbooks.md#dsfmnodelagging
           description: The node executes more slowly than the leader, or is still catching up. It cannot take over as leader until it has caught up.
 
       - alert: DsfmDiskNearlyFull
@@ -94,6 +105,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The disk of node {{ $labels.node }} of group {{ $labels.group }} is nearly full
+          runbook_url: docs/operating/runbooks.md#dsfmdisknearlyfull
           description: The node exits when its disk is full. Free some space, or retain fewer snapshots and results.
 
       - alert: DsfmSnapshotsFail
@@ -101,6 +113,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Snapshots are failing on node {{ $labels.node }} of group {{ $labels.group }}
+          runbook_url: docs/operating/runbooks.md#dsfmsnapshotsfail
           description: The log is not compacted until a snapshot succeeds. Run `dsfm status` for the cause.
 
       - alert: DsfmKeyTableNearlyFull
@@ -109,6 +122,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.group }} is running out of room for idempotency keys
+          runbook_url: docs/operating/runbooks.md#dsfmkeytablenearlyfull
           description: Requests with new keys are refused once the table is full. Raise idempotency.max-bytes, or lower idempotency.min-retention.
 
       - alert: DsfmCertificateExpires
@@ -116,6 +130,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The certificate of node {{ $labels.node }} of group {{ $labels.group }} expires within two weeks
+          runbook_url: docs/operating/runbooks.md#dsfmcertificateexpires
           description: Run `dsfm status` to see which certificate or CA it is, and replace the file. No restart is needed.
 
       - alert: DsfmTokenKeysUnavailable
@@ -124,6 +139,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Node {{ $labels.node }} of group {{ $labels.group }} cannot load the keys for bearer tokens
+          runbook_url: docs/operating/runbooks.md#dsfmtokenkeysunavailable
           description: Tokens with new keys are refused, and withdrawn keys may still work. Run `dsfm status` for the reason, and check tokens.keys and the issuer.
 
       # Scrape exporters under another job name than the nodes. The exporters of one sink share the label `sink`.
@@ -133,6 +149,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The export to {{ $labels.sink }} is more than a minute behind
+          runbook_url: docs/operating/runbooks.md#dsfmexportlagging
           description: The sink or the group is down, or the sink is too slow. Check the exporter's log, and act before the missing results fall out of the retained stream.
 
       - alert: DsfmExportInactive
@@ -141,6 +158,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No exporter is writing to {{ $labels.sink }}
+          runbook_url: docs/operating/runbooks.md#dsfmexportinactive
           description: All of its exporters have stopped, or cannot reach the sink or the group. The last lines of an exporter's log say why, and what to do.
 
       # Archivers need a job name of their own, too.
@@ -150,6 +168,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The archive {{ $labels.archive }} is behind, so losing the site would lose recent calls
+          runbook_url: docs/operating/runbooks.md#dsfmarchivelagging
           description: The store or the group is down, or the first snapshot is still being copied. Check the archiver's log.
 
       - alert: DsfmArchiveInactive
@@ -158,6 +177,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No archiver is writing to {{ $labels.archive }}
+          runbook_url: docs/operating/runbooks.md#dsfmarchiveinactive
           description: Restart an archiver within 30 minutes, after which the nodes stop retaining the log for it.
 
       - alert: DsfmArchiveGap
@@ -165,6 +185,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The archive {{ $labels.archive }} has a new gap
+          runbook_url: docs/operating/runbooks.md#dsfmarchivegap
           description: The archiver fell too far behind, and started again from a snapshot. Run `dsfm verify` to list what can be restored.
 
       - alert: DsfmArchiveUntested
@@ -173,4 +194,5 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No test of a restore from {{ $labels.archive }} has passed for {{ $value | humanizeDuration }}
+          runbook_url: docs/operating/runbooks.md#dsfmarchiveuntested
           description: The archive may not be restorable. The archiver's log has the output of the last test.

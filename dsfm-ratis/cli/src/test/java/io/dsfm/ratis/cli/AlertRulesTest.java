@@ -9,15 +9,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Each fault fires its alert, and rules and dashboard ask for metrics that there are. */
+/** Each fault fires its alert, each alert has a runbook, and rules and dashboard ask for metrics that there are. */
 final class AlertRulesTest {
 
     private static final Path HOME = Path.of("../..");
     private static final Path FOLDER = HOME.resolve("docker/monitoring");
     private static final Pattern METRIC = Pattern.compile("\\b(?:dsfm|jvm|process|ratis)_[a-z_]+\\b");
+    private static final Pattern RUNBOOK = Pattern.compile("(?m)^ {10}runbook_url: (docs/\\S+\\.md)#(\\S+)$");
     private static final Pattern SUFFIX = Pattern.compile("_(bucket|count|sum)$");
 
     @Test
@@ -30,6 +33,28 @@ final class AlertRulesTest {
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(process.waitFor()).as(said).isZero();
+    }
+
+    @Test
+    void everyAlertLinksToASectionOfTheDocs() throws IOException {
+        List<String> rules =
+                List.of(Files.readString(FOLDER.resolve("alerts.yaml")).split("- alert: ", -1));
+
+        assertThat(rules.subList(1, rules.size())).hasSizeGreaterThan(10).allSatisfy(rule -> {
+            Matcher link = RUNBOOK.matcher(rule);
+            assertThat(link.find()).as("has a runbook_url").isTrue();
+            assertThat(anchors(HOME.resolve(link.group(1)))).contains(link.group(2));
+        });
+    }
+
+    private static List<String> anchors(Path page) throws IOException {
+        return Files.readAllLines(page).stream()
+                .filter(line -> line.matches("#+ .*"))
+                .map(heading -> heading.toLowerCase(Locale.ROOT)
+                        .replaceAll("[^a-z0-9 -]", "")
+                        .strip()
+                        .replace(' ', '-'))
+                .toList();
     }
 
     @Test
