@@ -15,14 +15,12 @@ import io.dsfm.ratis.node.instance.OutcomeQueue.Rebuilt;
 import io.dsfm.ratis.node.instance.OutcomeQueue.RolledBack;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.stored.directory.SlowCallStore;
-import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.TaskQueue;
 import io.dsfm.ratis.support.thread.Wake;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,10 +45,6 @@ public final class Instance implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Instance.class);
     private static final long IDLE_NANOS = 1_000_000_000L;
-    /** How long shutdown waits for a hung state machine. */
-    private static final long STOP_MILLIS = 10_000;
-    /** How long shutdown waits for a restore, which normally ends at its next read and has nothing to save. */
-    private static final long STOP_RESTORE_MILLIS = 500;
 
     /** A task that uses the replica between two entries, on the instance's thread. */
     @FunctionalInterface
@@ -71,7 +65,7 @@ public final class Instance implements Runnable {
     private final InstanceFaults faults = new InstanceFaults();
     private final ProcessReplacement replacement;
     private final Rebuilder rebuilder;
-    private final ThreadFactory threads;
+    private final InstanceThread thread;
     private final CallGate gate;
     final AbandonedThreads abandoned;
     // Both set by start(), before the thread runs.
@@ -79,8 +73,6 @@ public final class Instance implements Runnable {
     private InstanceListener listener;
 
     private Replica replica;
-    /** The thread that runs the instance, and its current call. */
-    private volatile CallMarker calls;
 
     private volatile Progress progress;
     private volatile boolean isStopped;
@@ -121,9 +113,8 @@ public final class Instance implements Runnable {
         this.rebuilder = new Rebuilder(store, feed, quarantine, replacement);
         this.replica = store.create();
         this.progress = Progress.of(replica);
-        this.threads = Daemons.named("instance-" + ordinal + "-" + provider.variant());
         this.gate = new CallGate(this, feed, slowCalls, lastCalls);
-        this.calls = new CallMarker(threads.newThread(this), gate);
+        this.thread = new InstanceThread("instance-" + ordinal + "-" + provider.variant(), this, gate, abandoned);
         store.onLost(this::signal);
     }
 
@@ -131,19 +122,16 @@ public final class Instance implements Runnable {
     public void start(LeadLimit limit, InstanceListener events) {
         leadLimit = limit;
         listener = events;
-        calls.thread.start();
+        thread.start();
     }
 
     /** Stops the thread and drops pending tasks. If the state machine hangs, its thread is abandoned. */
     public void stop() throws InterruptedException {
         abort();
-        Thread thread = calls.thread;
-        if (thread.getState() == Thread.State.NEW) {
+        if (!thread.isStarted()) {
             store.dispose(); // the node failed to start
         }
-        boolean isFutile = state() == InstanceState.RESTORING || Fault.isExiting(thread) || abandoned.block(thread);
-        thread.join(isFutile ? STOP_RESTORE_MILLIS : STOP_MILLIS);
-        if (thread.isAlive()) {
+        if (!thread.awaitEnd(state() == InstanceState.RESTORING)) {
             LOG.warn("instance did not stop in time, abandoning its thread: instance={}", this);
         }
     }
@@ -188,7 +176,7 @@ public final class Instance implements Runnable {
         CompletableFuture<T> result = new CompletableFuture<>();
         Runnable runnable = () -> {
             try {
-                calls.attach(replica, result);
+                calls().attach(replica, result);
                 result.complete(task.run(replica));
             } catch (CallMarker.Abandoned e) {
                 throw e;
@@ -206,12 +194,12 @@ public final class Instance implements Runnable {
 
     /** Describes the query that the current task is about to run. Call it on the instance's thread. */
     public void onQuery(RunningQuery query) {
-        calls.onQuery(query);
+        calls().onQuery(query);
     }
 
     /** Makes what the instance has recorded in {@link LastCalls} visible, and lets it see what this thread has written. */
     public void fence() {
-        calls.fence();
+        calls().fence();
     }
 
     /**
@@ -244,7 +232,7 @@ public final class Instance implements Runnable {
     }
 
     private void run(Runnable first) {
-        CallMarker own = calls;
+        CallMarker own = calls();
         try {
             first.run();
             while (!isStopped) {
@@ -273,19 +261,14 @@ public final class Instance implements Runnable {
      * @param onAbandoned runs before the instance stops, unless the call has ended
      */
     void tryAbandon(CallMarker.Sample sample, Runnable onAbandoned) {
-        CallMarker old = calls;
-        if (isStopped || !old.isIn(sample)) {
+        if (isStopped || !calls().isIn(sample)) {
             return;
         }
         if (profile().process() != null) {
             onAbandoned.run();
             store.abandon("its call was abandoned");
-        } else if (old.tryAbandon(sample)) {
-            onAbandoned.run();
-            old.thread.interrupt();
-            abandoned.add(old.thread);
-            calls = new CallMarker(threads.newThread(() -> run(() -> takeOver(sample.call()))), gate);
-            calls.thread.start();
+        } else {
+            thread.tryReplace(sample, onAbandoned, () -> run(() -> takeOver(sample.call())));
         }
     }
 
@@ -395,7 +378,7 @@ public final class Instance implements Runnable {
         if (batch.index() > committedIndex) {
             replica.mark();
         }
-        CallMarker own = calls;
+        CallMarker own = calls();
         own.attach(replica, null);
         CheckpointMismatch mismatch;
         MachineCall.Kind unfinished = MachineCall.Kind.CALL;
@@ -572,7 +555,7 @@ public final class Instance implements Runnable {
     }
 
     CallMarker calls() {
-        return calls;
+        return thread.calls();
     }
 
     public InstanceState state() {
