@@ -14,6 +14,7 @@ import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.UnaryMethod;
 import io.dsfm.ratis.api.forward.Forwarder;
+import io.dsfm.ratis.network.access.ReadLog;
 import io.dsfm.ratis.network.api.ApiHost;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.text.JsonMessages;
@@ -46,6 +47,7 @@ public final class MethodTable implements Methods {
     private final Forwarder forwarder;
     private final ObjLongConsumer<Answer> metrics;
     private final Health health;
+    private final ReadLog reads = new ReadLog("api");
     private final List<UnaryMethod> builtIn = new ArrayList<>();
     /** By the identity of the encoded schema. */
     private final Map<byte[], Version> earlier = Collections.synchronizedMap(new IdentityHashMap<>());
@@ -215,7 +217,7 @@ public final class MethodTable implements Methods {
                 methods.add(new ServiceMethods(host, forwarder).of(method, json));
             }
         }
-        methods.addAll(new TableMethods(host, forwarder).all(schema));
+        methods.addAll(new TableMethods(host, forwarder, reads).all(schema));
         methods.addAll(builtIn);
         Map<String, UnaryMethod> byName = new LinkedHashMap<>();
         methods.forEach(method -> byName.put(fullName(method.descriptor()), method));

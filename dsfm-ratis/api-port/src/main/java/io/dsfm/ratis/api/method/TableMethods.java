@@ -20,6 +20,7 @@ import io.dsfm.ratis.api.v1.Position;
 import io.dsfm.ratis.api.v1.ReadTableRequest;
 import io.dsfm.ratis.api.v1.ReadTableResponse;
 import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.network.access.ReadLog;
 import io.dsfm.ratis.network.api.ApiHost;
 import io.dsfm.ratis.network.api.TableFormat;
 import io.dsfm.ratis.proto.TableInfo;
@@ -35,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The methods of {@code dsfm.v1.Group} that read a service's tables. Views are on the leader, so any node serves them. */
-record TableMethods(ApiHost host, Forwarder forwarder) {
+record TableMethods(ApiHost host, Forwarder forwarder, ReadLog reads) {
     private static final int ROWS_DEFAULT = 100;
     private static final int ROWS_MAX = 1_000;
     private static final JsonMessages PLAIN = new JsonMessages(GroupMethods.SERVICE.getFile());
@@ -94,7 +95,11 @@ record TableMethods(ApiHost host, Forwarder forwarder) {
             }
             read.setTable(table.getName()).setFrom(request.getPageToken());
             read.setLimit(request.getLimit() <= 0 ? ROWS_DEFAULT : Math.min(request.getLimit(), ROWS_MAX));
-            return forwarder.readTables(read, options, page -> ok(rows(table, format, page)));
+            return forwarder.readTables(read, options, page -> {
+                // The leader logs this read too, but sees this node as the reader.
+                reads.onTableRead(options.caller(), null, table.getName());
+                return ok(rows(table, format, page));
+            });
         });
     }
 

@@ -9,6 +9,7 @@ import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.SessionOpened;
 import io.dsfm.ratis.tls.Caller;
 import io.netty.channel.Channel;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The node's side of one client connection. It encodes released results on the caller's thread, and passes the frames to
@@ -241,6 +243,11 @@ final class Connection implements OutcomeSink {
     private void send(NodeFrame frame) {
         publisher.send(frame);
         channel.flush();
+    }
+
+    @Nullable
+    SocketAddress remoteAddress() {
+        return channel.remoteAddress();
     }
 
     String describeCaller() {

@@ -3,6 +3,7 @@ package io.dsfm.ratis.network.gateway;
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.network.access.ReadLog;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.Goodbye;
 import io.dsfm.ratis.proto.GoodbyeReason;
@@ -86,6 +87,7 @@ public final class Gateway implements AutoCloseable {
                 budget,
                 new GatewayMetrics(metrics, connections, budget),
                 new Denials(metrics),
+                new ReadLog("client"),
                 new RateLimitedWarning());
         this.transport = transport;
         eventLoops = transport.eventLoops(EVENT_LOOPS, "dsfm-gateway");

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.network.gateway;
 
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.network.access.ReadLog;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.ratis.wire.Transport;
@@ -32,4 +33,5 @@ record GatewayContext(
         SendBudget budget,
         GatewayMetrics metrics,
         Denials denials,
+        ReadLog reads,
         RateLimitedWarning warning) {}

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.dsfm.ratis.network.access.CallerPolicy;
 import io.dsfm.ratis.network.access.StatusFilter;
 import io.dsfm.ratis.proto.Answer;
+import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.KeepAlive;
 import io.dsfm.ratis.proto.NodeFrame;
@@ -13,6 +14,7 @@ import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SkipReply;
+import io.dsfm.ratis.proto.TableRequest;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -94,11 +96,7 @@ final class RequestAdapter {
                         () -> reporting(
                                 frame, id, node.snapshot(frame.getSnapshot().getMayBeLocal())),
                         taken -> reply.setSnapshotTaken(taken.toBuilder().setCorrelationId(id)));
-            case BACKUP ->
-                call(
-                        id,
-                        () -> node.backup(frame.getBackup()),
-                        piece -> reply.setBackupPiece(piece.toBuilder().setCorrelationId(id)));
+            case BACKUP -> onBackup(id, frame.getBackup());
             case DIFFERENCES ->
                 call(
                         id,
@@ -268,16 +266,32 @@ final class RequestAdapter {
         byte[] bytes = query.getQuery().toByteArray();
         String caller = CallerPolicy.callerOf(query.getVoucher(), sink.caller());
         if (query.hasTables()) {
-            call(
-                    id,
-                    () -> node.readTables(query.getTables()),
-                    page -> NodeFrame.newBuilder()
-                            .setAnswer(Answer.newBuilder().setCorrelationId(id).setTables(page)));
+            onTables(id, query.getTables());
         } else if (query.getHere()) {
             call(id, () -> node.queryHere(caller, bytes), answer -> answer(id, answer.answer(), answer.ageNanos()));
         } else {
             call(id, () -> node.query(caller, bytes), answer -> answer(id, answer, 0));
         }
+    }
+
+    private void onTables(long id, TableRequest request) {
+        call(id, () -> node.readTables(request), page -> {
+            if (!request.getTable().isEmpty()) { // the description of all tables has no rows
+                gateway.reads().onTableRead(sink.caller(), sink.remoteAddress(), request.getTable());
+            }
+            return NodeFrame.newBuilder()
+                    .setAnswer(Answer.newBuilder().setCorrelationId(id).setTables(page));
+        });
+    }
+
+    private void onBackup(long id, BackupRequest request) {
+        boolean isOffer = request.hasArchive() && request.getPartCase() == BackupRequest.PartCase.PART_NOT_SET;
+        call(id, () -> node.backup(request), piece -> {
+            if (!isOffer) {
+                gateway.reads().onBackupRead(sink.caller(), sink.remoteAddress());
+            }
+            return NodeFrame.newBuilder().setBackupPiece(piece.toBuilder().setCorrelationId(id));
+        });
     }
 
     private static NodeFrame.Builder answer(long id, byte[] answer, long ageNanos) {
