@@ -91,6 +91,7 @@ final class AccessMatrix {
         /events    | | all |
         /group.js  | | all |
         /livez     | | all |
+        /methods.js | | all |
         /metrics   | | all |
         /page.css  | | all |
         /page.js   | | all |

@@ -46,10 +46,17 @@ final class InputExecutor {
     /** When the leader should ask for a background step. Only whether there is such a time affects execution. */
     private long stepNanos = TimerTable.NO_DEADLINE;
 
+    /**
+     * No timer has been due since before this log time. One with an earlier deadline was scheduled in the past, and is not
+     * late for that. It does not affect execution.
+     */
+    private long oldestDueNanos;
+
     /** Whether the last call was one that the group has failed. */
     boolean isFailureRecorded;
 
     MachineCall.Listener calls = MachineCall.Listener.NONE;
+    ReplicaObserver observer = ReplicaObserver.NONE;
     LongSupplier stepClock = () -> 0;
 
     InputExecutor(
@@ -75,6 +82,7 @@ final class InputExecutor {
 
     void onEntry() {
         results.endRun();
+        oldestDueNanos = Math.max(oldestDueNanos, Math.min(timers.first().deadlineNanos(), cursor.timestampNanos()));
         if (hasSkips()) {
             skips.clear();
         }
@@ -348,6 +356,10 @@ final class InputExecutor {
                 }
                 listener.onOutcome(ofTimer(OutcomeKind.SKIPPED, timer, null));
                 continue;
+            }
+            if (timer.timerId() != STEP_ID && !cursor.isReplay) {
+                long dueNanos = Math.max(timer.deadlineNanos(), oldestDueNanos);
+                observer.onTimer(Math.max(0, cursor.timestampNanos() - dueNanos)); // a rollback can turn log time back
             }
             cursor.nextInput(InputContext.NO_CLIENT, "");
             cursor.inputDigest = 0;

@@ -32,6 +32,7 @@ final class MachineSlot {
     private int version;
     private Versions versions;
     private DeployedJars jars = DeployedJars.NONE;
+    private ReplicaObserver observer = ReplicaObserver.NONE;
     /** Machines retained for rollback, oldest first. */
     private final ArrayDeque<Replaced> replaced = new ArrayDeque<>();
     /** Every machine that has run here and is not closed yet. */
@@ -66,6 +67,12 @@ final class MachineSlot {
         if (open.stream().noneMatch(each -> each == next)) {
             open.add(next);
         }
+        observer.onMachine(next);
+    }
+
+    void observe(ReplicaObserver next) {
+        observer = next;
+        next.onMachine(machine);
     }
 
     StateMachine machine() {

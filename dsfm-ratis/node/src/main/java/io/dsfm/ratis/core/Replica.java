@@ -88,6 +88,11 @@ public final class Replica implements AutoCloseable {
         digests = schedule;
     }
 
+    public void observe(ReplicaObserver observer) {
+        inputs.observer = observer;
+        slot.observe(observer);
+    }
+
     /** Continues with another machine, outside the log. Both machines are closed with the replica. */
     public void replaceMachine(StateMachine next, int version) {
         slot.run(next, version);
@@ -480,6 +485,11 @@ public final class Replica implements AutoCloseable {
     /** Returns pending timers in firing order, from the given one on, as deadline, id, deadline, id. */
     public long[] timers(long deadlineNanos, long timerId, int countMax) {
         return timers.list(new TimerTable.Timer(deadlineNanos, timerId), countMax);
+    }
+
+    /** Returns the number of pending timers. */
+    public int timerCount() {
+        return timers.size();
     }
 
     /** Returns the number of open sessions. */

@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.network.http.HttpSite;
 import io.dsfm.ratis.node.group.membership.Members;
+import io.dsfm.ratis.node.monitoring.ApplicationMetrics;
 import io.dsfm.ratis.node.monitoring.LatestResults;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
 import io.dsfm.ratis.node.monitoring.NodePages;
@@ -22,16 +23,18 @@ import java.util.List;
  *
  * @param stopNotices whether an operator is about to stop this node
  */
-record MonitoringParts(NodeMetrics metrics, Readiness readiness, StopNotices stopNotices) {
+record MonitoringParts(
+        NodeMetrics metrics, ApplicationMetrics application, Readiness readiness, StopNotices stopNotices) {
 
     /** Builds the HTTP port's pages: the metrics, the health checks and the live page. */
     HttpSite site(NodeConfig config, Members members, RatisReplica log, Execution execution, StatusReader status)
             throws ConfigException {
         LatestResults results = new LatestResults(execution, log.reader());
-        NodePages pages = new NodePages(config, members, log, execution, readiness, metrics);
+        NodePages pages = new NodePages(config, members, log, execution, readiness, metrics, application);
         LivePage page = new LivePage(
                 () -> withCurrentMembers(config, members),
                 status::glance,
+                application::methodTimes,
                 ExposureCheck.mayShowResults(config) ? results::read : null);
         return page.site(pages.pages());
     }

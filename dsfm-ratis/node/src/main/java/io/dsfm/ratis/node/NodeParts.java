@@ -10,6 +10,7 @@ import io.dsfm.ratis.network.http.HttpSite;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.recovery.GracefulShutdown;
 import io.dsfm.ratis.node.instance.DigestSchedule;
+import io.dsfm.ratis.node.monitoring.ApplicationMetrics;
 import io.dsfm.ratis.node.monitoring.JvmMetrics;
 import io.dsfm.ratis.node.monitoring.LocalHealth;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
@@ -133,7 +134,7 @@ final class NodeParts {
                 methods.guard());
         Readiness readiness = new Readiness(
                 lifecycle, storage.log(), execution, snapshots, stored.recovery(), group.catchUp(), health);
-        monitoring = new MonitoringParts(metrics, readiness, new StopNotices());
+        monitoring = new MonitoringParts(metrics, new ApplicationMetrics(execution), readiness, new StopNotices());
 
         upgrade = new UpgradeParts(config, network, storage, execution, snapshots, group, versions);
     }

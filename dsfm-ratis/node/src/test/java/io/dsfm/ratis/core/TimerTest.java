@@ -2,6 +2,7 @@ package io.dsfm.ratis.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,55 @@ final class TimerTest {
 
     private void cancel(long timerId) {
         driver.submit(CLIENT, session, ++number, Counters.cancel(timerId));
+    }
+
+    private List<Long> observeLateness() {
+        List<Long> lateness = new ArrayList<>();
+        driver.replica.replay(false);
+        driver.replica.observe(new ReplicaObserver() {
+            @Override
+            public void onTimer(long latenessNanos) {
+                lateness.add(latenessNanos);
+            }
+        });
+        return lateness;
+    }
+
+    @Test
+    void areLateFromTheirDeadlineEvenIfOtherEntriesComeFirst() {
+        List<Long> lateness = observeLateness();
+        schedule(1, 10);
+        schedule(2, 25);
+        driver.advance(30);
+        driver.fire(1);
+        driver.advance(5);
+        driver.keepAlive(CLIENT, session);
+        driver.advance(5);
+        driver.fire(1);
+
+        assertThat(lateness).containsExactly(20L, 15L);
+    }
+
+    @Test
+    void areNotLateForADeadlineThatHadPassedWhenTheyWereScheduled() {
+        List<Long> lateness = observeLateness();
+        driver.advance(1_000);
+        schedule(1, -900);
+        driver.advance(3);
+        driver.fire(1);
+
+        assertThat(lateness).containsExactly(3L);
+    }
+
+    @Test
+    void areNotLateInAReplay() {
+        List<Long> lateness = observeLateness();
+        schedule(1, 10);
+        driver.advance(30);
+        driver.replica.replay(true);
+
+        assertThat(driver.fire(1)).hasSize(1);
+        assertThat(lateness).isEmpty();
     }
 
     @Test

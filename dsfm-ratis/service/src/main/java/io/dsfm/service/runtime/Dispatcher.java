@@ -48,10 +48,11 @@ final class Dispatcher {
     private final CallContext context;
     final Failures failures;
     private final CallGuard guard;
+    private final CallMeter meter;
     final Object service;
     private @Nullable Abort lastAbort;
 
-    Dispatcher(Definition definition, Rows rows, CallGuard guard) {
+    Dispatcher(Definition definition, Rows rows, CallGuard guard, CallMeter meter) {
         int outputBytesMax = definition.service().outputBytes();
         this.definition = definition;
         this.rows = rows;
@@ -60,19 +61,23 @@ final class Dispatcher {
         this.context = new CallContext(definition, rows, access, system, effects);
         this.failures = new Failures(definition.log(), outputBytesMax);
         this.guard = guard;
+        this.meter = meter;
         this.indexes = new Indexes(rows, access, definition.service().version());
         this.service = definition.newService(indexes.tables, access);
     }
 
     void execute(InputContext input, ByteBuffer bytes, Outputs outputs) {
+        long startNanos = meter.start(input);
         context.onInput(input);
         rows.begin();
         String method = "";
+        Code code = null;
         byte[] reply;
         try {
             Envelope envelope = Envelope.decode(bytes);
             Handler handler = definition.handlers().rpc(envelope.name());
             if (handler == null) {
+                code = Code.UNIMPLEMENTED;
                 reply = failures.unknownMethod(envelope.name());
             } else {
                 method = handler.name();
@@ -80,17 +85,21 @@ final class Dispatcher {
             }
         } catch (Aborted aborted) {
             abort(input, method, aborted, outputs);
+            meter.onInput(startNanos, input, method, null);
             return;
         } catch (Rejection rejection) {
             undo();
+            code = rejection.code();
             reply = failures.rejected(method, rejection);
         } catch (Throwable thrown) {
             fail(thrown, outputs);
+            code = Code.INTERNAL;
             reply = failures.failedInput(method, input.sequence());
         }
         rows.commit();
         outputs.reply(reply);
         effects.publish(outputs);
+        meter.onInput(startNanos, input, method, code);
     }
 
     void onTimer(InputContext input, long timerId, Outputs outputs) {
@@ -98,6 +107,7 @@ final class Dispatcher {
             stepIndex(input, outputs);
             return;
         }
+        long startNanos = meter.start(input);
         rows.begin();
         SystemTables.Timer timer = system.removeTimer(timerId);
         if (timer == null) {
@@ -106,6 +116,7 @@ final class Dispatcher {
             return;
         }
         Handler handler = timer.handler();
+        Code code = null;
         context.onInput(input);
         try {
             run(
@@ -119,9 +130,11 @@ final class Dispatcher {
             effects.requireRoomFor(0);
         } catch (Aborted aborted) {
             abort(input, handler.name(), aborted, outputs);
+            meter.onInput(startNanos, input, handler.name(), null);
             return;
         } catch (Rejection rejection) {
             undo();
+            code = rejection.code();
             if (indexes.hasThrown(rejection)) { // a timer has no caller who would retry
                 effects.schedule(timerId, input.timestampNanos() + INDEX_RETRY_NANOS);
             } else {
@@ -132,10 +145,12 @@ final class Dispatcher {
             }
         } catch (Throwable thrown) {
             fail(thrown, outputs);
+            code = Code.INTERNAL;
             system.removeTimer(timerId);
         }
         rows.commit();
         effects.publish(outputs);
+        meter.onInput(startNanos, input, handler.name(), code);
     }
 
     void failInput(InputContext input, ByteBuffer bytes, Outputs outputs) {
@@ -143,24 +158,29 @@ final class Dispatcher {
         String method = methodOf(bytes);
         outputs.markFailed(causeOfFailure(input, method));
         outputs.reply(failures.failedInput(method, input.sequence()));
+        meter.onFailed(input, method);
     }
 
     void failTimer(InputContext input, long timerId, Outputs outputs) {
         rows.begin();
         SystemTables.Timer timer = system.removeTimer(timerId);
         rows.commit();
-        outputs.markFailed(
-                causeOfFailure(input, timer == null ? "" : timer.handler().name()));
+        String method = timer == null ? "" : timer.handler().name();
+        outputs.markFailed(causeOfFailure(input, method));
+        meter.onFailed(input, method);
     }
 
     byte[] query(String caller, ByteBuffer bytes, BiConsumer<String, Throwable> onFailure) {
         context.onQuery(caller);
         rows.requireUsable();
+        long startNanos = meter.start();
         String method = "";
+        Code code = null;
         try {
             Envelope envelope = Envelope.decode(bytes);
             Handler handler = definition.handlers().rpc(envelope.name());
             if (handler == null) {
+                code = Code.UNIMPLEMENTED;
                 return failures.unknownMethod(envelope.name());
             }
             method = handler.name();
@@ -171,12 +191,16 @@ final class Dispatcher {
             }
             return answer(handler, envelope.body(), false, () -> {});
         } catch (Rejection rejection) {
+            code = rejection.code();
             rows.requireUsable();
             return failures.rejected(method, rejection);
         } catch (Throwable thrown) {
+            code = Code.INTERNAL;
             throwIfBroken(thrown);
             onFailure.accept(method, thrown);
             return failures.failedQuery(method);
+        } finally {
+            meter.onQuery(startNanos, caller, method, code);
         }
     }
 

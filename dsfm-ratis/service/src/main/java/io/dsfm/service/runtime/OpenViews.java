@@ -18,12 +18,14 @@ import java.util.Map;
  * 1 view                          opens:  catalog (name rowCount sizeBytes)*
  * 2 view table fromKey rowsMax    scans:  (key value)*
  * 3 view                          closes
+ * 16 0                            sizes:  (name rowCount sizeBytes)*, without system tables
  * </pre>
  */
 final class OpenViews {
     private static final int OPEN = 1;
     private static final int SCAN = 2;
     private static final int CLOSE = 3;
+    private static final int SIZES = 16;
 
     private final Map<Long, View> views = new HashMap<>();
 
@@ -39,9 +41,13 @@ final class OpenViews {
                 views.put(id, rows.freeze());
                 out.writeByteArrayNoTag(catalog);
                 for (String name : rows.rowCounts().keySet()) {
-                    out.writeStringNoTag(name);
-                    out.writeInt64NoTag(rows.table(name).rowCount());
-                    out.writeInt64NoTag(rows.table(name).sizeBytes);
+                    writeSize(out, rows.table(name));
+                }
+            } else if (operation == SIZES) {
+                for (TableSlot table : rows.tables()) {
+                    if (!SystemTables.isSystem(table.name())) {
+                        writeSize(out, table);
+                    }
                 }
             } else if (view == null) {
                 throw new IllegalStateException("the instance was rebuilt, or another version was activated");
@@ -57,6 +63,12 @@ final class OpenViews {
             throw new UncheckedIOException(e);
         }
         return response.toByteArray();
+    }
+
+    private static void writeSize(CodedOutputStream out, TableSlot table) throws IOException {
+        out.writeStringNoTag(table.name());
+        out.writeInt64NoTag(table.rowCount());
+        out.writeInt64NoTag(table.sizeBytes);
     }
 
     void close() {

@@ -62,6 +62,11 @@ final class Rows implements AutoCloseable {
         return tables.computeIfAbsent(name, absent -> new TableSlot(absent, 0));
     }
 
+    /** Returns the tables that have rows or that this version uses. */
+    Iterable<TableSlot> tables() {
+        return tables.values();
+    }
+
     /** Returns the number of rows of each table that has any. */
     SortedMap<String, Long> rowCounts() {
         SortedMap<String, Long> counts = new TreeMap<>();

@@ -43,6 +43,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     private final Map<String, String> settings;
     private final Supplier<Store> stores;
     private final OpenViews views = new OpenViews();
+    private final CallMeter meter = new CallMeter();
     private final CallGuard guard;
     private Dispatcher dispatcher;
     private byte[] catalog;
@@ -62,7 +63,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         this.evolvedCatalog = catalog;
         Rows rows = new Rows(stores);
         try {
-            this.dispatcher = new Dispatcher(definition, rows, guard);
+            this.dispatcher = new Dispatcher(definition, rows, guard, meter);
             dispatcher.indexes.onActivated(definition.service().version());
         } catch (RuntimeException | Error e) {
             rows.close();
@@ -141,7 +142,9 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
 
     @Override
     public <T> Optional<T> internalCapability(Class<T> type) {
-        return MachineTables.find(this, type).or(() -> MachineFiles.find(this, type));
+        return MachineMeter.find(meter, type)
+                .or(() -> MachineTables.find(this, type))
+                .or(() -> MachineFiles.find(this, type));
     }
 
     @Override
@@ -353,7 +356,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     }
 
     private void switchTo(Rows rows, int fromVersion, byte[] nextCatalog) throws IOException {
-        Dispatcher next = new Dispatcher(definition, rows, guard);
+        Dispatcher next = new Dispatcher(definition, rows, guard, meter);
         catalog = isOwn(fromVersion) ? nextCatalog : next.migrate(fromVersion, nextCatalog);
         Rows replaced = rows();
         dispatcher = next;

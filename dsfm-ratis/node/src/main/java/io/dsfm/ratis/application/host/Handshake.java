@@ -11,6 +11,7 @@ import java.util.Map;
  * @param outputBytesMax the maximum output size for one input
  * @param memory a shared memory file that the host may use instead of the pipes; empty for none
  * @param jar the jar or directory with the variant's classes; empty for the class path
+ * @param readsMeasurements whether the node accepts the measurements of a service's calls
  */
 record Handshake(
         String application,
@@ -18,7 +19,8 @@ record Handshake(
         Map<String, String> settings,
         int outputBytesMax,
         String memory,
-        String jar) {
+        String jar,
+        boolean readsMeasurements) {
 
     static final int VERSION = 1;
 
@@ -54,9 +56,10 @@ record Handshake(
     private static final String OUTPUT_BYTES = "output-bytes";
     private static final String SETTING = "settings.";
     private static final String JAR = "jar";
+    private static final String MEASUREMENTS = "measurements";
 
     Handshake offering(String file) {
-        return new Handshake(application, variant, settings, outputBytesMax, file, jar);
+        return new Handshake(application, variant, settings, outputBytesMax, file, jar, readsMeasurements);
     }
 
     Message write(Message message) {
@@ -72,6 +75,7 @@ record Handshake(
         if (!jar.isEmpty()) {
             pairs.put(JAR, jar);
         }
+        pairs.put(MEASUREMENTS, Boolean.toString(readsMeasurements));
         return message.begin(MessageType.HELLO).putPairs(pairs);
     }
 
@@ -89,6 +93,7 @@ record Handshake(
                 settings,
                 Integer.parseInt(pairs.getOrDefault(OUTPUT_BYTES, "0")),
                 pairs.getOrDefault(MEMORY, ""),
-                pairs.getOrDefault(JAR, ""));
+                pairs.getOrDefault(JAR, ""),
+                Boolean.parseBoolean(pairs.get(MEASUREMENTS)));
     }
 }

@@ -6,6 +6,7 @@ import io.dsfm.ratis.wire.WireProtocol;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.internal.MeasuredService;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -43,20 +44,31 @@ final class Host {
     private final Output output;
     private final Context context = new Context();
     private final Message answer = new Message();
+    private final HostRecorder recorder = new HostRecorder();
+    private final boolean isMeasured;
     private StateMachine machine;
     private boolean isOpen = true;
     /** The exception that disabled the state machine. */
     private @Nullable String failure;
 
     /** Creates the state machine immediately, so that invalid settings fail the handshake. */
-    Host(Supplier<StateMachine> provider, int ownVersion, Link link, int outputBytesMax) {
+    Host(Supplier<StateMachine> provider, int ownVersion, Link link, int outputBytesMax, boolean isMeasured) {
         this.ownVersion = ownVersion;
         context.activeVersion = ownVersion;
         this.provider = provider;
         this.link = link;
         this.output = new Output(outputBytesMax, Output.Timers.IGNORED);
-        this.machine = provider.get();
-        watch.watch(machine);
+        this.isMeasured = isMeasured;
+        this.machine = create();
+    }
+
+    private StateMachine create() {
+        StateMachine created = provider.get();
+        watch.watch(created);
+        if (isMeasured) {
+            created.internalCapability(MeasuredService.class).ifPresent(service -> service.reportTo(recorder));
+        }
+        return created;
     }
 
     boolean isRevertible() {
@@ -98,8 +110,7 @@ final class Host {
     private void reset() throws IOException {
         close();
         try {
-            machine = provider.get();
-            watch.watch(machine);
+            machine = create();
             isOpen = true;
         } catch (RuntimeException | Error e) {
             e.printStackTrace();
@@ -128,6 +139,7 @@ final class Host {
     }
 
     private void handle(Message message) throws IOException {
+        recorder.clear();
         switch (message.type()) {
             case EXECUTE, TIMER -> execute(message);
             case QUERY, TABLES -> query("", message);
@@ -184,9 +196,11 @@ final class Host {
         long digest = isDigestDue ? machine.digest() : 0;
         Throwable cause = output.failure();
         answer.begin(MessageType.OUTPUT)
-                .putByte((isDigestDue ? MessageType.DIGEST_FLAG : 0) | (cause == null ? 0 : MessageType.FALLBACK_FLAG))
-                .putLong(digest)
-                .put(encoded, 0, encoded.length);
+                .putByte((isDigestDue ? MessageType.DIGEST_FLAG : 0)
+                        | (cause == null ? 0 : MessageType.FALLBACK_FLAG)
+                        | (recorder.hasMeasurement() ? MessageType.MEASURED_FLAG : 0))
+                .putLong(digest);
+        recorder.appendTo(answer).put(encoded, 0, encoded.length);
         link.send(cause == null ? answer : answer.putText(stackTrace(cause)));
     }
 
@@ -212,7 +226,8 @@ final class Host {
             fail("answer too long: bytes=" + found.length + ", accepted: up to " + ANSWER_BYTES_MAX);
             return;
         }
-        link.send(answer.begin(MessageType.ANSWER).put(found, 0, found.length));
+        answer.begin(recorder.hasMeasurement() ? MessageType.MEASURED_ANSWER : MessageType.ANSWER);
+        link.send(recorder.appendTo(answer).put(found, 0, found.length));
     }
 
     private void writeSnapshot() throws IOException {

@@ -68,7 +68,8 @@ public final class HostMain {
                     () -> provider.create(handshake.settings()),
                     provider.specificationVersion(),
                     link,
-                    handshake.outputBytesMax());
+                    handshake.outputBytesMax(),
+                    handshake.readsMeasurements());
         } catch (IOException | RuntimeException | Error e) {
             pipe.send(
                     message.begin(MessageType.FAILED).putText(e.getMessage() == null ? e.toString() : e.getMessage()));

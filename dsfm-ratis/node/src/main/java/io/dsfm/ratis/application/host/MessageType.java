@@ -55,7 +55,9 @@ enum MessageType {
     /** To a host that accepted it in the handshake: raise the id counters. The response is {@link #DONE}. */
     HISTORY_LOST(23),
     /** To DSFM's own host: read a service's tables. The response is {@link #ANSWER}. */
-    TABLES(41);
+    TABLES(41),
+    /** From DSFM's own host, if the handshake allows it: an {@link #ANSWER} that starts with the query's measurement. */
+    MEASURED_ANSWER(51);
 
     /** In the flags of {@link #EXECUTE} and {@link #TIMER}: the output must include the state digest. */
     static final int DIGEST_FLAG = 1;
@@ -71,6 +73,9 @@ enum MessageType {
 
     /** In the flags of {@link #EXECUTE} and {@link #TIMER}: the group has failed the call. Set only for a service. */
     static final int FAILED_FLAG = 16;
+
+    /** In the flags of {@link #OUTPUT}, like {@link #MEASURED_ANSWER}: the call's measurement follows the digest. */
+    static final int MEASURED_FLAG = 32;
 
     private static final @Nullable MessageType[] BY_CODE = new @Nullable MessageType[Byte.MAX_VALUE];
 

@@ -1,11 +1,14 @@
 package io.dsfm.ratis.application.host;
 
+import io.dsfm.ratis.application.host.HostRecorder.Measurement;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Output;
 import io.dsfm.ratis.core.OutputReader;
 import io.dsfm.ratis.core.PipelinedMachine;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.internal.CallRecorder;
+import io.dsfm.statemachine.internal.MeasuredService;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +17,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The node's proxy for a state machine in a host process. Inputs are pipelined: each is sent as soon as it is
@@ -38,6 +43,8 @@ class RemoteMachine implements PipelinedMachine {
     private int inFlight;
 
     private long nextSequence;
+    /** Receives what the host has measured, if its machine is a service. */
+    private @Nullable CallRecorder recorder;
 
     private record Announced(
             long index,
@@ -163,7 +170,7 @@ class RemoteMachine implements PipelinedMachine {
             sendMore();
         });
         nextSequence++;
-        takeOutput(true, outputs);
+        takeOutput(context, true, outputs);
     }
 
     @Override
@@ -171,7 +178,7 @@ class RemoteMachine implements PipelinedMachine {
         int flags = flags(context.isReplay());
         put(MessageType.TIMER, context.index(), context.sequence(), context.timestampNanos(), timerId, flags);
         call(timeout);
-        takeOutput(false, outputs);
+        takeOutput(context, false, outputs);
     }
 
     @Override
@@ -191,7 +198,7 @@ class RemoteMachine implements PipelinedMachine {
                         flags)
                 .put(bytes, 0, bytes.length);
         call(timeout);
-        takeOutput(true, outputs);
+        takeOutput(context, true, outputs);
     }
 
     @Override
@@ -199,14 +206,21 @@ class RemoteMachine implements PipelinedMachine {
         int flags = flags(context.isReplay()) | MessageType.FAILED_FLAG;
         put(MessageType.TIMER, context.index(), context.sequence(), context.timestampNanos(), timerId, flags);
         call(timeout);
-        takeOutput(false, outputs);
+        takeOutput(context, false, outputs);
     }
 
-    private void takeOutput(boolean isReplyDue, Outputs outputs) {
+    private void takeOutput(InputContext context, boolean isReplyDue, Outputs outputs) {
         require(MessageType.OUTPUT, 1 + Long.BYTES);
-        boolean isFallback = (answer.body().get() & MessageType.FALLBACK_FLAG) != 0;
+        byte flags = answer.body().get();
+        boolean isFallback = (flags & MessageType.FALLBACK_FLAG) != 0;
         // Skips the digest, which is requested separately so that it can be timed.
         answer.body().position(answer.body().position() + Long.BYTES);
+        if ((flags & MessageType.MEASURED_FLAG) != 0) {
+            Measurement call = readMeasurement();
+            if (recorder != null) {
+                recorder.onInput(context, call.method(), call.code(), call.durationNanos());
+            }
+        }
         byte[] encoded = answer.readBytes();
         OutputReader reader = new OutputReader(encoded);
         if (isReplyDue) {
@@ -254,8 +268,29 @@ class RemoteMachine implements PipelinedMachine {
         request.begin(type);
         putCaller(caller).put(bytes, 0, bytes.length);
         call(timeout);
-        require(MessageType.ANSWER, 0);
+        if (answer.type() == MessageType.MEASURED_ANSWER) {
+            Measurement call = readMeasurement();
+            if (recorder != null) {
+                recorder.onQuery(caller, call.method(), call.code(), call.durationNanos());
+            }
+        } else {
+            require(MessageType.ANSWER, 0);
+        }
         return answer.readBytes();
+    }
+
+    private Measurement readMeasurement() {
+        try {
+            return Measurement.read(answer);
+        } catch (IOException e) {
+            throw process.lost(e);
+        }
+    }
+
+    @Override
+    public <T> Optional<T> internalCapability(Class<T> type) {
+        MeasuredService service = next -> recorder = next;
+        return type == MeasuredService.class ? Optional.of(type.cast(service)) : Optional.empty();
     }
 
     @Override

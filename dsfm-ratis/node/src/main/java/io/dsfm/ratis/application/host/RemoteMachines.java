@@ -122,7 +122,8 @@ public final class RemoteMachines {
                 profile.settings(),
                 outputBytesMax,
                 "",
-                jar == null ? "" : jar.toAbsolutePath().toString()));
+                jar == null ? "" : jar.toAbsolutePath().toString(),
+                /* readsMeasurements= */ true));
         String protocol = welcome.getOrDefault(Handshake.PROTOCOL, "");
         if (!protocol.equals(Integer.toString(Handshake.VERSION))) {
             throw new IOException(

@@ -32,10 +32,13 @@ public record NodePages(
         Raft log,
         Execution execution,
         Readiness readiness,
-        MetricRegistry metrics) {
+        MetricRegistry metrics,
+        ApplicationMetrics application) {
 
     /** If the release thread takes longer than this, the metrics are served without the instances' scores. */
     private static final long SCORES_MILLIS = 500;
+    /** If an instance takes longer than this, the metrics are served with the sizes that it reported last. */
+    private static final long SIZES_MILLIS = 500;
 
     public Map<String, HttpPage> pages() {
         return Map.of(
@@ -52,18 +55,21 @@ public record NodePages(
     }
 
     private CompletionStage<HttpReply> metrics(String accept) {
+        CompletableFuture<?> sizes =
+                application.refreshSizes().completeOnTimeout(null, SIZES_MILLIS, TimeUnit.MILLISECONDS);
         return execution
                 .release()
                 .scores()
                 .completeOnTimeout(List.of(), SCORES_MILLIS, TimeUnit.MILLISECONDS)
                 // Off the port's thread, so that a hung disk cannot block the health checks.
-                .thenApplyAsync(scores -> metrics(accept, scores));
+                .thenCombineAsync(sizes, (scores, done) -> metrics(accept, scores));
     }
 
     private HttpReply metrics(String accept, List<InstanceScore> scores) {
         Exposition exposition = new Exposition(config.group(), config.node());
         exposition.add(metrics);
         JvmMetrics.addTo(exposition);
+        application.addTo(exposition);
         for (int i = 0; i < scores.size(); i++) {
             Instance instance = execution.instances().get(i);
             InstanceScore score = scores.get(i);

@@ -64,9 +64,8 @@ final class ReleaseTimer implements ReleaseEffects {
             if (histogram.sumNanos() > 0) {
                 all.add(ReleaseTimes.newBuilder()
                         .setRelease(io.dsfm.ratis.proto.ReleaseLevel.valueOf(each.name()))
-                        .addAllBoundsNanos(LongStream.of(LatencyHistogram.boundsNanos())
-                                .boxed()
-                                .toList())
+                        .addAllBoundsNanos(
+                                LongStream.of(histogram.boundsNanos()).boxed().toList())
                         .addAllCounts(LongStream.of(histogram.counts()).boxed().toList())
                         .build());
             }

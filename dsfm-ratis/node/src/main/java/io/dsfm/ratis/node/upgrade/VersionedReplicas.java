@@ -10,6 +10,7 @@ import io.dsfm.ratis.core.DeployedJars;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.ReplicaObserver;
 import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
@@ -73,6 +74,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     private volatile boolean isConverting;
     private volatile String refusal = "";
     private volatile Runnable onLost = () -> {};
+    private ReplicaObserver observer = ReplicaObserver.NONE;
     private boolean isFirstCorrected;
     /** The latest replica, which is closed when another one replaces it. */
     private @Nullable Replica latest;
@@ -209,8 +211,17 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         Replica replica =
                 new Replica(of(version).machine(version), version, this, outputBytesMax(), snapshots.newKeyFile());
         replica.digests(digests);
+        replica.observe(observer);
         latest = replica;
         return replica;
+    }
+
+    /** Observes the current replica and all later ones, but not those of a trial. Call it before the instance starts. */
+    public void observe(ReplicaObserver next) {
+        observer = next;
+        if (latest != null) {
+            latest.observe(next);
+        }
     }
 
     void closeLatest() {
@@ -231,6 +242,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         latest = replica;
         replica.versions(this);
         replica.digests(digests);
+        replica.observe(observer);
     }
 
     @Override

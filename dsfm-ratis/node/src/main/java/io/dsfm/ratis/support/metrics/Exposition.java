@@ -67,7 +67,7 @@ public final class Exposition {
 
     private void add(MetricFamily metric, String labelValue, Metric registered) {
         if (registered instanceof LatencyHistogram histogram) {
-            add(metric, point(histogram, labels(metric, labelValue)));
+            add(metric, labelValue, histogram, Labels.EMPTY);
         } else if (registered instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number) {
             add(metric, labelValue, number.doubleValue());
         } else if (registered instanceof Counting counting) {
@@ -86,6 +86,10 @@ public final class Exposition {
                 ? new CounterDataPointSnapshot(Math.max(0, value * metric.factor()), labels, null, 0)
                 : new GaugeDataPointSnapshot(value * metric.factor(), labels, null);
         add(metric, point);
+    }
+
+    public void add(MetricFamily metric, String labelValue, LatencyHistogram histogram, Labels more) {
+        add(metric, point(histogram, labels(metric, labelValue).merge(more)));
     }
 
     /** Adds a summary with the median and 99th percentile of a duration. */
@@ -111,7 +115,7 @@ public final class Exposition {
 
     private static HistogramDataPointSnapshot point(LatencyHistogram histogram, Labels labels) {
         long[] counts = histogram.counts();
-        long[] nanos = LatencyHistogram.boundsNanos();
+        long[] nanos = histogram.boundsNanos();
         double[] bounds = new double[counts.length];
         Arrays.setAll(bounds, i -> i < nanos.length ? nanos[i] / 1e9 : Double.POSITIVE_INFINITY);
         return HistogramDataPointSnapshot.builder()

@@ -64,7 +64,7 @@ final class HostTest {
         Message message = new Message();
         process.receive(message);
 
-        new Host(() -> new Unable(why), 1, process, 1 << 10).on(message);
+        new Host(() -> new Unable(why), 1, process, 1 << 10, true).on(message);
 
         Message answer = new Message();
         new PipeLink(new ByteArrayInputStream(answered.toByteArray()), OutputStream.nullOutputStream()).receive(answer);
@@ -91,7 +91,8 @@ final class HostTest {
             return (StateMachine) Proxy.newProxyInstance(
                     getClass().getClassLoader(), types, (proxy, method, arguments) -> calls.add(method.getName()));
         };
-        Host host = new Host(machines, 1, new PipeLink(InputStream.nullInputStream(), new ByteArrayOutputStream()), 64);
+        Host host = new Host(
+                machines, 1, new PipeLink(InputStream.nullInputStream(), new ByteArrayOutputStream()), 64, false);
 
         host.on(new Message().begin(MessageType.RESET));
         host.on(new Message().begin(MessageType.RESET));

@@ -11,7 +11,7 @@ final class LatencyHistogramTest {
     @Test
     void countsInTheFirstBucketThatIsNotTooSmall() {
         LatencyHistogram histogram = new LatencyHistogram();
-        long[] bounds = LatencyHistogram.boundsNanos();
+        long[] bounds = histogram.boundsNanos();
 
         histogram.record(0, 1);
         histogram.record(bounds[0], 2);

@@ -35,7 +35,12 @@ final class GroupJson {
      *
      * @param results null if the page must not show the application's data, which a status can also contain
      */
-    static byte[] event(NodeConfig config, List<NodePoller> nodes, Status self, @Nullable List<ResultLine> results) {
+    static byte[] event(
+            NodeConfig config,
+            List<NodePoller> nodes,
+            Status self,
+            List<MethodTimes> methods,
+            @Nullable List<ResultLine> results) {
         ByteArrayOutputStream event = new ByteArrayOutputStream(4_096);
         event.writeBytes("data: ".getBytes(UTF_8));
         try (JsonGenerator json = JSON.createGenerator(event)) {
@@ -50,6 +55,9 @@ final class GroupJson {
                 writeNode(json, config, node.member(), answer, results == null ? Set.of() : Set.of(Right.INSPECT));
             }
             json.writeEndArray();
+            if (!methods.isEmpty()) {
+                writeMethods(json, methods);
+            }
             if (results != null) {
                 writeResults(json, results);
             }
@@ -59,6 +67,20 @@ final class GroupJson {
         }
         event.writeBytes("\n\n".getBytes(UTF_8));
         return event.toByteArray();
+    }
+
+    private static void writeMethods(JsonGenerator json, List<MethodTimes> methods) throws IOException {
+        writeNumbers(json, "methodBounds", methods.get(0).times().boundsNanos());
+        json.writeArrayFieldStart("methods");
+        for (MethodTimes method : methods) {
+            json.writeStartObject();
+            json.writeNumberField("instance", method.instance());
+            json.writeStringField("call", method.call());
+            json.writeStringField("method", method.method());
+            writeNumbers(json, "counts", method.times().counts());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     private static void writeResults(JsonGenerator json, List<ResultLine> results) throws IOException {
@@ -155,7 +177,11 @@ final class GroupJson {
     }
 
     private static void writeNumbers(JsonGenerator json, String name, List<Long> values) throws IOException {
+        writeNumbers(json, name, values.stream().mapToLong(Long::longValue).toArray());
+    }
+
+    private static void writeNumbers(JsonGenerator json, String name, long[] values) throws IOException {
         json.writeFieldName(name);
-        json.writeArray(values.stream().mapToLong(Long::longValue).toArray(), 0, values.size());
+        json.writeArray(values, 0, values.length);
     }
 }

@@ -45,6 +45,7 @@ final class GroupPoller implements EventFeed {
     private final Supplier<NodeConfig> config;
     private final @Nullable ClientTls tls;
     private final Supplier<CompletableFuture<Status>> own;
+    private final Supplier<List<MethodTimes>> methods;
     private final @Nullable Supplier<List<ResultLine>> results;
     private final Set<Consumer<byte[]>> sinks = new CopyOnWriteArraySet<>();
     private final RateLimitedWarning warnings = new RateLimitedWarning();
@@ -55,10 +56,12 @@ final class GroupPoller implements EventFeed {
             Supplier<NodeConfig> config,
             @Nullable ClientTls tls,
             Supplier<CompletableFuture<Status>> own,
+            Supplier<List<MethodTimes>> methods,
             @Nullable Supplier<List<ResultLine>> results) {
         this.config = config;
         this.tls = tls;
         this.own = own;
+        this.methods = methods;
         this.results = results;
     }
 
@@ -140,7 +143,7 @@ final class GroupPoller implements EventFeed {
             NodeConfig now = config.get();
             List<NodePoller> pollers = updateMembers(now);
             Status self = own.get().join();
-            byte[] event = GroupJson.event(now, pollers, self, results == null ? null : results.get());
+            byte[] event = GroupJson.event(now, pollers, self, methods.get(), results == null ? null : results.get());
             sinks.forEach(sink -> sink.accept(event));
         }
 

@@ -45,15 +45,17 @@ public final class LivePage {
      *
      * @param config supplies this node's configuration, with the current members
      * @param own supplies this node's status, without blocking
+     * @param methods supplies the times of this node's methods
      * @param results supplies the latest results, newest first; null if the page must not show them
      */
     public LivePage(
             Supplier<NodeConfig> config,
             Supplier<CompletableFuture<Status>> own,
+            Supplier<List<MethodTimes>> methods,
             @Nullable Supplier<List<ResultLine>> results)
             throws ConfigException {
         this.config = config;
-        this.poller = new GroupPoller(config, ClientTls.of(config.get(), "configuration"), own, results);
+        this.poller = new GroupPoller(config, ClientTls.of(config.get(), "configuration"), own, methods, results);
     }
 
     public HttpSite site(Map<String, HttpPage> others) {
@@ -61,7 +63,7 @@ public final class LivePage {
         String uplot = UPLOT + uplotVersion() + "/dist/";
         pages.put("/", accept -> reply("page.html", HTML, Map.of("Content-Security-Policy", policy())));
         pages.put("/page.css", accept -> reply("page.css", STYLES, Map.of()));
-        for (String script : List.of("page.js", "group.js", "story.js", "charts.js")) {
+        for (String script : List.of("page.js", "group.js", "story.js", "charts.js", "methods.js")) {
             pages.put("/" + script, accept -> reply(script, SCRIPT, Map.of()));
         }
         pages.put("/uplot.css", accept -> reply(uplot + "uPlot.min.css", STYLES, Map.of()));

@@ -9,7 +9,7 @@ const WINDOW = 8;
 const RATE_WINDOW = 4;
 
 const css = name => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
-const time = micros => micros == null ? "–" : micros >= 1e6 ? `${(micros / 1e6).toFixed(2)} s`
+export const time = micros => micros == null ? "–" : micros >= 1e6 ? `${(micros / 1e6).toFixed(2)} s`
   : micros >= 1e3 ? `${(micros / 1e3).toFixed(micros >= 1e4 ? 0 : 1)} ms` : `${Math.round(micros)} µs`;
 const number = value => value == null ? "–" : Math.round(value).toLocaleString("en-US");
 

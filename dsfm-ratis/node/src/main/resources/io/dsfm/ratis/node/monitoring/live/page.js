@@ -1,6 +1,7 @@
 // Subscribes to a node's event feed and updates the page. If that node is down, fails over to another one.
 import {Charts} from "./charts.js";
 import {Picture} from "./group.js";
+import {Methods} from "./methods.js";
 import {Story, leaderOf, isUnreachable} from "./story.js";
 
 /** A feed without events for this long is considered stalled. A closed connection is detected immediately. */
@@ -12,6 +13,7 @@ const SKEW_SECONDS = 0.1;
 const byId = id => document.getElementById(id);
 const charts = new Charts();
 const picture = new Picture(byId("nodes"), byId("links"));
+const methods = new Methods(byId("busiest"), byId("slowest"));
 const story = new Story(byId("story"));
 
 let view = null;
@@ -80,6 +82,7 @@ function show(next) {
   document.body.dataset.pace = latest.perSecond > 1000 ? 3 : latest.perSecond > 50 ? 2 : latest.perSecond > 0 ? 1 : 0;
   summarize();
   figures(latest);
+  methods.add(view);
   results(view.results);
   picture.draw(view, latest.perSecond * SKEW_SECONDS);
 }

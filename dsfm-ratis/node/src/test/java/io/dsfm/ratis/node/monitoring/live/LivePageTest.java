@@ -33,7 +33,11 @@ final class LivePageTest {
                   - {node: n2, raft-address: 'n2:7001', client-address: 'n2:8001', http-address: 'db_2:9001'}
                   - {node: n3, raft-address: 'n3:7001', client-address: 'n3:8001', http-address: 'n3:80'}
                 """, Path.of("node.yaml"));
-        site = new LivePage(() -> config, () -> CompletableFuture.completedFuture(Status.getDefaultInstance()), null)
+        site = new LivePage(
+                        () -> config,
+                        () -> CompletableFuture.completedFuture(Status.getDefaultInstance()),
+                        List::of,
+                        null)
                 .site(Map.of());
     }
 
@@ -49,7 +53,8 @@ final class LivePageTest {
                 .build();
 
         assertThat(new String(
-                        GroupJson.event(config, nodes, self, List.of(new ResultLine(7, "Open {\"a\": 1}", "{}"))),
+                        GroupJson.event(
+                                config, nodes, self, List.of(), List.of(new ResultLine(7, "Open {\"a\": 1}", "{}"))),
                         UTF_8))
                 .isEqualTo("""
                 data: {"group":"test","application":"ledger","node":"n1","nodes":[\

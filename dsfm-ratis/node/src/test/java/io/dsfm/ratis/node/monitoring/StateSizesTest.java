@@ -1,0 +1,63 @@
+package io.dsfm.ratis.node.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A machine that cannot list its tables still has its timers counted. */
+final class StateSizesTest {
+
+    /** Refuses an unknown operation as earlier versions of the service library do. */
+    private static final class Refusing implements StateMachine {
+        private int requests;
+
+        @Override
+        public byte[] readTables(ByteBuffer request) {
+            requests++;
+            throw new IllegalStateException("the instance was rebuilt, or another version was activated");
+        }
+
+        @Override
+        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {}
+
+        @Override
+        public byte[] query(ByteBuffer query) {
+            return new byte[0];
+        }
+
+        @Override
+        public void writeSnapshot(OutputStream out) {}
+
+        @Override
+        public void restoreSnapshot(InputStream in) {}
+
+        @Override
+        public long digest() {
+            return 0;
+        }
+    }
+
+    private final Refusing machine = new Refusing();
+    private final Replica replica = new Replica(machine, 1 << 10);
+
+    @Test
+    void anOlderServiceHasNoTables() throws IOException {
+        assertThat(StateSizes.of(replica, true)).isEqualTo(new StateSizes(0, List.of()));
+        assertThat(machine.requests).isEqualTo(1);
+    }
+
+    @Test
+    void anotherStateMachineIsNotAsked() throws IOException {
+        assertThat(StateSizes.of(replica, false)).isEqualTo(new StateSizes(0, List.of()));
+        assertThat(machine.requests).isZero();
+    }
+}
