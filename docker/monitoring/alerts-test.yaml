@@ -123,6 +123,50 @@ tests:
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="DsfmInstancesDiffer"})', eval_time: 1m, exp_samples: [{value: 1}]}
 
+  - name: latency that stays high, but not one pause, a long query or a follower that catches up
+    interval: 10s
+    input_series:
+      - {series: 'dsfm_leader{group="healthy", node="n1"}', values: '1x60'}
+      - {series: 'dsfm_leader{group="healthy", node="n2"}', values: '0x60'}
+      - {series: 'dsfm_leader{group="slow", node="n1"}', values: '1x60'}
+      - {series: 'dsfm_release_seconds_bucket{group="healthy", node="n1", le="0.2"}', values: '0+995x60'}
+      - {series: 'dsfm_release_seconds_bucket{group="healthy", node="n1", le="10.0"}', values: '0+1000x60'}
+      - {series: 'dsfm_release_seconds_bucket{group="healthy", node="n1", le="+Inf"}', values: '0+1000x60'}
+      - {series: 'dsfm_release_seconds_bucket{group="paused", node="n1", le="0.2"}', values: '0+1000x5 5000+1000x54'}
+      - {series: 'dsfm_release_seconds_bucket{group="paused", node="n1", le="10.0"}', values: '0+1000x60'}
+      - {series: 'dsfm_release_seconds_bucket{group="paused", node="n1", le="+Inf"}', values: '0+1000x60'}
+      - {series: 'dsfm_release_seconds_bucket{group="idle", node="n1", le="0.2"}', values: '0x60'}
+      - {series: 'dsfm_release_seconds_bucket{group="idle", node="n1", le="10.0"}', values: '9x60'}
+      - {series: 'dsfm_release_seconds_bucket{group="idle", node="n1", le="+Inf"}', values: '9x60'}
+      - {series: 'dsfm_release_seconds_bucket{group="slow", node="n1", le="0.2"}', values: '0+980x60'}
+      - {series: 'dsfm_release_seconds_bucket{group="slow", node="n1", le="10.0"}', values: '0+1000x60'}
+      - {series: 'dsfm_release_seconds_bucket{group="slow", node="n1", le="+Inf"}', values: '0+1000x60'}
+      - {series: 'dsfm_method_seconds_bucket{group="healthy", call="input", method="Open", le="0.05"}', values: '0+995x60'}
+      - {series: 'dsfm_method_seconds_bucket{group="healthy", call="input", method="Open", le="10.0"}', values: '0+1000x60'}
+      - {series: 'dsfm_method_seconds_bucket{group="healthy", call="input", method="Open", le="+Inf"}', values: '0+1000x60'}
+      - {series: 'dsfm_method_seconds_bucket{group="healthy", call="query", method="Report", le="0.05"}', values: '0x60'}
+      - {series: 'dsfm_method_seconds_bucket{group="healthy", call="query", method="Report", le="10.0"}', values: '0+1000x60'}
+      - {series: 'dsfm_method_seconds_bucket{group="healthy", call="query", method="Report", le="+Inf"}', values: '0+1000x60'}
+      - {series: 'dsfm_method_seconds_bucket{group="slow", call="input", method="Settle", le="0.05"}', values: '0+980x60'}
+      - {series: 'dsfm_method_seconds_bucket{group="slow", call="input", method="Settle", le="10.0"}', values: '0+1000x60'}
+      - {series: 'dsfm_method_seconds_bucket{group="slow", call="input", method="Settle", le="+Inf"}', values: '0+1000x60'}
+      - {series: 'dsfm_timer_lateness_seconds_bucket{group="healthy", node="n1", le="1.0"}', values: '0+995x60'}
+      - {series: 'dsfm_timer_lateness_seconds_bucket{group="healthy", node="n1", le="10.0"}', values: '0+1000x60'}
+      - {series: 'dsfm_timer_lateness_seconds_bucket{group="healthy", node="n1", le="+Inf"}', values: '0+1000x60'}
+      - {series: 'dsfm_timer_lateness_seconds_bucket{group="healthy", node="n2", le="1.0"}', values: '0x60'}
+      - {series: 'dsfm_timer_lateness_seconds_bucket{group="healthy", node="n2", le="10.0"}', values: '0+1000x60'}
+      - {series: 'dsfm_timer_lateness_seconds_bucket{group="healthy", node="n2", le="+Inf"}', values: '0+1000x60'}
+      - {series: 'dsfm_timer_lateness_seconds_bucket{group="slow", node="n1", le="1.0"}', values: '0+980x60'}
+      - {series: 'dsfm_timer_lateness_seconds_bucket{group="slow", node="n1", le="10.0"}', values: '0+1000x60'}
+      - {series: 'dsfm_timer_lateness_seconds_bucket{group="slow", node="n1", le="+Inf"}', values: '0+1000x60'}
+    promql_expr_test:
+      - expr: 'group by (alertname, group, method) (max_over_time(ALERTS{alertstate="firing"}[9m]))'
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="DsfmLatencyHigh", group="slow"}', value: 1}
+          - {labels: '{alertname="DsfmMethodSlow", group="slow", method="Settle"}', value: 1}
+          - {labels: '{alertname="DsfmTimersLate", group="slow"}', value: 1}
+
   - name: exports that fail over, lag and stop
     interval: 10s
     input_series:

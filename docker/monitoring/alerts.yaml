@@ -99,6 +99,36 @@ groups:
           runbook_url: docs/operating/runbooks.md#dsfmnodelagging
           description: The node executes more slowly than the leader, or is still catching up. It cannot take over as leader until it has caught up.
 
+      # Each threshold is the bound of a bucket. The window is short, so that one pause cannot outlast `for`.
+      - alert: DsfmLatencyHigh
+        expr: histogram_quantile(0.99, sum by (group, le) (rate(dsfm_release_seconds_bucket[2m]))) > 0.2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The p99 latency of group {{ $labels.group }} is {{ $value | humanizeDuration }}
+          runbook_url: docs/operating/runbooks.md#dsfmlatencyhigh
+          description: Results are slow to be released. dsfm_entry_seconds shows whether execution or replication takes the time.
+
+      - alert: DsfmMethodSlow
+        # A query may be a long report.
+        expr: histogram_quantile(0.99, sum by (group, call, method, le) (rate(dsfm_method_seconds_bucket{call!="query"}[2m]))) > 0.05
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The p99 execution time of {{ $labels.method }} in group {{ $labels.group }} is {{ $value | humanizeDuration }}
+          runbook_url: docs/operating/runbooks.md#dsfmmethodslow
+          description: Every later input waits for this {{ $labels.call }}. Search a node's log for "slow {{ $labels.call }}".
+
+      - alert: DsfmTimersLate
+        # Only the leader, because a follower that catches up reports timers that fired long ago.
+        expr: histogram_quantile(0.99, sum by (group, le) (rate(dsfm_timer_lateness_seconds_bucket[2m]) and on (group, node) dsfm_leader == 1)) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Timers of group {{ $labels.group }} fire {{ $value | humanizeDuration }} late
+          runbook_url: docs/operating/runbooks.md#dsfmtimerslate
+          description: More timers are due than the group can execute, or a slow method holds them up.
+
       - alert: DsfmDiskNearlyFull
         expr: dsfm_disk_free_bytes / dsfm_disk_bytes < 0.1
         for: 5m

@@ -107,7 +107,13 @@ final class LivePageIT {
     /** Without those that only count if they last, which they do not wait for here, and what this machine's disk is like. */
     private static Set<String> faults(Prometheus prometheus) throws InterruptedException {
         Set<String> alerts = prometheus.alerts();
-        alerts.removeAll(Set.of("DsfmDiskNearlyFull", "DsfmInstanceOut", "DsfmNodeNotReady", "DsfmNodeLagging"));
+        alerts.removeAll(Set.of(
+                "DsfmDiskNearlyFull",
+                "DsfmInstanceOut",
+                "DsfmNodeNotReady",
+                "DsfmNodeLagging",
+                "DsfmLatencyHigh",
+                "DsfmTimersLate"));
         return alerts;
     }
 
