@@ -16,4 +16,8 @@ public record RequestKey(long high, long low) {
         ByteBuffer hash = Sha256.of(key + '\0' + caller);
         return new RequestKey(hash.getLong(), hash.getLong());
     }
+
+    public byte[] bytes() {
+        return ByteBuffer.allocate(BYTES).putLong(high).putLong(low).array();
+    }
 }

@@ -11,6 +11,7 @@ import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.ratis.wire.IdempotencyKeys;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -70,8 +71,23 @@ public final class TailCommand extends GroupCommand {
     @Option(names = "--count", paramLabel = "N", description = "Stop after N results.")
     private @Nullable Long count;
 
-    @Option(names = "--requests", description = "Also print each request and its caller. Needs the right inspect.")
+    @Option(
+            names = "--requests",
+            description =
+                    "Also print each request, its caller and the hash of its idempotency key. Needs the right inspect.")
     private boolean showsRequests;
+
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description = "Only the call with this idempotency key. Implies --requests.")
+    private @Nullable String key;
+
+    @Option(
+            names = "--key-owner",
+            paramLabel = "NAME",
+            description = "The certificate name that --key belongs to. Needed only if the nodes do not record callers.")
+    private @Nullable String keyOwner;
 
     @Option(
             names = "--source",
@@ -94,6 +110,13 @@ public final class TailCommand extends GroupCommand {
     public Integer call() throws Exception {
         if (count != null && count < 1) {
             throw usageError("--count: found " + count + "; accepted: a number from 1");
+        }
+        if (key == null && keyOwner != null) {
+            throw usageError("--key-owner needs --key");
+        }
+        String problem = key == null ? null : IdempotencyKeys.problem(key, "");
+        if (problem != null) {
+            throw usageError("--key: " + problem);
         }
         try (Formats formats = text.formats(group)) {
             tail(formats);
@@ -127,7 +150,8 @@ public final class TailCommand extends GroupCommand {
             throws IOException, InterruptedException, CommandException, ConfigException {
         boolean isColoured = !text.json() && Ansi.AUTO.enabled();
         long left = count == null ? Long.MAX_VALUE : count;
-        try (LoggedRequests requests = showsRequests ? new LoggedRequests(group) : null) {
+        KeySearch search = key == null ? null : new KeySearch(key, keyOwner, err());
+        try (LoggedRequests requests = showsRequests || search != null ? new LoggedRequests(group) : null) {
             while (left > 0) {
                 StreamResult result = stream.take(Duration.ZERO);
                 if (result == null) {
@@ -141,7 +165,14 @@ public final class TailCommand extends GroupCommand {
                     continue;
                 }
                 var request = requests == null || result.isTimer() ? null : requests.of(result, stream.groupId());
-                out.println(new TailText(formats.at(result.index()), text.json(), isColoured, request).lines(result));
+                if (search != null && (request == null || !search.matches(result.sequence(), request))) {
+                    continue;
+                }
+                out.println(
+                        new TailText(formats.at(result.index()), text.json(), isColoured, request, key).lines(result));
+                if (search != null) {
+                    out.flush(); // the search may not be idle again for a long time
+                }
                 bytes.write(result.encoded());
                 left--;
             }

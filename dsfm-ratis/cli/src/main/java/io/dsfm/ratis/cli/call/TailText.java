@@ -21,12 +21,15 @@ import org.jspecify.annotations.Nullable;
  * JSON.
  *
  * <p>Threading: immutable.
+ *
+ * @param key the request's idempotency key, if it is known; otherwise its hash is shown
  */
 record TailText(
         TextFormat format,
         boolean isJson,
         boolean isColoured,
-        @Nullable LoggedInput request) {
+        @Nullable LoggedInput request,
+        @Nullable String key) {
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("HH:mm:ss.SSSSSS", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -73,11 +76,22 @@ record TailText(
             return "request unavailable: " + whyUnavailable(logged);
         }
         String caller = logged.getCaller().isEmpty() ? "" : " by " + new TextNode(logged.getCaller());
-        return "request" + caller + ": "
+        return "request" + caller + describeKey(logged) + ": "
                 + format.formatInput(ByteBuffer.wrap(logged.getInput().toByteArray()));
     }
 
-    private static String whyUnavailable(LoggedInput request) {
+    private String describeKey(LoggedInput logged) {
+        if (key != null) {
+            return " with key " + new TextNode(key);
+        }
+        return logged.getKeyHash().isEmpty() ? "" : " with key hash " + keyHash(logged);
+    }
+
+    private static String keyHash(LoggedInput logged) {
+        return HexFormat.of().formatHex(logged.getKeyHash().toByteArray());
+    }
+
+    static String whyUnavailable(LoggedInput request) {
         return request.getAmbiguous() ? "several requests have this number" : "no longer in the log";
     }
 
@@ -108,6 +122,12 @@ record TailText(
                 output.putRequest(
                         node.put("caller", request.getCaller()),
                         request.getInput().toByteArray());
+                if (!request.getKeyHash().isEmpty()) {
+                    node.put("idempotencyKeyHash", keyHash(request));
+                }
+                if (key != null) {
+                    node.put("idempotencyKey", key);
+                }
             } else if (request != null) {
                 node.put("requestUnavailable", whyUnavailable(request));
             }

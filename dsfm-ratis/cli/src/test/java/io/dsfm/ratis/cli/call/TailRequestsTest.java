@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.ratis.cli.CommandRun;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.cluster.Certificates;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.HostPort;
@@ -14,11 +15,13 @@ import io.dsfm.ratis.config.NodeConfigWriter;
 import io.dsfm.ratis.embedded.EmbeddedNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,6 +54,11 @@ final class TailRequestsTest {
                         client.submit(new byte[1]).join();
                         nodes.get(0).snapshot().join();
                     }
+                    long last =
+                            client.submit(new byte[1], withKey("last")).join().index();
+                    while (first.inputs(last).join().getThroughIndex() < last) {
+                        Thread.sleep(10); // it may be a follower
+                    }
                 }
             }
 
@@ -62,13 +70,49 @@ final class TailRequestsTest {
 
             nodes.subList(1, 3).forEach(EmbeddedNode::close);
             assertThat(tail("--hex")).contains(GONE);
+            CommandRun search = run(address(1), "--key=last", "--count=1");
+            assertThat(search.out()).contains("with key \"last\"");
+            assertThat(search.err())
+                    .containsOnlyOnce("cannot search the requests from sequence 1: no longer in the log")
+                    .containsOnlyOnce("the search continues at sequence");
         } finally {
             nodes.forEach(EmbeddedNode::close);
         }
     }
 
     @Test
-    void printsTheCaller(@TempDir Path directory) throws Exception {
+    void printsKeyHashesAndFindsACallByItsKey(@TempDir Path directory) throws Exception {
+        var builder = EmbeddedNode.builder()
+                .group("ledger")
+                .dataDirectory(directory)
+                .member("n0", address(0), address(1))
+                .set(Map.of("application", "ledger", "variants", "plain"));
+        try (EmbeddedNode node = builder.start();
+                GroupClient client = GroupClient.connect(
+                        node.clientOptions().deadline(Duration.ofMinutes(2)).build())) {
+            client.submit(new byte[] {1}).join();
+            client.submit(new byte[] {2}, withKey("order-1")).join();
+            client.submit(new byte[] {3}, withKey("order-2").withCaller("ann")).join();
+            client.submit(new byte[] {4}, withKey("order-2")).join();
+            String hash = HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest("order-1\0".getBytes(UTF_8)), 0, 16);
+
+            assertThat(run(address(1), "--requests", "--count=2").out())
+                    .containsSubsequence("request: 01", "request with key hash " + hash + ": 02");
+            assertThat(run(address(1), "--key=order-1", "--count=1", "--json").out())
+                    .contains("\"idempotencyKeyHash\":\"" + hash, "\"idempotencyKey\":\"order-1\"", "\"sequence\":2,");
+            assertThat(run(address(1), "--key=order-2", "--count=1").out())
+                    .contains("request with key \"order-2\": 04");
+            assertThat(run(address(1), "--key=order-2", "--key-owner=ann", "--count=1")
+                            .out())
+                    .contains("request with key \"order-2\": 03");
+            assertThat(run(address(1), "--key=").err()).contains("--key: invalid idempotency key: length=0");
+            assertThat(run(address(1), "--key-owner=ann").err()).contains("--key-owner needs --key");
+        }
+    }
+
+    @Test
+    void printsTheCallerAndFindsItsKey(@TempDir Path directory) throws Exception {
         NodeConfig.Tls tls =
                 Certificates.in(directory.resolve("tls")).node("ledger", "n0", NodeConfig.ClientCertificates.REQUIRED);
         var builder = EmbeddedNode.builder()
@@ -86,13 +130,14 @@ final class TailRequestsTest {
         try (EmbeddedNode node = builder.start();
                 GroupClient client = GroupClient.connect(
                         node.clientOptions().deadline(Duration.ofMinutes(2)).build())) {
-            client.submit(new byte[1]).join();
+            client.submit(new byte[1], withKey("k").withCaller("dsfm:ledger/n0"))
+                    .join();
             Path config = Files.writeString(directory.resolve("n0.yaml"), NodeConfigWriter.format(node.config()));
 
             CommandRun run = CommandRun.of(
-                    "tail", "--requests", "--hex", "--from=1", "--count=1", "--deadline=2m", "--config=" + config);
+                    "tail", "--key=k", "--hex", "--from=1", "--count=1", "--deadline=2m", "--config=" + config);
 
-            assertThat(run.out()).as(run.err()).contains(" by \"dsfm:ledger/n0\"");
+            assertThat(run.out()).as(run.err()).contains(" by \"dsfm:ledger/n0\" with key \"k\"");
         }
     }
 
@@ -118,6 +163,15 @@ final class TailRequestsTest {
             node.member("n" + i, address(2 * i), address(2 * i + 1));
         }
         return node.start();
+    }
+
+    private static SubmitOptions withKey(String key) {
+        return SubmitOptions.DEFAULT.withIdempotencyKey(key);
+    }
+
+    private static CommandRun run(String node, String... options) {
+        Stream<String> tail = Stream.of("tail", "--hex", "--from=1", "--deadline=2m", "--nodes", node);
+        return CommandRun.of(Stream.concat(tail, Stream.of(options)).toArray(String[]::new));
     }
 
     private String address(int port) {

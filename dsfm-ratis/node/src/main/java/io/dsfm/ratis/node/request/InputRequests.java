@@ -77,6 +77,10 @@ public final class InputRequests {
                         .setClientId(id.clientId)
                         .setRequestNumber(id.number)
                         .setCaller(submit.caller())
+                        .setKeyHash(
+                                submit.key() == null
+                                        ? ByteString.EMPTY
+                                        : ByteString.copyFrom(submit.key().bytes()))
                         .setInput(ByteString.copyFrom(entry.bytes(), submit.offset(), submit.length()))
                         .build();
                 Input.Submit first = inOrder.putIfAbsent(id, submit);
@@ -88,7 +92,11 @@ public final class InputRequests {
                 }
                 LoggedInput earlier = requests.putIfAbsent(id, copy);
                 if (earlier != null && !earlier.equals(copy)) {
-                    var ambiguous = copy.toBuilder().clearInput().clearCaller().setAmbiguous(true);
+                    var ambiguous = copy.toBuilder()
+                            .clearInput()
+                            .clearCaller()
+                            .clearKeyHash()
+                            .setAmbiguous(true);
                     requests.put(id, ambiguous.build());
                 }
             }
