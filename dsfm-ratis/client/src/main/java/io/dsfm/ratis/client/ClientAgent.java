@@ -154,6 +154,7 @@ final class ClientAgent implements NodeLink.Listener {
                     onProgress(link);
                 }
             }
+            case INPUT_TIMING -> session.onTiming(frame.getInputTiming());
             case ANSWER -> {
                 onProgress(link);
                 queries.onAnswer(frame.getAnswer());

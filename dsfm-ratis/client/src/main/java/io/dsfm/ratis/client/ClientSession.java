@@ -3,6 +3,7 @@ package io.dsfm.ratis.client;
 import static java.util.Objects.requireNonNull;
 
 import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.proto.InputTiming;
 import io.dsfm.ratis.proto.KeepAlive;
 import io.dsfm.ratis.proto.MissingRight;
 import io.dsfm.ratis.proto.OpenSession;
@@ -190,6 +191,13 @@ final class ClientSession {
             numbers.onSent(request);
         }
         return batch.isEmpty() ? null : batch;
+    }
+
+    void onTiming(InputTiming timing) {
+        Request request = numbered == null ? null : numbered.get(timing.getRequestNumber());
+        if (request != null && request.timings != null && timing.getClientId() == clientId) {
+            request.timings.accept(timing);
+        }
     }
 
     void onOutcomes(OutcomeReader outcomes) {

@@ -1,11 +1,13 @@
 package io.dsfm.ratis.client;
 
+import io.dsfm.ratis.proto.InputTiming;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.ratis.wire.Transport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +92,15 @@ public interface GroupClient extends AutoCloseable {
     /** Like {@link #submit(byte[], SubmitOptions)}, but never blocks. Returns null if the window is full. */
     default @Nullable CompletableFuture<Result> trySubmit(byte[] input, SubmitOptions options) {
         throw new UnsupportedOperationException("this client does not support SubmitOptions: " + getClass());
+    }
+
+    /**
+     * Internal: like {@link #trySubmit(byte[], SubmitOptions)}. {@code timings} gets the leader's timing on the client's
+     * thread, before the future completes. It is not called if there is no result, or if the leader is too old.
+     */
+    default @Nullable CompletableFuture<Result> trySubmit(
+            byte[] input, SubmitOptions options, Consumer<InputTiming> timings) {
+        return trySubmit(input, options);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.dsfm.ratis.client;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.dsfm.ratis.proto.InputTiming;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.wire.Transport;
@@ -17,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -144,7 +146,18 @@ final class PipelinedClient implements GroupClient {
 
     @Override
     public @Nullable CompletableFuture<Result> trySubmit(byte[] input, SubmitOptions submit) {
+        return trySubmit(newRequest(input, submit));
+    }
+
+    @Override
+    public @Nullable CompletableFuture<Result> trySubmit(
+            byte[] input, SubmitOptions submit, Consumer<InputTiming> timings) {
         Request request = newRequest(input, submit);
+        request.timings = timings;
+        return trySubmit(request);
+    }
+
+    private @Nullable Request trySubmit(Request request) {
         if (!queue.tryReserve()) {
             return null;
         }

@@ -3,8 +3,10 @@ package io.dsfm.ratis.client;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.dsfm.ratis.proto.InputTiming;
 import io.dsfm.ratis.proto.OutcomeKind;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +74,10 @@ final class Request extends CompletableFuture<Result> {
     final String caller;
 
     final String voucher;
+
+    /** Receives the leader's timing; null unless the caller asked for it. Set before the request is queued. */
+    @Nullable
+    Consumer<InputTiming> timings;
 
     Request(byte[] input, Release release, long deadlineNanos) {
         this(input, release, SubmitOptions.DEFAULT, deadlineNanos);

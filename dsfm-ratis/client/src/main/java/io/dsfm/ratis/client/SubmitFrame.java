@@ -97,6 +97,7 @@ final class SubmitFrame {
                 + (input.length == 0 ? 0 : computeByteArraySize(Submit.INPUT_FIELD_NUMBER, input))
                 + textBytes(Submit.IDEMPOTENCY_KEY_FIELD_NUMBER, request.key)
                 + textBytes(Submit.KEY_OWNER_FIELD_NUMBER, request.caller)
+                + numberBytes(Submit.TIMED_FIELD_NUMBER, request.timings == null ? 0 : 1)
                 + textBytes(Submit.VOUCHER_FIELD_NUMBER, request.voucher);
     }
 
@@ -115,6 +116,7 @@ final class SubmitFrame {
         if (input != null) {
             writeText(out, Submit.IDEMPOTENCY_KEY_FIELD_NUMBER, request.key);
             writeText(out, Submit.KEY_OWNER_FIELD_NUMBER, request.caller);
+            writeNumber(out, Submit.TIMED_FIELD_NUMBER, request.timings == null ? 0 : 1);
             writeText(out, Submit.VOUCHER_FIELD_NUMBER, request.voucher);
         }
     }

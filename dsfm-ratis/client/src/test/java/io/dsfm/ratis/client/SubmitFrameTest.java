@@ -97,6 +97,7 @@ class SubmitFrameTest {
                 submit.setInput(ByteString.copyFrom(request.input))
                         .setIdempotencyKey(request.key)
                         .setKeyOwner(request.caller)
+                        .setTimed(request.timings != null)
                         .setVoucher(request.voucher);
             }
         }
@@ -112,6 +113,7 @@ class SubmitFrameTest {
                 CALLERS.get(random.nextInt(CALLERS.size())));
         Request request = new Request(Frames.bytes(random), options, 0);
         request.requestNumber = Frames.number(random);
+        request.timings = random.nextBoolean() ? timing -> {} : null;
         if (random.nextInt(4) == 0) {
             request.fail(new RefusedException("abandoned"));
         }

@@ -6,6 +6,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.DeployedJars;
 import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.network.access.TokenVerifier;
+import io.dsfm.ratis.network.gateway.EntryTimer;
 import io.dsfm.ratis.network.gateway.NodeService;
 import io.dsfm.ratis.network.gateway.OutcomeSink;
 import io.dsfm.ratis.network.gateway.RefusedException;
@@ -236,6 +237,11 @@ final class NodeBackend implements NodeService {
     @Override
     public CompletableFuture<byte[]> query(String caller, byte[] query) {
         return reads.query(caller, query);
+    }
+
+    @Override
+    public EntryTimer entryTimer() {
+        return execution.release().entryTimer();
     }
 
     @Override

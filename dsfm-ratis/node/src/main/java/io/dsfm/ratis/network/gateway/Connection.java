@@ -1,12 +1,15 @@
 package io.dsfm.ratis.network.gateway;
 
 import io.dsfm.ratis.proto.GoodbyeReason;
+import io.dsfm.ratis.proto.InputTiming;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.LeaderChanged;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Outcome;
+import io.dsfm.ratis.proto.OutcomeKind;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.SessionOpened;
+import io.dsfm.ratis.proto.Settlement;
 import io.dsfm.ratis.tls.Caller;
 import io.netty.channel.Channel;
 import java.net.SocketAddress;
@@ -47,6 +50,8 @@ final class Connection implements OutcomeSink {
     private List<SessionOpened> opened = new ArrayList<>();
     /** Set when the channel is closed or closing. Nothing more is sent. */
     private volatile boolean closed;
+    /** Null until a request asks for its timing. Written by the event loop. */
+    private volatile @Nullable TimedRequests timed;
 
     Connection(Channel channel, ConnectionPublisher publisher, SubmitGate gate, AccessGuard guard) {
         this.channel = channel;
@@ -72,10 +77,46 @@ final class Connection implements OutcomeSink {
         closed = true;
     }
 
+    /** Sends the request's timing ahead of its final result. Called on the event loop. */
+    void time(long clientId, long requestNumber, EntryTimer timer) {
+        TimedRequests requests = timed;
+        if (requests == null) {
+            requests = new TimedRequests(timer);
+            timed = requests;
+        }
+        requests.add(clientId, requestNumber, System.nanoTime());
+    }
+
+    /** The timing is queued at once, and outcomes only by {@link #flush}, so it arrives first and needs no flush itself. */
+    private void sendTiming(long clientId, long requestNumber, long index) {
+        TimedRequests requests = timed;
+        InputTiming timing = requests == null ? null : requests.take(clientId, requestNumber, index);
+        if (timing != null) {
+            execute(() ->
+                    publisher.send(NodeFrame.newBuilder().setInputTiming(timing).build()));
+        }
+    }
+
+    private void endTiming(Outcome outcome, TimedRequests requests) {
+        boolean isFinal = !outcome.getProvisional()
+                && outcome.getKind() != OutcomeKind.OUT_OF_ORDER
+                && outcome.getSettlement() != Settlement.REVOKED
+                && outcome.getSettlement() != Settlement.ABANDONED;
+        if (isFinal && outcome.getKind() == OutcomeKind.EXECUTED) {
+            sendTiming(outcome.getClientId(), outcome.getRequestNumber(), outcome.getIndex());
+        } else if (isFinal) {
+            requests.forget(outcome.getClientId(), outcome.getRequestNumber());
+        }
+    }
+
     @Override
     public void onOutcome(Outcome outcome) {
         if (closed) {
             return;
+        }
+        TimedRequests requests = timed;
+        if (requests != null) {
+            endTiming(outcome, requests);
         }
         try {
             onBuffered(released.add(outcome));
@@ -98,6 +139,9 @@ final class Connection implements OutcomeSink {
         if (closed) {
             return;
         }
+        if (!isProvisional) {
+            sendTiming(clientId, requestNumber, index);
+        }
         try {
             onBuffered(released.addResult(
                     clientId,
@@ -119,6 +163,7 @@ final class Connection implements OutcomeSink {
         if (closed) {
             return;
         }
+        sendTiming(clientId, requestNumber, index);
         try {
             onBuffered(released.addConfirmed(clientId, sessionId, requestNumber, index, sequence));
         } catch (OutOfMemoryError e) {

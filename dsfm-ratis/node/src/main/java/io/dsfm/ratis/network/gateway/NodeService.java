@@ -162,6 +162,11 @@ public interface NodeService {
     /** Changes the membership. Completes when the change is done, or fails with {@link RefusedException}. */
     CompletableFuture<Void> changeMember(MemberRequest request);
 
+    /** Starts timing the entries that are appended from now on, if it has not already. Null if the node cannot. */
+    default @Nullable EntryTimer entryTimer() {
+        return null;
+    }
+
     CompletableFuture<TablePage> readTables(TableRequest request);
 
     /** Starts a backup or returns its next chunk. */

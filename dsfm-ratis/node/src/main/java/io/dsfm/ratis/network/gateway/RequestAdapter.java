@@ -221,6 +221,10 @@ final class RequestAdapter {
             refuse(refusal);
             return;
         }
+        EntryTimer timer = request.isTimed() ? node.entryTimer() : null;
+        if (timer != null) {
+            sink.time(clientId, request.requestNumber(), timer);
+        }
         batch.add(request);
         if (batch.size() == BATCH_REQUESTS) {
             onReadComplete();

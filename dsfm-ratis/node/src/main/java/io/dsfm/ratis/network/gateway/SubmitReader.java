@@ -35,6 +35,7 @@ public final class SubmitReader {
     private static final int RELEASE = Submit.RELEASE_FIELD_NUMBER << 3;
     private static final int KEY = Submit.IDEMPOTENCY_KEY_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
     private static final int KEY_OWNER = Submit.KEY_OWNER_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
+    private static final int TIMED = Submit.TIMED_FIELD_NUMBER << 3;
     private static final int VOUCHER = Submit.VOUCHER_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
 
     private final FieldReader fields = new FieldReader();
@@ -52,6 +53,7 @@ public final class SubmitReader {
     private int inputOffset;
     private int inputBytes;
     private boolean skip;
+    private boolean isTimed;
     private int release;
     private int keyOffset;
     private int keyBytes;
@@ -127,6 +129,7 @@ public final class SubmitReader {
         acknowledgedThrough = 0;
         inputBytes = 0;
         skip = false;
+        isTimed = false;
         release = 0;
         keyBytes = 0;
         keyOwnerBytes = 0;
@@ -142,6 +145,7 @@ public final class SubmitReader {
                     inputOffset = skipBytes(inputBytes);
                 }
                 case SKIP -> skip = fields.varint(limit) != 0;
+                case TIMED -> isTimed = fields.varint(limit) != 0;
                 case RELEASE -> release = (int) fields.varint(limit);
                 case KEY -> {
                     keyBytes = readLength(limit);
@@ -218,6 +222,10 @@ public final class SubmitReader {
 
     public boolean skip() {
         return skip;
+    }
+
+    boolean isTimed() {
+        return isTimed;
     }
 
     /** Returns the number of the requested {@link io.dsfm.ratis.proto.ReleaseLevel}, which may be an unknown one. */

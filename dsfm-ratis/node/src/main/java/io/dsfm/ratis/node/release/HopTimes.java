@@ -19,7 +19,7 @@ final class HopTimes {
     static final long FORGOTTEN = Long.MIN_VALUE;
 
     /** Exceeds the limit on entries in flight. */
-    private static final int ENTRIES = 16_384;
+    static final int ENTRIES = 16_384;
 
     private static final long LONGEST_NANOS = 60_000_000_000L;
 

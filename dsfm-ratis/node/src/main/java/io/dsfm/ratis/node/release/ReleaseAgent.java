@@ -10,6 +10,7 @@ import io.dsfm.ratis.core.ReleaseGate;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.network.gateway.EntryTimer;
 import io.dsfm.ratis.network.gateway.OutcomeSink;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
@@ -69,6 +70,9 @@ public final class ReleaseAgent {
 
     private volatile Runnable afterwards = () -> {};
     private volatile Released released = new Released(0, 0, Digest64.EMPTY, Watermark.NONE, 0, 0);
+    /** Null until a client asks for the timing of a request. */
+    private volatile @Nullable EntryTimes entryTimes;
+
     private volatile int waiting;
     private volatile long comparedPosition;
     private volatile long decidedPosition;
@@ -181,6 +185,10 @@ public final class ReleaseAgent {
             gate.onCommitted(commitIndex);
         }
         hops.committed.onReached(commitIndex, lastClockNanos);
+        EntryTimes timed = entryTimes;
+        if (timed != null) {
+            timed.onTurn(arbitration.mostExecuted().index(), commitIndex);
+        }
         if (isLeader && level != ReleaseLevel.COMMITTED) {
             countOwnAcknowledgement();
         }
@@ -422,6 +430,16 @@ public final class ReleaseAgent {
     public void register(MetricRegistry metrics) {
         hops.register(metrics);
         times.register(metrics);
+    }
+
+    /** Starts timing entries, if it has not already. Only timed requests take the lock. */
+    public synchronized EntryTimer entryTimer() {
+        EntryTimes timed = entryTimes;
+        if (timed == null) {
+            timed = new EntryTimes(hops::appendedNanos, System::nanoTime);
+            entryTimes = timed;
+        }
+        return timed;
     }
 
     /** Release latencies measured while this node led, for each release level that had results. */

@@ -45,6 +45,7 @@ public final class Submits {
                     .setRequestNumber(request.requestNumber())
                     .setAcknowledgedThrough(request.acknowledgedThrough())
                     .setInput(ByteString.copyFrom(input))
+                    .setTimed(request.isTimed())
                     .setSkip(request.skip())
                     .setReleaseValue(request.release())
                     .setIdempotencyKey(request.idempotencyKey())
