@@ -89,6 +89,8 @@
         <logback.version>1.6.8</logback.version>
         <metrics.version>4.2.40</metrics.version>
         <netty.version>4.2.21.Final</netty.version>
+        <opentelemetry.version>1.68.0</opentelemetry.version>
+        <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
         <picocli.version>4.7.7</picocli.version>
         <h2.version>2.5.252</h2.version>
         <postgresql.version>42.7.15</postgresql.version>
@@ -394,6 +396,38 @@
                 <groupId>io.dropwizard.metrics</groupId>
                 <artifactId>metrics-core</artifactId>
                 <version>${metrics.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.opentelemetry</groupId>
+                <artifactId>opentelemetry-api</artifactId>
+                <version>${opentelemetry.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.opentelemetry</groupId>
+                <artifactId>opentelemetry-exporter-otlp</artifactId>
+                <version>${opentelemetry.version}</version>
+                <exclusions>
+                    <exclusion>
+                        <!-- The JDK's HTTP client replaces OkHttp, which would bring Kotlin. -->
+                        <groupId>io.opentelemetry</groupId>
+                        <artifactId>opentelemetry-exporter-sender-okhttp</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>io.opentelemetry</groupId>
+                <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
+                <version>${opentelemetry.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.opentelemetry</groupId>
+                <artifactId>opentelemetry-sdk-extension-autoconfigure</artifactId>
+                <version>${opentelemetry.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.opentelemetry.proto</groupId>
+                <artifactId>opentelemetry-proto</artifactId>
+                <version>${opentelemetry-proto.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.prometheus</groupId>

@@ -24,7 +24,8 @@
         <!-- Only `dsfm demo`, `dsfm bench` and `dsfm check` load these. -->
         <lab.artifacts>asm,dsfm-bench,dsfm-check,dsfm-demo,ratis-grpc,ratis-netty</lab.artifacts>
         <!-- Only a node with an API port loads these. -->
-        <api.artifacts>dsfm-api-port-unshaded,dsfm-service,failureaccess,grpc-api,grpc-context,grpc-core,grpc-netty,grpc-protobuf,grpc-protobuf-lite,grpc-services,grpc-stub,grpc-util,gson,guava,netty-codec-http2,netty-codec-socks,netty-handler-proxy,nimbus-jose-jwt,perfmark-api,proto-google-common-protos,protobuf-java-util</api.artifacts>
+        <api.artifacts>dsfm-api-port-unshaded,dsfm-service,failureaccess,grpc-api,grpc-context,grpc-core,grpc-netty,grpc-protobuf,grpc-protobuf-lite,grpc-services,grpc-stub,grpc-util,gson,guava,netty-codec-http2,netty-codec-socks,netty-handler-proxy,nimbus-jose-jwt,${tracing.artifacts},perfmark-api,proto-google-common-protos,protobuf-java-util</api.artifacts>
+        <tracing.artifacts>opentelemetry-api,opentelemetry-common,opentelemetry-context,opentelemetry-exporter-common,opentelemetry-exporter-otlp,opentelemetry-exporter-otlp-common,opentelemetry-exporter-sender-jdk,opentelemetry-sdk,opentelemetry-sdk-common,opentelemetry-sdk-extension-autoconfigure,opentelemetry-sdk-extension-autoconfigure-spi,opentelemetry-sdk-logs,opentelemetry-sdk-metrics,opentelemetry-sdk-trace</tracing.artifacts>
         <!-- Only `dsfm export` loads these. -->
         <export.artifacts>dsfm-export,dsfm-export-command,dsfm-export-kafka,jose4j,kafka-clients,lz4-java,postgresql,snappy-java,zstd-jni</export.artifacts>
         <!-- Only commands with an archive in S3 load these, and dsfm-archive-s3. -->
@@ -54,6 +55,22 @@
         <dependency>
             <groupId>io.dsfm</groupId>
             <artifactId>dsfm-api-port-unshaded</artifactId>
+        </dependency>
+        <!-- The API port traces calls with these. -->
+        <dependency>
+            <groupId>io.opentelemetry</groupId>
+            <artifactId>opentelemetry-sdk-extension-autoconfigure</artifactId>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.opentelemetry</groupId>
+            <artifactId>opentelemetry-exporter-otlp</artifactId>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.opentelemetry</groupId>
+            <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
+            <scope>runtime</scope>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>

@@ -31,6 +31,12 @@
             <artifactId>dsfm-api-port-unshaded</artifactId>
             <optional>true</optional>
         </dependency>
+        <!-- For the Javadoc: the unshaded module does not pass on its optional dependencies. -->
+        <dependency>
+            <groupId>io.opentelemetry</groupId>
+            <artifactId>opentelemetry-sdk-extension-autoconfigure</artifactId>
+            <optional>true</optional>
+        </dependency>
     </dependencies>
 
     <build>
@@ -39,6 +45,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-shade-plugin</artifactId>
                 <configuration>
+                    <!-- OpenTelemetry is neither included nor relocated, so that the port can use the program's. -->
                     <artifactSet>
                         <includes>
                             <include>io.dsfm:dsfm-api-port-unshaded</include>

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.api;
 
 import io.dsfm.ratis.api.call.Admission;
+import io.dsfm.ratis.api.call.Tracing;
 import io.dsfm.ratis.api.forward.Forwarder;
 import io.dsfm.ratis.api.grpc.GrpcServices;
 import io.dsfm.ratis.api.grpc.TokenInterceptor;
@@ -54,7 +55,7 @@ final class GrpcApiPort implements ApiPort {
     private final @Nullable TokenAuthenticator tokens;
     private boolean isDraining;
 
-    GrpcApiPort(ApiHost host) throws IOException, ConfigException {
+    GrpcApiPort(ApiHost host, Tracing tracing) throws IOException, ConfigException {
         this.host = host;
         Api api = host.api();
         Admission admission = new Admission(api.maxCalls(), api.maxBytes());
@@ -64,7 +65,7 @@ final class GrpcApiPort implements ApiPort {
                         host.clientOptions().window(api.maxCalls()).build(), transport()),
                 task -> loop.join().execute(task),
                 host.callers()::voucher);
-        methods = new MethodTable(host, forwarder, metrics::onAnswered);
+        methods = new MethodTable(host, forwarder, metrics::onAnswered, tracing);
         methods.preload();
         services = new GrpcServices(host, methods, admission, this::transport);
         host.metrics().registerGauge(NodeMetric.API_IN_FLIGHT.source(), admission::calls);
@@ -105,6 +106,7 @@ final class GrpcApiPort implements ApiPort {
         forwarder.close();
         awaitCalls(LAST_ANSWERS);
         listener.close();
+        methods.tracing().close();
     }
 
     private void stopAccepting() {

@@ -1,8 +1,10 @@
 package io.dsfm.ratis.api;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.dsfm.ratis.api.call.Tracing;
 import io.dsfm.ratis.api.method.TableJson;
 import io.dsfm.ratis.api.token.JwtVerifier;
+import io.dsfm.ratis.api.tracing.TracingSetup;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.Tokens;
 import io.dsfm.ratis.network.access.CallerPolicy;
@@ -23,7 +25,13 @@ public final class GrpcApiPortProvider implements ApiPortProvider {
 
     @Override
     public ApiPort start(ApiHost host) throws IOException, ConfigException {
-        return new GrpcApiPort(host);
+        Tracing tracing = TracingSetup.start(host.config());
+        try {
+            return new GrpcApiPort(host, tracing);
+        } catch (IOException | ConfigException | RuntimeException | Error e) {
+            tracing.close(); // its exporter has threads
+            throw e;
+        }
     }
 
     @Override

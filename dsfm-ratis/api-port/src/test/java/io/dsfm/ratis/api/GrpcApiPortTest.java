@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.api.Stub.Call;
 import io.dsfm.ratis.api.call.Admission;
+import io.dsfm.ratis.api.call.Tracing;
 import io.dsfm.ratis.api.forward.Forwarder;
 import io.dsfm.ratis.api.grpc.GrpcServices;
 import io.dsfm.ratis.api.method.MethodTable;
@@ -233,7 +234,7 @@ final class GrpcApiPortTest {
                 },
                 Runnable::run,
                 caller -> "");
-        MethodTable methods = new MethodTable(host, unused, (answer, nanos) -> {});
+        MethodTable methods = new MethodTable(host, unused, (answer, nanos) -> {}, Tracing.OFF);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .directExecutor()

@@ -177,7 +177,10 @@ final class ShadedJarsIT {
     /** Fails if a module gains a library that its shaded jar does not include. */
     @Test
     void lackNothingThatDsfmUses() {
-        assertThat(missing("io\\.dsfm\\.ratis\\..*", node, port, cli)).isEmpty();
+        assertThat(missing("io\\.dsfm\\.ratis\\..*", node, port, cli))
+                .as("only OpenTelemetry, which a program may bring")
+                .isNotEmpty()
+                .allMatch(line -> line.matches(" +io\\.dsfm\\.ratis\\.api\\.tracing\\..*-> io\\.opentelemetry\\..*"));
     }
 
     /** They are compiled against the unshaded client, so they must not use its Netty or Protobuf types. */

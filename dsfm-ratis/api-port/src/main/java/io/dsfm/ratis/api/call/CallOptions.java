@@ -6,6 +6,7 @@ import io.dsfm.ratis.wire.IdempotencyKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,16 +17,23 @@ import org.jspecify.annotations.Nullable;
  * @param key the idempotency key, without quotes; null for none
  * @param release the release level that the caller asks for; null for the group's
  * @param timeout the time until the caller's deadline; null for the default
+ * @param trace null unless the call is traced
  */
 public record CallOptions(
         Caller caller,
         @Nullable String key,
         @Nullable Release release,
-        @Nullable Duration timeout) {
+        @Nullable Duration timeout,
+        @Nullable CallTrace trace) {
 
     public static final String KEY_HEADER = "idempotency-key";
 
     public static final String RELEASE_HEADER = "dsfm-release";
+
+    /** Creates the options of a call that is not traced. */
+    public CallOptions(Caller caller, @Nullable String key, @Nullable Release release, @Nullable Duration timeout) {
+        this(caller, key, release, timeout, null);
+    }
 
     /**
      * Reads the options from a call's headers.
@@ -42,7 +50,15 @@ public record CallOptions(
     }
 
     public CallOptions withTimeout(@Nullable Duration value) {
-        return new CallOptions(caller, key, release, value);
+        return new CallOptions(caller, key, release, value, trace);
+    }
+
+    public CallOptions withCaller(Caller value) {
+        return new CallOptions(value, key, release, timeout, trace);
+    }
+
+    public CallOptions withTrace(@Nullable CallTrace value) {
+        return Objects.equals(value, trace) ? this : new CallOptions(caller, key, release, timeout, value);
     }
 
     private static @Nullable String single(String name, Function<String, List<String>> headers) throws Refusal {

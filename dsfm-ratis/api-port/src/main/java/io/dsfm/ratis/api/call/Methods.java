@@ -47,6 +47,10 @@ public interface Methods {
         return CompletableFuture.completedFuture(answer);
     }
 
+    default Tracing tracing() {
+        return Tracing.OFF;
+    }
+
     /** Counts a finished call in the port's metrics. A protocol reports each call once, including those it refuses. */
     default void onAnswered(Answer answer, long elapsedNanos) {}
 }

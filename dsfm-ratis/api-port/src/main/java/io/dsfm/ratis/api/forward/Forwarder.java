@@ -2,6 +2,7 @@ package io.dsfm.ratis.api.forward;
 
 import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.CallOptions;
+import io.dsfm.ratis.api.call.CallTrace;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.Result;
@@ -78,7 +79,7 @@ public final class Forwarder implements AutoCloseable {
         SubmitOptions submit =
                 new SubmitOptions(options.release(), timeout, options.key(), caller, vouchers.apply(options.caller()));
         CompletableFuture<Answer> answer = new CompletableFuture<>();
-        send(input, submit, decoder, answer, true);
+        send(input, submit, options.trace(), decoder, answer, true);
         return answer;
     }
 
@@ -130,6 +131,7 @@ public final class Forwarder implements AutoCloseable {
     private void send(
             byte[] input,
             SubmitOptions options,
+            @Nullable CallTrace trace,
             Function<Result, Answer> decoder,
             CompletableFuture<Answer> answer,
             boolean isFirst) {
@@ -139,7 +141,8 @@ public final class Forwarder implements AutoCloseable {
             answer.complete(shuttingDown());
             return;
         }
-        CompletableFuture<Result> sent = current.trySubmit(input, options);
+        CompletableFuture<Result> sent =
+                trace == null ? current.trySubmit(input, options) : current.trySubmit(input, options, trace::onTiming);
         if (sent == null) {
             answer.complete(Answer.notExecuted(
                     Code.RESOURCE_EXHAUSTED,
@@ -154,7 +157,7 @@ public final class Forwarder implements AutoCloseable {
             replaceIfBroken(current, failure);
             long leftNanos = deadlineNanos - System.nanoTime();
             if (isFirst && failure instanceof SessionLostException lost && !lost.mayBeExecuted()) {
-                send(input, options.withDeadline(Duration.ofNanos(leftNanos)), decoder, answer, false);
+                send(input, options.withDeadline(Duration.ofNanos(leftNanos)), trace, decoder, answer, false);
             } else {
                 answer.complete(Failures.ofSubmit(failure, leftNanos <= 0));
             }

@@ -7,8 +7,10 @@ import com.google.common.collect.Maps;
 import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.CallOptions;
+import io.dsfm.ratis.api.call.CallTrace;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.call.Refusal;
+import io.dsfm.ratis.api.call.Tracing;
 import io.dsfm.ratis.api.call.UnaryMethod;
 import io.dsfm.ratis.api.token.TokenAuthenticator;
 import io.dsfm.ratis.api.transport.Listener;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +38,12 @@ import org.jspecify.annotations.Nullable;
 record UnaryHandler(Methods methods, Admission admission) implements ServerCallHandler<byte[], byte[]> {
 
     private static final Map<String, Metadata.Key<String>> HEADERS = Maps.toMap(
-            List.of(TokenAuthenticator.HEADER, CallOptions.KEY_HEADER, CallOptions.RELEASE_HEADER),
+            List.of(
+                    TokenAuthenticator.HEADER,
+                    CallOptions.KEY_HEADER,
+                    CallOptions.RELEASE_HEADER,
+                    Tracing.PARENT_HEADER,
+                    Tracing.STATE_HEADER),
             name -> Metadata.Key.of(name, ASCII_STRING_MARSHALLER));
 
     /** Returns the caller that the transport has authenticated. */
@@ -61,27 +69,36 @@ record UnaryHandler(Methods methods, Admission admission) implements ServerCallH
             public void onHalfClose() {
                 byte[] received = request;
                 request = null;
+                UnaryMethod method = methods.find(call.getMethodDescriptor().getFullMethodName());
+                Function<String, List<String>> values = header -> values(headers, header);
+                CallTrace trace = methods.tracing().start(Tracing.Protocol.GRPC, method, values);
                 try {
                     if (received == null || messages > 1) {
                         throw Refusal.invalid("a unary call needs exactly one request message");
                     }
-                    run(call, headers, received, startNanos);
+                    run(call, method, values, received, startNanos, trace);
                 } catch (Refusal refusal) {
-                    answer(call, refusal.answer(), startNanos);
+                    answer(call, refusal.answer(), startNanos, trace);
                 }
             }
         };
     }
 
-    private void run(ServerCall<byte[], byte[]> call, Metadata headers, byte[] request, long startNanos)
+    private void run(
+            ServerCall<byte[], byte[]> call,
+            @Nullable UnaryMethod method,
+            Function<String, List<String>> headers,
+            byte[] request,
+            long startNanos,
+            @Nullable CallTrace trace)
             throws Refusal {
         String name = call.getMethodDescriptor().getFullMethodName();
-        UnaryMethod method = methods.find(name);
-        if (method == null && values(headers, CallOptions.KEY_HEADER).isEmpty()) {
+        if (method == null && headers.apply(CallOptions.KEY_HEADER).isEmpty()) {
             throw methods.unknown(name);
         }
         Deadline deadline = Context.current().getDeadline();
-        CallOptions options = CallOptions.parse(caller(call), header -> values(headers, header), timeout(deadline));
+        CallOptions options =
+                CallOptions.parse(caller(call), headers, timeout(deadline)).withTrace(trace);
         Admission.Permit permit = admission.admit(request.length);
         CompletableFuture<Answer> attempt = method == null
                 ? CompletableFuture.completedFuture(methods.unknown(name).answer())
@@ -92,14 +109,17 @@ record UnaryHandler(Methods methods, Admission admission) implements ServerCallH
         }
         attempt.thenAccept(answer -> {
             permit.close();
-            answer(call, answer, startNanos);
+            answer(call, answer, startNanos, trace);
         });
     }
 
-    private void answer(ServerCall<byte[], byte[]> call, Answer answer, long startNanos) {
+    private void answer(ServerCall<byte[], byte[]> call, Answer answer, long startNanos, @Nullable CallTrace trace) {
         methods.onAnswered(answer, System.nanoTime() - startNanos);
         if (!call.isCancelled()) {
             Replies.send(call, answer);
+        }
+        if (trace != null) {
+            trace.end(answer);
         }
     }
 

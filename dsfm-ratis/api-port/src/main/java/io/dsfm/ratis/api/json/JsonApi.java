@@ -5,6 +5,7 @@ import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.call.Refusal;
+import io.dsfm.ratis.api.call.Tracing;
 import io.dsfm.ratis.api.call.UnaryMethod;
 import io.dsfm.ratis.api.http.RequestHead;
 import io.dsfm.ratis.api.http.RequestSize;
@@ -60,7 +61,8 @@ public record JsonApi(
             throw Refusal.invalidHeader("connect-protocol-version", version, "1");
         }
         boolean isGzip = isGzip(head.header("content-encoding"));
-        CallOptions options = CallOptions.parse(caller, head.headers(), timeout(head.header("connect-timeout-ms")));
+        CallOptions options = CallOptions.parse(caller, head.headers(), timeout(head.header("connect-timeout-ms")))
+                .withTrace(methods.tracing().start(Tracing.Protocol.CONNECT, method, head.headers()));
         JsonCall call = new JsonCall(this, name, method, type, isGzip, options, verdict);
         call.size().require(head.contentLength());
         return call;

@@ -100,6 +100,13 @@ public final class JsonCall {
             new Admitted(admission.admit(body.length), eventLoop, respond).authenticate(body);
         } catch (Refusal e) {
             respond.accept(api.refuse(e));
+            endTrace(e.answer());
+        }
+    }
+
+    private void endTrace(Answer answer) {
+        if (options.trace() != null) {
+            options.trace().end(answer);
         }
     }
 
@@ -124,7 +131,7 @@ public final class JsonCall {
             } else if (verdict.join().refusal() != null) {
                 onAnswer(verdict.join().refusal().answer());
             } else {
-                options = new CallOptions(verdict.join().caller(), options.key(), options.release(), options.timeout());
+                options = options.withCaller(verdict.join().caller());
                 start(body);
             }
         }
@@ -188,6 +195,7 @@ public final class JsonCall {
             permit.close();
             api.methods().onAnswered(answer, System.nanoTime() - startNanos);
             respond.accept(response);
+            endTrace(answer);
         }
     }
 

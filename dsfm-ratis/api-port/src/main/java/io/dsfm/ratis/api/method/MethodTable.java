@@ -12,6 +12,7 @@ import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.Fate;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.call.Refusal;
+import io.dsfm.ratis.api.call.Tracing;
 import io.dsfm.ratis.api.call.UnaryMethod;
 import io.dsfm.ratis.api.forward.Forwarder;
 import io.dsfm.ratis.network.access.ReadLog;
@@ -46,6 +47,7 @@ public final class MethodTable implements Methods {
     private final ApiHost host;
     private final Forwarder forwarder;
     private final ObjLongConsumer<Answer> metrics;
+    private final Tracing tracing;
     private final Health health;
     private final ReadLog reads = new ReadLog("api");
     private final List<UnaryMethod> builtIn = new ArrayList<>();
@@ -58,7 +60,8 @@ public final class MethodTable implements Methods {
     private record Version(byte[] encoded, @Nullable Schema schema, Map<String, UnaryMethod> byName) {}
 
     /** Creates the table; {@code metrics} receives each answer and its latency in nanoseconds. */
-    public MethodTable(ApiHost host, Forwarder forwarder, ObjLongConsumer<Answer> metrics) {
+    public MethodTable(ApiHost host, Forwarder forwarder, ObjLongConsumer<Answer> metrics, Tracing tracing) {
+        this.tracing = tracing;
         this.host = host;
         this.forwarder = forwarder;
         this.metrics = metrics;
@@ -187,6 +190,11 @@ public final class MethodTable implements Methods {
                     answer.code(), "the idempotency key was already used for a different request; use a new key");
         }
         return answer;
+    }
+
+    @Override
+    public Tracing tracing() {
+        return tracing;
     }
 
     @Override
