@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param deploy whether the node accepts and runs jars from {@code dsfm deploy}
  * @param callers whether state machines learn their callers, even without tokens or permissions that name methods
  * @param tokens the bearer tokens that the API port requires; null (default) for none
+ * @param priorities which members should lead
  */
 public record Network(
         @Nullable HostPort raft,
@@ -27,7 +28,8 @@ public record Network(
         @Nullable Api api,
         boolean deploy,
         boolean callers,
-        @Nullable Tokens tokens) {
+        @Nullable Tokens tokens,
+        LeaderPriorities priorities) {
 
     /** Listens at the advertised addresses. */
     public static final Network DEFAULT = new Network(null, null, null, true, Map.of());
@@ -35,6 +37,20 @@ public record Network(
     /** Copies the map. */
     public Network {
         external = Map.copyOf(external);
+    }
+
+    /** Creates settings without leader priorities. */
+    public Network(
+            @Nullable HostPort raft,
+            @Nullable HostPort client,
+            @Nullable HostPort http,
+            boolean tunnels,
+            Map<String, HostPort> external,
+            @Nullable Api api,
+            boolean deploy,
+            boolean callers,
+            @Nullable Tokens tokens) {
+        this(raft, client, http, tunnels, external, api, deploy, callers, tokens, LeaderPriorities.NONE);
     }
 
     /** Creates settings without deploys, callers or tokens. */
@@ -60,17 +76,22 @@ public record Network(
 
     /** Returns a copy with the given API port; null for none. */
     public Network withApi(@Nullable Api port) {
-        return new Network(raft, client, http, tunnels, external, port, deploy, callers, tokens);
+        return new Network(raft, client, http, tunnels, external, port, deploy, callers, tokens, priorities);
     }
 
     /** Returns a copy that accepts or refuses deploys. */
     public Network withDeploy(boolean isEnabled) {
-        return new Network(raft, client, http, tunnels, external, api, isEnabled, callers, tokens);
+        return new Network(raft, client, http, tunnels, external, api, isEnabled, callers, tokens, priorities);
     }
 
     /** Returns a copy with the given {@link #callers} and {@link #tokens}. */
     public Network withCallers(boolean isOn, @Nullable Tokens accepted) {
-        return new Network(raft, client, http, tunnels, external, api, deploy, isOn, accepted);
+        return new Network(raft, client, http, tunnels, external, api, deploy, isOn, accepted, priorities);
+    }
+
+    /** Returns a copy with the given leader priorities. */
+    public Network withPriorities(LeaderPriorities others) {
+        return new Network(raft, client, http, tunnels, external, api, deploy, callers, tokens, others);
     }
 
     /** Returns the node's entry with its listen addresses in place of the advertised ones. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS settings; null disables TLS
  * @param instances how each of the {@code variants} runs, in the same order
  * @param threads the idle strategy
- * @param network the listen addresses, external addresses and API port
+ * @param network the listen addresses, external addresses, API port and leader priorities
  * @param bootstrap whether the node may start a new group automatically
  */
 public record NodeConfig(
@@ -205,6 +205,11 @@ public record NodeConfig(
     /** Returns the settings of the API port, or null if it is off. */
     public @Nullable Api api() {
         return network.api();
+    }
+
+    /** Returns the leader priorities. They are not part of {@link Member}, since the log does not record them. */
+    public LeaderPriorities leaderPriorities() {
+        return network.priorities();
     }
 
     /** Returns the instances whose outputs can be released: all except the shadows. */

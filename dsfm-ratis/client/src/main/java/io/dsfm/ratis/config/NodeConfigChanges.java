@@ -66,6 +66,11 @@ public sealed interface NodeConfigChanges permits NodeConfig {
         return NodeConfigCopy.of((NodeConfig) this, copy -> copy.network = addresses);
     }
 
+    /** Returns a copy with the given leader priorities. */
+    default NodeConfig with(LeaderPriorities priorities) {
+        return with(network().withPriorities(priorities));
+    }
+
     /** Returns a copy with the given API port; null for none. */
     default NodeConfig withApi(@Nullable Api port) {
         return with(network().withApi(port));

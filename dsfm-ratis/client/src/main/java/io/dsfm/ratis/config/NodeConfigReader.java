@@ -127,7 +127,8 @@ public final class NodeConfigReader {
         String named = isNamed ? root.text("node", NAME, NAME_RULE + sources) : null;
         Map<String, HostPort> external = new HashMap<>();
         Set<String> ids = new TreeSet<>();
-        List<Member> members = members(root, ids, external);
+        Map<String, Integer> priorities = new HashMap<>();
+        List<Member> members = members(root, ids, external, priorities);
         Member self = members.stream()
                 .filter(member -> !isNamed || member.node().equals(named))
                 .findFirst()
@@ -146,7 +147,7 @@ public final class NodeConfigReader {
         if (named != null && !ids.isEmpty() && !ids.contains(named)) {
             root.reject("node", named, "the id of one of the members: " + String.join(", ", ids));
         }
-        Network network = NetworkReader.read(root, self, external);
+        Network network = NetworkReader.read(root, self, external).withPriorities(priorities(root, priorities));
         Release release = root.choice("release", Release.COMMITTED);
         int full = instances == null
                 ? MAX_VARIANTS
@@ -219,7 +220,8 @@ public final class NodeConfigReader {
         return hasFiles && isPossible ? new Tls(certificate, key, trust, clients, permissions) : null;
     }
 
-    private static List<Member> members(YamlSection root, Set<String> nodes, Map<String, HostPort> external) {
+    private static List<Member> members(
+            YamlSection root, Set<String> nodes, Map<String, HostPort> external, Map<String, Integer> priorities) {
         List<YamlSection> sections = root.sections(
                 "members", MAX_MEMBERS, "a list of 1 to 9 nodes, each with node, raft-address and client-address");
         List<Member> members = new ArrayList<>();
@@ -239,6 +241,10 @@ public final class NodeConfigReader {
                 external.put(node, outer);
             }
             Role role = section.choice("role", Role.VOTER);
+            int priority = priority(section, role);
+            if (node != null) {
+                priorities.put(node, priority);
+            }
             section.end();
             boolean isDuplicate = node != null && !nodes.add(node);
             if (isDuplicate) {
@@ -253,6 +259,23 @@ public final class NodeConfigReader {
         }
 
         return members;
+    }
+
+    private static int priority(YamlSection member, Role role) {
+        int priority = (int) member.count("leader-priority", 0, LeaderPriorities.PRIORITY_MAX, 0);
+        if (priority > 0 && role == Role.OBSERVER) {
+            member.reject("leader-priority", priority, "0, because an observer never leads");
+        }
+        return priority;
+    }
+
+    private static LeaderPriorities priorities(YamlSection root, Map<String, Integer> byNode) {
+        Duration delay = root.duration(
+                "leader-return-delay",
+                LeaderPriorities.DELAY_MIN,
+                LeaderPriorities.DELAY_MAX,
+                LeaderPriorities.NONE.returnDelay());
+        return new LeaderPriorities(byNode, delay);
     }
 
     private static @Nullable HostPort memberAddress(YamlSection section, String key, Set<HostPort> taken) {

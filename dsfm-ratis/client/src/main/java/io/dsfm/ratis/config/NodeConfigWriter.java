@@ -11,6 +11,7 @@ import io.dsfm.ratis.config.NodeConfig.Tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +49,10 @@ public final class NodeConfigWriter {
         }
         if (config.bootstrap() != Bootstrap.AUTO) {
             lines.add("bootstrap", name(config.bootstrap()));
+        }
+        Duration returnDelay = config.leaderPriorities().returnDelay();
+        if (!returnDelay.equals(LeaderPriorities.NONE.returnDelay())) {
+            lines.add("leader-return-delay", DurationText.format(returnDelay));
         }
         members(lines, config);
         listen(lines, config.network());
@@ -127,6 +132,10 @@ public final class NodeConfigWriter {
             lines.addIfSet("    external-address", config.network().external().get(member.node()));
             if (member.role() != Role.VOTER) {
                 lines.add("    role", name(member.role()));
+            }
+            int priority = config.leaderPriorities().of(member.node());
+            if (priority > 0) { // older nodes reject the key
+                lines.add("    leader-priority", priority);
             }
         }
     }

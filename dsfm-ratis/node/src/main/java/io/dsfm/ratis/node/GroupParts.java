@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
+import io.dsfm.ratis.node.group.election.LeaderReturn;
 import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
@@ -43,6 +44,7 @@ final class GroupParts {
     private final CallWatch calls;
     private final PeerEvents events;
     private final Leadership leadership;
+    private final LeaderReturn leaderReturn;
     private final LearnerProgress learners;
 
     /**
@@ -74,7 +76,6 @@ final class GroupParts {
         RatisReplica log = storage.log();
         peers = new PeerParts(stored, network, log, executing, snapshots, callbacks);
         calls = new CallWatch(stored, network, storage.store(), execution, peers);
-        events = new PeerEvents(stored, network, log, executing, peers, calls, lifecycle, callbacks);
         leadership = new Leadership(
                 log,
                 stored.members(),
@@ -83,6 +84,12 @@ final class GroupParts {
                 peers.followers,
                 peers.catchUp::leaderId,
                 lifecycle);
+        leaderReturn = new LeaderReturn(
+                stored.config(),
+                network,
+                leadership,
+                () -> peers.changes.isInProgress() || peers.changes.areVotersChanging());
+        events = new PeerEvents(stored, network, log, executing, peers, calls, leaderReturn, lifecycle, callbacks);
         learners = new LearnerProgress(peers.followers, peers.snapshotPolls, storage.transfers(), execution);
     }
 
@@ -108,6 +115,10 @@ final class GroupParts {
 
     Leadership leadership() {
         return leadership;
+    }
+
+    LeaderReturn leaderReturn() {
+        return leaderReturn;
     }
 
     LearnerProgress learners() {

@@ -15,6 +15,8 @@ import io.dsfm.ratis.node.monitoring.live.LivePage;
 import io.dsfm.ratis.node.preflight.ExposureCheck;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.server.RatisReplica;
+import java.io.File;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,6 +27,16 @@ import java.util.List;
  */
 record MonitoringParts(
         NodeMetrics metrics, ApplicationMetrics application, Readiness readiness, StopNotices stopNotices) {
+
+    /** With less free disk space, a node may soon fail, and so does not ask for leadership. */
+    private static final long LEADER_FREE_BYTES_MIN = 256L << 20;
+
+    /** Whether this node is in a good enough state for leadership to return to it. */
+    boolean shouldLead(Path dataDirectory) {
+        File disk = dataDirectory.toFile();
+        boolean isLowOnDisk = disk.getUsableSpace() < LEADER_FREE_BYTES_MIN && disk.getTotalSpace() > 0;
+        return readiness.ready().isHealthy() && !stopNotices.isAnnounced(System.nanoTime()) && !isLowOnDisk;
+    }
 
     /** Builds the HTTP port's pages: the metrics, the health checks and the live page. */
     HttpSite site(NodeConfig config, Members members, RatisReplica log, Execution execution, StatusReader status)

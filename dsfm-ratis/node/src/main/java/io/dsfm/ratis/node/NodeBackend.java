@@ -29,6 +29,7 @@ import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.proto.DeployAction;
 import io.dsfm.ratis.proto.DeployReply;
 import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
@@ -364,6 +365,10 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<DeployReply> deploy(DeployRequest request, String sender) {
+        if (request.getAction() == DeployAction.DEPLOY_STAGE) {
+            group.leaderReturn()
+                    .hold(); // a preferred node that is down now will lack the jar, and could not activate it
+        }
         return upgrade.deployment().onRequest(request, sender);
     }
 
@@ -383,7 +388,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<Void> transfer(String node) {
-        return group.leadership().transfer(node);
+        return group.leaderReturn().transferAndHold(node);
     }
 
     @Override

@@ -214,6 +214,7 @@ final class NodeParts {
             maintenance.run();
         }
         access.methods().run();
+        group.leaderReturn().tick(() -> monitoring.shouldLead(stored.directory()));
     }
 
     private void registerMetrics() {
@@ -224,6 +225,7 @@ final class NodeParts {
         metrics.ofInputPath(requests.inputPath());
         metrics.ofStorage(stored.directory(), storage.store(), storage.snapshotProblems());
         metrics.ofGroup(group.members(), storage.log(), group.catchUp());
+        metrics.ofPriority(config.leaderPriorities().of(config.node()));
         metrics.ofReadiness(monitoring.readiness());
         metrics.ofTls(surroundings.tls());
     }

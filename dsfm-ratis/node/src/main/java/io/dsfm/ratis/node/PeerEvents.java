@@ -6,6 +6,8 @@ import io.dsfm.ratis.node.group.coordination.FallbackMessages;
 import io.dsfm.ratis.node.group.coordination.LimitProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.group.coordination.Ticker;
+import io.dsfm.ratis.node.group.election.LeaderReturn;
+import io.dsfm.ratis.node.group.election.PriorityMessage;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.lifecycle.NodeState;
@@ -40,6 +42,7 @@ final class PeerEvents implements PeerListener {
     private final LeaderLease lease;
     private final PeerParts peers;
     private final CallWatch calls;
+    private final LeaderReturn leaderReturn;
     private final NodeLifecycle lifecycle;
     private final GroupParts.Callbacks callbacks;
     /** The group id that clients have been told. */
@@ -55,6 +58,7 @@ final class PeerEvents implements PeerListener {
             ExecutionParts executing,
             PeerParts peers,
             CallWatch calls,
+            LeaderReturn leaderReturn,
             NodeLifecycle lifecycle,
             GroupParts.Callbacks callbacks) {
         this.config = stored.config();
@@ -67,6 +71,7 @@ final class PeerEvents implements PeerListener {
         this.lease = executing.lease();
         this.peers = peers;
         this.calls = calls;
+        this.leaderReturn = leaderReturn;
         this.lifecycle = lifecycle;
         this.callbacks = callbacks;
         this.announcedIdentity = join.identity();
@@ -219,6 +224,9 @@ final class PeerEvents implements PeerListener {
         }
         if (PoisonProtocol.isRequest(body)) {
             return calls.onNotice(from, body);
+        }
+        if (PriorityMessage.isRequest(body)) {
+            return leaderReturn.onRequest(from, body);
         }
         return FallbackMessages.isRequest(body)
                 ? peers.fallbacks.onRequest(from, body)

@@ -83,6 +83,7 @@ record StatusSections(
         if (difference != null) {
             status.addWarnings(difference);
         }
+        status.addAllWarnings(group.leaderReturn().warnings());
         MemberList list = group.members().list();
         list.all()
                 .map(member -> MemberStatus.newBuilder()

@@ -2,6 +2,7 @@ package io.dsfm.ratis.faults;
 
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.LeaderPriorities;
 import io.dsfm.ratis.config.Network;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
@@ -41,6 +42,7 @@ final class Cluster implements AutoCloseable {
     static final Duration ELECTION_MAX = Duration.ofMillis(600);
 
     private static final int RAFT_PORT = 2;
+    private static final Duration RETURN_DELAY = Duration.ofMillis(100);
     /** Small, so that a node allocates little and starts quickly. */
     private static final NodeConfig.Limits LIMITS =
             new NodeConfig.Limits(1 << 10, 1 << 10, 16 << 10, 64, 4, 1_024, 1_024, 100, 1 << 20);
@@ -48,6 +50,9 @@ final class Cluster implements AutoCloseable {
     private static final NodeConfig.Snapshots SNAPSHOTS = new NodeConfig.Snapshots(200_000, 64L << 20, 1, 64 << 10);
 
     final SlowCall slowCall = new SlowCall();
+
+    /** The leader priorities of the nodes that start from now on. */
+    volatile Map<String, Integer> priorities = Map.of();
 
     private final Path directory;
     private final boolean hasLimit;
@@ -156,7 +161,7 @@ final class Cluster implements AutoCloseable {
                         SNAPSHOTS,
                         NodeConfig.SessionLimits.DEFAULT)
                 .withInstances(instances)
-                .with(network);
+                .with(network.withPriorities(new LeaderPriorities(priorities, RETURN_DELAY)));
         Surroundings surroundings = new Surroundings(
                         hub.network(node, setup.members()), transport, Surroundings::machineNanos)
                 .withOnly(LIMITS);
@@ -290,10 +295,15 @@ final class Cluster implements AutoCloseable {
         return files;
     }
 
-    /** Kills a node, and deletes its data. It does not count as killed. */
-    void wipe(String node) throws IOException {
+    /** Kills a node that the caller will start again. It does not count as killed. */
+    void stop(String node) {
         kill(node);
         Operator.require("the shutdown of " + node, killed.remove(node));
+    }
+
+    /** Stops a node, and deletes its data. */
+    void wipe(String node) throws IOException {
+        stop(node);
         FileTree.delete(directory.resolve(node));
     }
 

@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.node.group.coordination.LimitProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
+import io.dsfm.ratis.node.group.election.PriorityMessage;
 import io.dsfm.ratis.node.upgrade.JarProtocol;
 import io.dsfm.ratis.peer.MemoryLinks.Message;
 import io.dsfm.ratis.peer.MemoryLinks.Part;
@@ -28,6 +29,8 @@ enum Kind {
     JOIN_REPLY,
     FALLBACK_POLL,
     JAR_FETCH,
+    /** A healthy node with a leader priority offers to lead. */
+    OFFER,
     /** A node asks another about a slow call. */
     QUESTION,
     /** The answer of a node that has not voted. */
@@ -122,6 +125,11 @@ enum Kind {
         }
         if (PoisonProtocol.isRequest(body)) {
             return SKIP_NOTICE;
+        }
+        if (PriorityMessage.isRequest(body)) {
+            return PriorityMessage.decode(body) instanceof PriorityMessage.Offer offer && offer.isHealthy()
+                    ? OFFER
+                    : OTHER;
         }
         return body[0] == FALLBACK_REQUEST ? FALLBACK_POLL : OTHER;
     }

@@ -8,6 +8,7 @@ import static io.dsfm.ratis.faults.Kind.JAR_FETCH;
 import static io.dsfm.ratis.faults.Kind.JOINT;
 import static io.dsfm.ratis.faults.Kind.JOIN_POLL;
 import static io.dsfm.ratis.faults.Kind.JOIN_REPLY;
+import static io.dsfm.ratis.faults.Kind.OFFER;
 import static io.dsfm.ratis.faults.Kind.OPEN_SESSION;
 import static io.dsfm.ratis.faults.Kind.PRE_VOTE;
 import static io.dsfm.ratis.faults.Kind.QUESTION;
@@ -32,6 +33,7 @@ import io.dsfm.ratis.peer.MemoryLinks.Cut;
 import io.dsfm.ratis.proto.Status;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -72,6 +74,27 @@ enum Protocol {
         Runnable prepare(Stage stage) {
             stage.subject = stage.followers().get(0);
             return () -> stage.operator.transferTo(stage.subject);
+        }
+    },
+    /** A voter with a leader priority comes back, and leadership returns to it, also after every fault. */
+    PRIORITY(3, 5, OFFER, TIMEOUT_NOW, VOTE, CONFIGURATION) {
+        @Override
+        List<Integer> sizes() {
+            return List.of(3, 5); // the transfer itself is covered at every size
+        }
+
+        @Override
+        Runnable prepare(Stage stage) {
+            stage.subject = stage.followers().get(0);
+            stage.cluster.stop(stage.subject);
+            stage.cluster.priorities = Map.of(stage.subject, 1);
+            return () -> {
+                stage.cluster.start(stage.subject, stage.voters(), false);
+                stage.operator.until(() -> stage.operator
+                        .leader()
+                        .filter(leader -> leader.getNode().equals(stage.subject))
+                        .isPresent());
+            };
         }
     },
     /** A learner is added, and gets a snapshot. */

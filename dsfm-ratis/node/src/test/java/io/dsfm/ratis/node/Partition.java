@@ -27,6 +27,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Cuts nodes off from each other: what passes between a node that is cut off and another is lost, both ways. It wraps the
@@ -51,10 +52,21 @@ final class Partition {
     private final Set<String> dead = ConcurrentHashMap.newKeySet();
     private volatile byte[] lastChunk = {};
     private volatile Predicate<String> refusesPreVotes = node -> false;
+    private volatile RequestFilter requestFilter = (from, to, message, body) -> null;
 
     /** What a test does around an append of entries, on the network's thread. */
     interface Around {
         CompletableFuture<byte[]> run(Supplier<CompletableFuture<byte[]>> append);
+    }
+
+    /** Sees each request as it is sent, and returns why it fails, or null to let it pass. */
+    interface RequestFilter {
+        @Nullable
+        String failure(String from, String to, PeerMessage message, byte[] body);
+    }
+
+    void failRequests(RequestFilter filter) {
+        requestFilter = filter;
     }
 
     void surroundAppends(String node, Around around) {
@@ -273,6 +285,10 @@ final class Partition {
                 throwInjected(self, message);
                 if (message == PeerMessage.REQUEST_VOTE && earlier.contains(self)) {
                     return CompletableFuture.failedFuture(new PeerException("not to lead: node=" + self));
+                }
+                String failure = requestFilter.failure(self, node, message, body);
+                if (failure != null) {
+                    return CompletableFuture.failedFuture(new PeerException(failure));
                 }
                 if (message == PeerMessage.INSTALL_SNAPSHOT) {
                     lastChunk = body;

@@ -56,9 +56,23 @@ final class StatusTable {
         if (!ages.isEmpty()) {
             lines.add("oldest data: " + String.join(", ", ages));
         }
+        addPriorities(lines, answers);
         addProblems(lines, answers, ansi);
         lines.addAll(FaultText.lines(answers, ansi));
         return lines;
+    }
+
+    /** Adds nothing for a group without priorities. */
+    private static void addPriorities(List<String> lines, List<NodeAnswer<Status>> answers) {
+        if (NodeAnswer.values(answers).anyMatch(status -> priority(status) > 0)) {
+            lines.add(NodeAnswer.values(answers)
+                    .map(status -> status.getNode() + "=" + priority(status))
+                    .collect(Collectors.joining(", ", "leader priorities: ", "")));
+        }
+    }
+
+    private static int priority(Status status) {
+        return (int) status.getMetricsOrDefault("election.priority", 0);
     }
 
     /** The group id, or all ids if they differ. */

@@ -51,6 +51,19 @@ final class StatusTableTest {
             new NodeAddress("n2", new HostPort("localhost", 8002)), null, "connection refused", ExitCode.UNREACHABLE);
 
     @Test
+    void showsLeaderPrioritiesOnlyIfANodeHasOne() {
+        Status preferred = Status.newBuilder()
+                .setNode("n3")
+                .putMetrics("election.priority", 2)
+                .build();
+        NodeAnswer<Status> third =
+                new NodeAnswer<>(new NodeAddress("n3", new HostPort("localhost", 8003)), preferred, "", ExitCode.OK);
+
+        assertThat(StatusTable.lines(List.of(LEADER, GONE, third), Ansi.OFF)).contains("leader priorities: n1=0, n3=2");
+        assertThat(StatusTable.lines(List.of(LEADER, GONE), Ansi.OFF)).noneMatch(line -> line.contains("priorities"));
+    }
+
+    @Test
     void showsEachNodeAndInstanceAndNamesWhatIsWrong() {
         List<String> lines = StatusTable.lines(List.of(LEADER, GONE), Ansi.OFF);
 

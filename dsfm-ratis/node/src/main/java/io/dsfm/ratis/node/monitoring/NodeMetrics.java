@@ -150,6 +150,10 @@ public final class NodeMetrics extends MetricRegistry {
         add("election.leaderlessMillis", catchUp::leaderlessMillis);
     }
 
+    public void ofPriority(int priority) {
+        add("election.priority", () -> priority);
+    }
+
     public void ofReadiness(Readiness readiness) {
         add("node.ready", () -> readiness.ready().isHealthy() ? 1 : 0);
         add("execution.behind", readiness::behind);

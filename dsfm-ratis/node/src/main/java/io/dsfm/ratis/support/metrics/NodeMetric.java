@@ -16,6 +16,7 @@ public enum NodeMetric {
     READY("node.ready", "dsfm_ready", "1 if /readyz reports ready, else 0."),
     LEADER("raft.leader", "dsfm_leader", "1 if the node is the leader and serves clients, else 0."),
     LEADER_KNOWN("raft.leaderKnown", "dsfm_leader_known", "1 if the node knows the leader, else 0."),
+    LEADER_PRIORITY("election.priority", "dsfm_leader_priority", "The node's leader priority; 0 for none."),
     TERM("raft.term", "dsfm_term", "Current Raft term."),
     APPENDED("raft.lastIndex", "dsfm_appended_index", "Index of the last entry in the node's log."),
     COMMITTED("raft.commitIndex", "dsfm_committed_index", "Raft commit index."),

@@ -1,6 +1,6 @@
 /**
- * Leader election on top of Ratis: extra conditions for granting a vote, fast failover, leadership transfer, and a
- * backup copy of the node's vote.
+ * Leader election on top of Ratis: extra conditions for granting a vote, fast failover, leadership transfer, leader
+ * priorities, and a backup copy of the node's vote.
  */
 @NullMarked
 package io.dsfm.ratis.node.group.election;

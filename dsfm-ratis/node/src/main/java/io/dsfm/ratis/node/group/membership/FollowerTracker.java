@@ -41,6 +41,16 @@ public final class FollowerTracker {
 
     private Set<String> busy = Set.of();
     private Set<String> restoring = Set.of();
+    /** The leader priorities of the followers that are stable and keep up. All others count as 0. */
+    private Map<String, Integer> preferred = Map.of();
+
+    public synchronized void onPreferred(Map<String, Integer> priorities) {
+        preferred = priorities;
+    }
+
+    private int priority(String node) {
+        return preferred.getOrDefault(node, 0);
+    }
 
     public synchronized void onSnapshots(Set<String> busyNodes, Set<String> restoringNodes) {
         busy = busyNodes;
@@ -73,6 +83,7 @@ public final class FollowerTracker {
     public synchronized void onLeader() {
         reports.clear();
         arrivals.clear();
+        preferred = Map.of();
     }
 
     /** Forgets a disconnected node's progress, because it may return as a new process. */
@@ -133,12 +144,16 @@ public final class FollowerTracker {
         return reports.containsKey(node);
     }
 
-    /** Filters out nodes that cannot be elected and sorts the rest, most advanced first and busy nodes last. The sort is stable. */
+    /**
+     * Filters out nodes that cannot be elected, and sorts the rest: busy nodes last, and otherwise by priority and then
+     * by progress. The sort is stable.
+     */
     public synchronized List<String> inOrder(List<String> nodes) {
         return nodes.stream()
                 .filter(node -> votes(node) && !disconnected.contains(node))
                 .filter(node -> !reports.containsKey(node) || !reports.get(node).isRecovering())
                 .sorted(Comparator.comparing(this::isBusy)
+                        .thenComparing(Comparator.comparingInt(this::priority).reversed())
                         .thenComparing(
                                 Comparator.comparingLong(this::executedIndex).reversed()))
                 .toList();
@@ -150,22 +165,27 @@ public final class FollowerTracker {
     }
 
     /**
-     * Returns the designated successor, which campaigns first if this leader exits: the longest-connected follower that
-     * could win.
+     * Returns the designated successor, which campaigns first if this leader exits: of the followers that could win, the
+     * one with the highest priority, and of those the longest-connected.
      */
     public synchronized Optional<String> designated() {
         String first = null;
-        long firstArrival = Long.MAX_VALUE;
-        for (Map.Entry<String, Long> arrival : arrivals.entrySet()) {
-            if (arrival.getValue() < firstArrival && whyNot(arrival.getKey()) == null) {
-                first = arrival.getKey();
-                firstArrival = arrival.getValue();
+        for (String node : arrivals.keySet()) {
+            if ((first == null || precedes(node, first)) && whyNot(node) == null) {
+                first = node;
             }
         }
         return Optional.ofNullable(first);
     }
 
-    private long executedIndex(String node) {
+    private boolean precedes(String node, String other) {
+        return priority(node) == priority(other)
+                ? arrivals.get(node) < arrivals.get(other)
+                : priority(node) > priority(other);
+    }
+
+    /** Returns the last index that a node has reported as executed, or 0. */
+    public synchronized long executedIndex(String node) {
         Report report = reports.get(node);
         return report == null ? EntryId.NONE.index() : report.executedIndex();
     }

@@ -106,6 +106,11 @@ public final class MemberChanges {
         return tracker.areVotersChanging();
     }
 
+    /** Whether this node is changing the members, or keeps them fixed for an activation. */
+    public synchronized boolean isInProgress() {
+        return inProgress != null;
+    }
+
     /** Returns the node that is being added, which is not yet among the members. */
     public synchronized Optional<String> adding() {
         return Optional.ofNullable(inProgress)

@@ -3,6 +3,8 @@ package io.dsfm.ratis.node.group.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class FollowerTrackerTest {
@@ -16,6 +18,21 @@ final class FollowerTrackerTest {
         successors.onExecuted("n3", 7, false);
 
         assertThat(successors.inOrder(List.of("n3", "n1", "n2"))).containsExactly("n2", "n3", "n1");
+    }
+
+    @Test
+    void aPreferredFollowerIsFirstUnlessItIsBusy() {
+        successors.onExecuted("n1", 9, false);
+        successors.onExecuted("n2", 7, false);
+        successors.onPreferred(Map.of("n2", 1));
+
+        assertThat(successors.inOrder(List.of("n1", "n2"))).containsExactly("n2", "n1");
+        assertThat(successors.designated()).contains("n2");
+
+        successors.onSnapshots(Set.of("n2"), Set.of());
+
+        assertThat(successors.inOrder(List.of("n1", "n2"))).containsExactly("n1", "n2");
+        assertThat(successors.designated()).contains("n1");
     }
 
     @Test
