@@ -92,6 +92,13 @@ spec:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {app: dsfm}
+      topologySpreadConstraints:
+        - labelSelector:
+            matchLabels:
+              app: dsfm
+          maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: dsfm
           image: "dsfm"

@@ -10,6 +10,8 @@ imagePullSecrets: []
 replicas: 3
 # Pods that are being added to a running group, such as [dsfm-3].
 join: []
+# Leadership returns to the healthy pod with the highest priority, from 0 (the default) to 100, as in {dsfm-1: 1}.
+leaderPriorities: {}
 # Whether `helm install` starts a Job that founds the group if all nodes are empty. The nodes themselves never do.
 bootstrap: true
 
@@ -90,6 +92,9 @@ rollout:
 
 # One node per machine, so that a machine failure does not lose quorum. Disable this only for a test cluster.
 onePerMachine: true
+# Spreads the pods evenly over zones: preferred, required or none. With required, a pod stays pending rather than join a
+# fuller zone, and every machine needs a zone label. Your own topologySpreadConstraints for zones replace this.
+zoneSpread: preferred
 nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []

@@ -20,6 +20,11 @@
 {{- fail (printf "join has '%s'; accepted: pods from %v, so raise replicas first" . (rest $pods)) }}
 {{- end }}
 {{- end }}
+{{- range $pod, $priority := .Values.leaderPriorities }}
+{{- if and $priority (not (has $pod $pods)) }}
+{{- fail (printf "leaderPriorities has '%s'; accepted: pods from %v" $pod $pods) }}
+{{- end }}
+{{- end }}
 {{- if and .Values.externalAddresses (ne (len .Values.externalAddresses) (len $pods)) }}
 {{- fail (printf "externalAddresses has %d entries; accepted: none, or one for each of the %d replicas" (len .Values.externalAddresses) (len $pods)) }}
 {{- end }}
@@ -57,6 +62,7 @@ members:
 {{- if not (has $pod $without) }}
 {{- $host := printf "%s.%s%s" $pod $root.Release.Name $root.Values.hostSuffix }}
   - {node: {{ $pod }}, raft-address: '{{ $host }}:7000', client-address: '{{ $host }}:8000', http-address: '{{ $host }}:9000'
+  {{- with get (default dict $root.Values.leaderPriorities) $pod }}, leader-priority: {{ int . }}{{ end }}
   {{- with $root.Values.externalAddresses }}, external-address: '{{ index . $i }}'{{ end }}}
 {{- end }}
 {{- end }}
@@ -74,6 +80,22 @@ securityContext: {{- toYaml . | nindent 2 }}
 {{ toYaml (dict $key .) }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The user's constraints, and one for zones unless they include it. `--reuse-values` may leave zoneSpread unset. */}}
+{{- define "dsfm.spread" -}}
+{{- $key := "topology.kubernetes.io/zone" }}
+{{- $constraints := default list .Values.topologySpreadConstraints }}
+{{- $mode := default "preferred" .Values.zoneSpread }}
+{{- range $constraints }}
+{{- if eq (toString .topologyKey) $key }}{{ $mode = "none" }}{{ end }}
+{{- end }}
+{{- if ne $mode "none" }}
+{{- $otherwise := ternary "DoNotSchedule" "ScheduleAnyway" (eq $mode "required") }}
+{{- $selector := dict "matchLabels" (dict "app" .Release.Name) }}
+{{- $constraints = append $constraints (dict "topologyKey" $key "maxSkew" 1 "whenUnsatisfiable" $otherwise "labelSelector" $selector) }}
+{{- end }}
+{{- with $constraints }}{{ toYaml . }}{{ end }}
 {{- end }}
 
 {{- define "dsfm.containerSecurity" -}}

@@ -43,8 +43,8 @@ spec:
               labelSelector:
                 matchLabels: {app: {{ $name }}}
       {{- end }}
-      {{- with .Values.topologySpreadConstraints }}
-      topologySpreadConstraints: {{- toYaml . | nindent 8 }}
+      {{- with include "dsfm.spread" . }}
+      topologySpreadConstraints: {{- . | nindent 8 }}
       {{- end }}
       containers:
         - name: dsfm

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,15 +80,39 @@ final class ChartTest {
                 "replicas=2,hostSuffix=.trading,externalAddresses={a:1,b:2},config.snapshots.every-entries=5000000,"
                         + "tls.secret=certificates,tls.secretPerNode=true,rollout.image=tools,storage.className=fast,"
                         + "imagePullPolicy=Always,imagePullSecrets[0].name=login,env[0].name=A,env[0].value=b,"
-                        + "nodeSelector.disk=ssd,tolerations[0].key=dedicated,priorityClassName=high,podAnnotations.a=b");
+                        + "nodeSelector.disk=ssd,tolerations[0].key=dedicated,priorityClassName=high,podAnnotations.a=b,"
+                        + "leaderPriorities.orders-1=2");
 
         NodeConfig config = config(manifests, "node.yaml", "orders-1");
         assertThat(config.self().clientAddress()).hasToString("orders-1.orders.trading:8000");
+        assertThat(config.leaderPriorities().byNode()).isEqualTo(Map.of("orders-1", 2));
         assertThat(config.snapshots().everyEntries()).isEqualTo(5_000_000);
         assertThat(config.tls()).asString().contains("/etc/dsfm-tls/orders-1.key", "/etc/dsfm-tls/orders-1-ca.pem");
         assertThat(ofKind("StatefulSet", manifests).get(0).toString())
                 .contains("certificates-1", "orders-1.key", "orders-1-ca.pem", "\"scheme\":\"HTTPS\"");
         assertThat(ofKind("Job", manifests)).hasSize(2);
+    }
+
+    private static String spread(String values) throws Exception {
+        JsonObject pod = ofKind("StatefulSet", render("--is-upgrade", values))
+                .get(0)
+                .getAsJsonObject("spec")
+                .getAsJsonObject("template")
+                .getAsJsonObject("spec");
+        return String.valueOf(pod.get("topologySpreadConstraints")).replace('"', '\'');
+    }
+
+    @Test
+    void podsSpreadOverZonesUnlessTheUserDecidesOtherwise() throws Exception {
+        String zone = "topology.kubernetes.io/zone";
+        String own =
+                "topologySpreadConstraints[0].maxSkew=2,topologySpreadConstraints[0].whenUnsatisfiable=ScheduleAnyway,"
+                        + "topologySpreadConstraints[0].topologyKey=";
+
+        assertThat(spread("zoneSpread=null")).contains(zone, "'maxSkew':1", "ScheduleAnyway", "'app':'orders'");
+        assertThat(spread("zoneSpread=required," + own + "rack")).contains(zone, "DoNotSchedule", "rack");
+        assertThat(spread(own + zone)).containsOnlyOnce(zone).contains("'maxSkew':2");
+        assertThat(spread("zoneSpread=none")).isEqualTo("null");
     }
 
     @Test
@@ -142,6 +167,9 @@ final class ChartTest {
                 "config.api.address=a:1 | config.api.address is set by the chart",
                 "config.api.max-calls=1 | set api.enabled",
                 "join={dsfm-3} | raise replicas",
+                "leaderPriorities.dsfm-3=1 | leaderPriorities has 'dsfm-3'",
+                "leaderPriorities.dsfm-0=101 | leaderPriorities",
+                "zoneSpread=always | zoneSpread",
                 "externalAddresses={a:1} | one for each of the 3 replicas",
                 "tls.clientCertificates=required | tls.secret is empty"
             })
