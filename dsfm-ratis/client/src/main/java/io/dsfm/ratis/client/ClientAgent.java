@@ -304,6 +304,7 @@ final class ClientAgent implements NodeLink.Listener {
         if (!refusal.getDetail().isEmpty()) {
             lastRefusal = refusal.getReason() + ", " + refusal.getDetail();
         }
+        long now = ClientClock.nanos();
         Verdict verdict;
         if (refusal.getRequestNumber() != 0) {
             verdict = session.onRefused(refusal);
@@ -311,9 +312,8 @@ final class ClientAgent implements NodeLink.Listener {
                 && refusal.getCorrelationId() == session.opening().getCorrelationId()) {
             verdict = onOpeningRefused(refusal);
         } else {
-            verdict = queries.onRefused(refusal);
+            verdict = queries.onRefused(refusal, now);
         }
-        long now = ClientClock.nanos();
         if (verdict == Verdict.WAIT && pausedUntilNanos <= now) {
             pausedUntilNanos = now + pause.nextNanos();
         } else if (verdict == Verdict.FIND_LEADER && link == leader) {
@@ -388,6 +388,7 @@ final class ClientAgent implements NodeLink.Listener {
             openings.complete(session, now, state());
         }
         expire(now); // before sending, so that expired requests are not sent
+        queries.queueRetries(now);
         watch.onDue(session.hasWork() || !queries.isEmpty(), now);
         send(now);
         alarm.set(dueNanos(now), now);
@@ -438,6 +439,7 @@ final class ClientAgent implements NodeLink.Listener {
         }
         long due = Math.min(session.earliestDeadlineNanos(), queries.earliestDeadlineNanos());
         due = Math.min(due, Math.min(openings.earliestDeadlineNanos(), search.dueNanos()));
+        due = Math.min(due, queries.nextRetryNanos());
         if (pausedUntilNanos > nowNanos) {
             due = Math.min(due, pausedUntilNanos);
         }

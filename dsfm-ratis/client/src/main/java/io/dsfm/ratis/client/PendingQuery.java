@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A query and the future of its answer.
  *
- * <p>Threading: immutable apart from the future's state and {@link #page}.
+ * <p>Threading: immutable apart from the future's state, {@link #page} and {@link #backoff}.
  */
 final class PendingQuery extends CompletableFuture<byte[]> {
 
@@ -23,6 +23,10 @@ final class PendingQuery extends CompletableFuture<byte[]> {
     /** The answer to {@link #tables}, which is set before the future completes. Null from an older node. */
     @Nullable
     TablePage page;
+
+    /** Spaces the retries; null until the first refusal. */
+    @Nullable
+    Backoff backoff;
 
     PendingQuery(byte[] query, String voucher, @Nullable TableRequest tables, long deadlineNanos) {
         this.voucher = voucher;

@@ -5,12 +5,14 @@ import io.dsfm.ratis.client.ClientSession.Verdict;
 import io.dsfm.ratis.proto.Answer;
 import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
-import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.Welcome;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +25,15 @@ final class QueryTracker {
     /** The maximum number of unanswered queries. */
     static final int LIMIT = 16_384;
 
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private record Retry(long dueNanos, long id) {}
+
     private final Map<Long, PendingQuery> unanswered = new LinkedHashMap<>();
     private final ArrayDeque<Long> toSend = new ArrayDeque<>();
+    /** Each refused query pauses alone, so that a full pool of long queries delays neither inputs nor short queries. */
+    private final PriorityQueue<Retry> retries = new PriorityQueue<>(Comparator.comparingLong(Retry::dueNanos));
+
     private long lastCorrelationId;
     private long earliestDeadlineNanos = ClientClock.NEVER;
 
@@ -46,6 +55,18 @@ final class QueryTracker {
 
     long earliestDeadlineNanos() {
         return earliestDeadlineNanos;
+    }
+
+    /** When {@link #queueRetries} next has work. */
+    long nextRetryNanos() {
+        return retries.isEmpty() ? ClientClock.NEVER : retries.peek().dueNanos();
+    }
+
+    /** Marks the refused queries whose pause is over for resending. */
+    void queueRetries(long nowNanos) {
+        while (nextRetryNanos() <= nowNanos) {
+            toSend.add(retries.remove().id());
+        }
     }
 
     /** Returns the next query and marks it as sent; null if there is nothing to send. */
@@ -86,7 +107,7 @@ final class QueryTracker {
         }
     }
 
-    Verdict onRefused(Refusal refusal) {
+    Verdict onRefused(Refusal refusal, long nowNanos) {
         long id = refusal.getCorrelationId();
         PendingQuery pending = unanswered.get(id);
         if (pending == null) {
@@ -99,9 +120,16 @@ final class QueryTracker {
                         refusal, "query refused: reason=" + refusal.getReason() + ", detail=" + refusal.getDetail()));
                 return Verdict.CONTINUE;
             }
-            default -> {
+            case NOT_LEADER -> {
                 toSend.add(id);
-                return refusal.getReason() == RefusalReason.NOT_LEADER ? Verdict.FIND_LEADER : Verdict.WAIT;
+                return Verdict.FIND_LEADER;
+            }
+            default -> {
+                if (pending.backoff == null) {
+                    pending.backoff = new Backoff(LONGEST_PAUSE_NANOS);
+                }
+                retries.add(new Retry(nowNanos + pending.backoff.nextNanos(), id));
+                return Verdict.CONTINUE;
             }
         }
     }
@@ -109,6 +137,7 @@ final class QueryTracker {
     /** Marks all queries for resending, because no responses to them will arrive. */
     void restart() {
         toSend.clear();
+        retries.clear();
         toSend.addAll(unanswered.keySet());
     }
 
@@ -132,6 +161,7 @@ final class QueryTracker {
         var failed = List.copyOf(unanswered.values()); // a callback may ask again
         unanswered.clear();
         toSend.clear();
+        retries.clear();
         failed.forEach(pending -> pending.completeExceptionally(new RefusedException(reason, why)));
     }
 }
