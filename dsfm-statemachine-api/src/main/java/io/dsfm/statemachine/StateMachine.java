@@ -157,6 +157,14 @@ public interface StateMachine {
      */
     default void onHistoryLost(long idFloor) {}
 
+    /**
+     * Internal: like {@link #query(String, ByteBuffer)}, but a service gives up on a query that turns out to be long, and
+     * returns null. The node then runs that query on a frozen view.
+     */
+    default byte[] tryQuery(String caller, ByteBuffer query) {
+        return query(caller, query);
+    }
+
     /** Internal: lets a node read the tables of a service. Any other state machine returns no bytes. */
     default byte[] readTables(ByteBuffer request) {
         return new byte[0];

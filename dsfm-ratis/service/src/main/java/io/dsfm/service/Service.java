@@ -30,7 +30,8 @@ import java.lang.annotation.Target;
  * optionally a {@link Context}, and returns the response. An rpc with {@code idempotency_level = NO_SIDE_EFFECTS} is a
  * <em>query</em>, which takes no context and cannot write. Every other rpc is a <em>command</em>.
  *
- * <p>Threading: DSFM calls one handler at a time. Handlers need no locks, and must not start threads.
+ * <p>Threading: DSFM calls one handler of an object at a time. Handlers need no locks, and must not start threads. A long
+ * query runs on an object of its own, beside other calls, so whatever static fields refer to must be thread-safe.
  *
  * <p>Determinism: keep all state in tables. Fields are not rolled back, and DSFM creates a new object whenever it restores
  * a snapshot. Take the time, ids and random numbers from the context, and do no I/O.

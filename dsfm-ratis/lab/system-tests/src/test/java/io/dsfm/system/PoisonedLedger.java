@@ -31,7 +31,8 @@ final class PoisonedLedger {
 
     private static final Map<String, String> QUERIES = Map.of(
             "CrashingQuery", "segfault();",
-            "Scan", "while (account(request.getId()).getCents() >= 0) { }");
+            "Scan",
+                    "while (account(request.getId()).getCents() >= 0) { java.util.concurrent.locks.LockSupport.parkNanos(1_000_000); }");
 
     private static final String HELPERS = """
             private static void spin() { while (true) { } }

@@ -258,6 +258,16 @@ public final class Replica implements AutoCloseable {
         }
     }
 
+    /** Like {@link #query}, but returns null if the state machine finds the query too long for this thread. */
+    public byte @Nullable [] tryQuery(String caller, byte[] query) {
+        inputs.calls.onEnter(MachineCall.Kind.QUERY);
+        try {
+            return slot.machine().tryQuery(caller, ByteBuffer.wrap(query).asReadOnlyBuffer());
+        } finally {
+            inputs.calls.onExit();
+        }
+    }
+
     /** Spaces background steps by how long they take on this clock. It affects only when the leader asks for one. */
     public void paceSteps(LongSupplier nanoClock) {
         inputs.stepClock = nanoClock;

@@ -9,6 +9,7 @@ import io.dsfm.ratis.network.access.TokenVerifier;
 import io.dsfm.ratis.network.gateway.EntryTimer;
 import io.dsfm.ratis.network.gateway.NodeService;
 import io.dsfm.ratis.network.gateway.OutcomeSink;
+import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.network.gateway.Requests;
 import io.dsfm.ratis.network.gateway.StreamSink;
@@ -122,7 +123,7 @@ final class NodeBackend implements NodeService {
                 node, log, group.members(), group.leadership(), execution, peers.rivals, peers.staleness);
         tables = new TableViews(
                 execution,
-                query -> reads.query("", query),
+                query -> reads.query("", query, new QueryTicket()),
                 group.join()::groupIdText,
                 storage.store().directory().temporary(),
                 TableViews.IDLE);
@@ -236,8 +237,8 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
-    public CompletableFuture<byte[]> query(String caller, byte[] query) {
-        return reads.query(caller, query);
+    public CompletableFuture<byte[]> query(String caller, byte[] query, QueryTicket ticket) {
+        return reads.query(caller, query, ticket);
     }
 
     @Override
@@ -251,8 +252,8 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
-    public CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query) {
-        return reads.queryHere(caller, query);
+    public CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query, QueryTicket ticket) {
+        return reads.queryHere(caller, query, ticket);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.gateway.RecordingSink;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
@@ -162,7 +163,7 @@ final class QueriesTest {
         TestGroup.eventually("executed", () -> instances.get(0).progress().index() == 2);
         releasedBy.clear();
 
-        CompletableFuture<byte[]> answer = release.query("", new byte[0]);
+        CompletableFuture<byte[]> answer = release.query("", new byte[0], new QueryTicket());
 
         assertThat(releasedBy).doesNotContain(Thread.currentThread());
         release.drain();
@@ -171,7 +172,7 @@ final class QueriesTest {
 
     /** Asks, as a thread of Ratis's, and has the release thread's work done. */
     private CompletableFuture<byte[]> query() {
-        CompletableFuture<byte[]> answer = release.query("", new byte[0]);
+        CompletableFuture<byte[]> answer = release.query("", new byte[0], new QueryTicket());
         release.drain();
         return answer;
     }

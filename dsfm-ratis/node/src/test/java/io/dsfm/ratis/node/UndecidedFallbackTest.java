@@ -10,6 +10,7 @@ import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.node.release.FallbackPeers;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +54,7 @@ final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPe
     private CompletableFuture<byte[]> commitAndQuery() throws Exception {
         execution.onCommitted(new EntryId(1, 2));
         execution.onCommitted(new EntryId(1, 3));
-        CompletableFuture<byte[]> answer = execution.release().queryHere("", new byte[0]);
+        CompletableFuture<byte[]> answer = execution.release().queryHere("", new byte[0], new QueryTicket());
         drained();
         drainedTasks();
         return answer;
@@ -94,6 +95,7 @@ final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPe
         execution.onCommitted(new EntryId(2, 2));
 
         eventually("the replacement is acknowledged", () -> execution.executed().equals(new EntryId(2, 2)));
-        assertThat(execution.release().queryHere("", new byte[0])).succeedsWithin(TIMEOUT);
+        assertThat(execution.release().queryHere("", new byte[0], new QueryTicket()))
+                .succeedsWithin(TIMEOUT);
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * RUNNING --the body returns or throws--> ENDED with that result
  * RUNNING --a fault, even a caught one--> SPOILED --stack overflow--> RUNNING on a deeper stack
- * any     --time, memory, exit--> STOPPED
+ * any     --time, memory, exit, a query's budget--> STOPPED
  * SPOILED, STOPPED --the body ends--> ENDED without a result
  * </pre>
  *
@@ -45,6 +45,9 @@ public final class Attempt {
     private static final ThreadLocal<@Nullable Attempt> CURRENT = new ThreadLocal<>();
     private static final Limit EXIT = new Limit("tried to exit the JVM", "throw a Rejection instead");
 
+    /** Not a failure, so any other reason to stop replaces it. */
+    private static final Limit BUDGET = new Limit("is too long for the execution thread", "run it on a frozen view");
+
     /** Method entries and table operations before the first stack probe. An ordinary call has fewer. */
     private static final int FIRST_PROBE_TICKS = 64;
     /** A level of recursion through a stream takes over 1 KB, and this many must fit into the probed headroom. */
@@ -68,6 +71,9 @@ public final class Attempt {
     private final String method;
     /** Held during each table operation, if the thread may be left behind. */
     private final @Nullable ReentrantLock storeLock;
+
+    /** Set for a query that can be run elsewhere. */
+    private final @Nullable QueryBudget budget;
 
     private volatile @Nullable Thread thread;
     private volatile @Nullable Limit limit;
@@ -94,8 +100,9 @@ public final class Attempt {
     /** Written by the watching thread. */
     private volatile @Nullable KeptMemory memory;
 
-    Attempt(String method, boolean mayBeAbandoned) {
+    Attempt(String method, boolean mayBeAbandoned, @Nullable QueryBudget budget) {
         this.method = method;
+        this.budget = budget;
         this.storeLock = mayBeAbandoned ? new ReentrantLock() : null;
     }
 
@@ -113,6 +120,7 @@ public final class Attempt {
             ticksLeft -= entered;
             return;
         }
+        ticksLeft = 0; // if the probe fails, a catch block just above must not write without another one
         try {
             Headroom.require();
             ticksLeft = NEXT_PROBE_TICKS;
@@ -126,6 +134,9 @@ public final class Attempt {
     @SuppressWarnings("LockNotBeforeTry")
     public void beginOperation() {
         ticksLeft--; // untransformed code counts no entries
+        if (budget != null && !budget.trySpendOperation()) {
+            setLimit(BUDGET);
+        }
         poll();
         if (storeLock != null) {
             storeLock.lock();
@@ -180,11 +191,13 @@ public final class Attempt {
         return limit == null && Faults.isOverflow(fault());
     }
 
-    /** Throws {@link Aborted} if the last run is not a result, and otherwise any exception of the body. */
+    /** Throws {@link Aborted} or {@link OverBudget} if the last run is not a result, and otherwise any exception of the body. */
     void throwIfFailed() throws Throwable {
         Limit exceeded = limit;
         Throwable found = fault();
-        if (exceeded != null) {
+        if (BUDGET.equals(exceeded)) {
+            throw new OverBudget();
+        } else if (exceeded != null) {
             Throwable shown = found != null ? found : thrown;
             throw aborted(exceeded, null, place != null ? place : stackOf(shown));
         } else if (Faults.isOverflow(found)) {
@@ -198,35 +211,48 @@ public final class Attempt {
         }
     }
 
-    /** Asks the attempt to end, and interrupts its thread. The first reason stays. */
-    synchronized void stop(Limit reason) {
-        if (limit == null) {
+    /** The first reason stays, unless it is only the budget. */
+    private synchronized void setLimit(Limit reason) {
+        if (limit == null || BUDGET.equals(limit)) {
             limit = reason;
         }
+    }
+
+    /** Asks the attempt to end, and interrupts its thread. */
+    synchronized void stop(Limit reason) {
+        setLimit(reason);
         Thread running = thread;
         if (running != null) {
             count();
-            if (initializers == 0 && !isInInitializer(stackOf(running))) {
+            // A sound query is often over its budget, and an interrupt would close any channel that it is reading.
+            boolean needsInterrupt = !BUDGET.equals(limit) || running.getState() != Thread.State.RUNNABLE;
+            if (needsInterrupt && initializers == 0 && !isInInitializer(stackOf(running))) {
                 isInterrupted = true;
                 running.interrupt();
             }
         }
     }
 
-    /** Stops the attempt if it keeps too much memory. Returns whether it is stopped, for any reason. */
-    boolean watch(long memoryBytes, boolean isReplay) {
+    /**
+     * Stops the attempt if it keeps too much memory, or has used up its budget. Returns whether it is stopped for any reason
+     * but the budget.
+     */
+    boolean watch(long memoryBytes, KeptMemory.Rule rule) {
         Thread running = thread;
         KeptMemory kept = memory;
-        Limit reason = limit;
+        Limit first = limit;
+        Limit reason = BUDGET.equals(first) ? null : first;
         if (reason == null && running != null) {
             if (kept == null || !kept.isOf(running)) {
-                kept = new KeptMemory(running, memoryBytes, isReplay);
+                kept = new KeptMemory(running, memoryBytes, rule);
                 memory = kept;
             }
             reason = kept.exceededLimit();
         }
         if (reason != null) {
             stop(reason); // again and again, because the handler may swallow an interrupt
+        } else if (budget != null && !budget.trySpendTick()) {
+            stop(BUDGET);
         }
         return reason != null;
     }
@@ -307,7 +333,7 @@ public final class Attempt {
 
     synchronized void leaveInitializer() {
         initializers = Math.max(0, initializers - 1);
-        if (initializers == 0 && limit != null) {
+        if (initializers == 0 && limit != null && !BUDGET.equals(limit)) {
             isInterrupted = true;
             Thread.currentThread().interrupt();
         }

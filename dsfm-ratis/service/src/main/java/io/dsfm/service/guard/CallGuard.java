@@ -1,5 +1,6 @@
 package io.dsfm.service.guard;
 
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,17 +13,41 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallGuard {
 
-    private record Call(Attempt attempt, boolean isReplay) {}
+    private record Call(Attempt attempt, KeptMemory.Rule memoryRule) {}
 
     private static final Attempt.Limit TIME =
             new Attempt.Limit("runs too long", "fix the handler, split the work, or raise @Service(steps)");
 
     private final long memoryBytes;
+    private final KeptMemory.Rule memoryRule;
     private volatile @Nullable Call current;
+    private @Nullable QueryBudget budget;
 
     public CallGuard(long memoryBytes) {
+        this(memoryBytes, KeptMemory.Rule.CALL);
+    }
+
+    private CallGuard(long memoryBytes, KeptMemory.Rule memoryRule) {
         this.memoryBytes = memoryBytes;
+        this.memoryRule = memoryRule;
         Heap.prepare();
+    }
+
+    /** Returns a guard for a query that runs while another thread executes inputs. */
+    public static CallGuard besideInputs(long memoryBytes) {
+        return new CallGuard(memoryBytes, KeptMemory.Rule.BESIDE_INPUTS);
+    }
+
+    /** Returns what {@code query} does, or null if the call that it {@linkplain #run runs} exceeds a small budget. */
+    public <T> @Nullable T withinBudget(Supplier<T> query) {
+        budget = new QueryBudget();
+        try {
+            return query.get();
+        } catch (OverBudget e) {
+            return null;
+        } finally {
+            budget = null;
+        }
     }
 
     /**
@@ -30,10 +55,11 @@ public final class CallGuard {
      *
      * @param undo returns to the state before the call, for a repeat
      * @throws Aborted if the execution is not a result; the caller must undo it
+     * @throws OverBudget only {@link #withinBudget}; the caller must pass it on
      */
     public <T> @Nullable T run(String method, boolean isReplay, Attempt.Body<T> body, Runnable undo) throws Throwable {
-        Attempt attempt = new Attempt(method, false);
-        current = new Call(attempt, isReplay);
+        Attempt attempt = new Attempt(method, false, budget);
+        current = new Call(attempt, isReplay ? KeptMemory.Rule.REPLAY : memoryRule);
         try {
             T result = attempt.run(body);
             if (attempt.needsDeeperStack()) {
@@ -51,10 +77,10 @@ public final class CallGuard {
         }
     }
 
-    /** Stops the call in progress if it keeps too much memory. Returns whether the call is being stopped. */
+    /** Stops the call in progress if it keeps too much memory or is over its budget. Returns whether it is being aborted. */
     public boolean watch() {
         Call call = current;
-        return call != null && call.attempt().watch(memoryBytes, call.isReplay());
+        return call != null && call.attempt().watch(memoryBytes, call.memoryRule());
     }
 
     /** Stops the call in progress, if there is one. */

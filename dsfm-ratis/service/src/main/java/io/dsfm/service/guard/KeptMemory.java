@@ -10,6 +10,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeptMemory {
 
+    /** When a call keeps too much. */
+    enum Rule {
+        /** Once it is over its limit, or is to blame for a full heap. */
+        CALL,
+        /** Only to save the JVM, because its result may have been acknowledged. */
+        REPLAY,
+        /** Like a call, but its limit counts only in a tight heap, because the inputs beside it make the heap grow too. */
+        BESIDE_INPUTS
+    }
+
     private static final double FULL = 0.85;
     /** From here on, a loop may fill a small heap between two calls of the watchdog. */
     private static final double TIGHT = 0.6;
@@ -25,17 +35,17 @@ final class KeptMemory {
 
     private final Thread thread;
     private final long limitBytes;
-    private final boolean isReplay;
+    private final Rule rule;
     private final long firstAllocatedBytes;
     private long leastUsedBytes;
     private long collections;
     /** Only of a collection that has happened since this object was created. */
     private long survivingBytes = Heap.UNKNOWN;
 
-    KeptMemory(Thread thread, long limitBytes, boolean isReplay) {
+    KeptMemory(Thread thread, long limitBytes, Rule rule) {
         this.thread = thread;
         this.limitBytes = limitBytes;
-        this.isReplay = isReplay;
+        this.rule = rule;
         this.firstAllocatedBytes = Heap.allocatedBytes(thread);
         this.leastUsedBytes = Heap.usedBytes();
         this.collections = Heap.collections();
@@ -111,11 +121,13 @@ final class KeptMemory {
         long keptBytes = keptBytes(usedBytes);
         boolean isFull = usedBytes > FULL * Heap.MAX_BYTES;
         boolean isOverLimit = keptBytes > limitBytes;
-        if (isReplay) { // its result may have been acknowledged, so it is stopped only to save the JVM
-            return isOverLimit && isFull;
-        }
         boolean isToBlame = keptBytes > limitBytes / SHARE_DIVISOR;
-        return isOverLimit || (isToBlame && isFull);
+        boolean isTight = usedBytes > TIGHT * Heap.MAX_BYTES;
+        return switch (rule) {
+            case CALL -> isOverLimit || (isToBlame && isFull);
+            case REPLAY -> isOverLimit && isFull;
+            case BESIDE_INPUTS -> (isOverLimit && isTight) || (isToBlame && isFull);
+        };
     }
 
     private long keptBytes(long usedBytes) {

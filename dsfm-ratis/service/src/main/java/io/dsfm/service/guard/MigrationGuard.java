@@ -42,7 +42,7 @@ public final class MigrationGuard {
         long limitNanos = earlier != null && earlier.source().equals(source)
                 ? Math.min(earlier.limitNanos(), Long.MAX_VALUE / RETRY_FACTOR) * RETRY_FACTOR
                 : firstLimitNanos;
-        Attempt attempt = new Attempt("@Migration", true);
+        Attempt attempt = new Attempt("@Migration", true, null);
         DeepThread<T> deep = new DeepThread<>(attempt, body, DeepThread.DEEPEST_STACK_BYTES);
         T result;
         try {
@@ -77,7 +77,7 @@ public final class MigrationGuard {
             } else if (nowNanos - progressNanos > limitNanos) {
                 attempt.stop(time);
             }
-            if (!attempt.watch(memoryBytes, true)) {
+            if (!attempt.watch(memoryBytes, KeptMemory.Rule.REPLAY)) {
                 runningNanos = nowNanos;
             } else if (nowNanos - runningNanos > GRACE_NANOS) {
                 throw attempt.abandon(deep.thread, time);

@@ -25,12 +25,20 @@ final class CallMeter {
         void onQuery(String caller, String method, @Nullable Code code, long durationNanos);
     }
 
-    private static final long UNMEASURED = Long.MIN_VALUE;
+    /** In place of the value of {@link #start}, for a call that is not reported. */
+    static final long UNMEASURED = Long.MIN_VALUE;
 
     private volatile @Nullable Recorder recorder;
 
-    void reportTo(Recorder next) {
+    void reportTo(@Nullable Recorder next) {
         recorder = next;
+    }
+
+    /** Returns a meter that starts with the same recorder. */
+    CallMeter copy() {
+        CallMeter copy = new CallMeter();
+        copy.reportTo(recorder);
+        return copy;
     }
 
     /** Starts timing a query. */

@@ -7,6 +7,7 @@ import io.dsfm.service.guard.Aborted;
 import io.dsfm.service.guard.Attempt;
 import io.dsfm.service.guard.CallGuard;
 import io.dsfm.service.guard.MigrationGuard;
+import io.dsfm.service.guard.OverBudget;
 import io.dsfm.service.wire.Canonical;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
@@ -190,6 +191,9 @@ final class Dispatcher {
                         "the method is a command, not a query: method=" + method + "; submit it as an input");
             }
             return answer(handler, envelope.body(), false, () -> {});
+        } catch (OverBudget e) {
+            startNanos = CallMeter.UNMEASURED; // its run on a frozen view is the one that counts
+            throw e;
         } catch (Rejection rejection) {
             code = rejection.code();
             rows.requireUsable();

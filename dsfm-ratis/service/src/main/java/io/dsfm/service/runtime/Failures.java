@@ -5,8 +5,8 @@ import io.dsfm.service.Rejection;
 import io.dsfm.service.wire.Reply;
 import java.io.IOError;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 
 /**
@@ -26,7 +26,8 @@ final class Failures {
 
     private final Logger log;
     private final int outputBytesMax;
-    private final Map<String, Long> counts = new HashMap<>();
+    /** Long queries fail on other threads. */
+    private final Map<String, Long> counts = new ConcurrentHashMap<>();
 
     Failures(Logger log, int outputBytesMax) {
         this.log = log;

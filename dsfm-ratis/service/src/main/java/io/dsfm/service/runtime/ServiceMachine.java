@@ -111,6 +111,16 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         return dispatcher.query(caller, query, dispatcher.failures::logFailedQuery);
     }
 
+    @Override
+    public byte @Nullable [] tryQuery(String caller, ByteBuffer query) {
+        return guard.withinBudget(() -> query(caller, query));
+    }
+
+    /** Freezes the state for a query that {@link #tryQuery} has declined. */
+    FrozenService freezeForQuery() {
+        return new FrozenService(definition, dispatcher, meter.copy());
+    }
+
     /** Answers a query, and passes a handler's unexpected exception to {@code onFailure} instead of logging it. */
     public byte[] query(String caller, ByteBuffer query, Consumer<Throwable> onFailure) {
         return dispatcher.query(caller, query, (method, cause) -> onFailure.accept(cause));
@@ -142,9 +152,11 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
 
     @Override
     public <T> Optional<T> internalCapability(Class<T> type) {
+        // Newest last, because an older node cannot load the classes of later capabilities.
         return MachineMeter.find(meter, type)
                 .or(() -> MachineTables.find(this, type))
-                .or(() -> MachineFiles.find(this, type));
+                .or(() -> MachineFiles.find(this, type))
+                .or(() -> MachineQueries.find(this, type));
     }
 
     @Override

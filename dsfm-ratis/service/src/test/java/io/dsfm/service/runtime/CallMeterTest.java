@@ -8,9 +8,11 @@ import io.dsfm.service.Rejection;
 import io.dsfm.service.runtime.probe.Alarm;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.internal.CallRecorder;
+import io.dsfm.statemachine.internal.FrozenQueries;
 import io.dsfm.statemachine.internal.MeasuredService;
 import io.dsfm.statemachine.internal.ServiceTables;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +84,27 @@ final class CallMeterTest {
         assertThat(calls)
                 .containsExactly(
                         "query:Read::41", "query:Read:NOT_FOUND:1", "query:Read:INTERNAL:1", "query::UNIMPLEMENTED:1");
+    }
+
+    @Test
+    void aLongQueryIsReportedOnceAndOneWhoseCallerHasGoneIsNot() {
+        byte[] read = Driver.encode("Read", note(""));
+        FrozenQueries queries =
+                driver.machine.internalCapability(FrozenQueries.class).orElseThrow();
+        Probe.ask(driver, probe -> {
+            for (long key = 0; key < 3_000; key++) {
+                probe.longs.get(key);
+            }
+        });
+        calls.clear();
+
+        assertThat(driver.machine.tryQuery("", ByteBuffer.wrap(read))).isNull();
+        FrozenQueries.View cancelled = queries.freeze();
+        cancelled.cancel();
+        cancelled.query("", ByteBuffer.wrap(read));
+        queries.freeze().query("", ByteBuffer.wrap(read));
+
+        assertThat(calls).containsExactly("query:Read::1");
     }
 
     @Test

@@ -353,7 +353,8 @@ final class PoisonCallTest {
                         "garbage 100",
                         "garbage 1048576",
                         "large-arrays",
-                        "links")
+                        "links",
+                        "on a view large-arrays")
                 .redirectErrorStream(true)
                 .start();
         try {
@@ -362,7 +363,8 @@ final class PoisonCallTest {
                             "garbage 100: ok",
                             "garbage 1048576: ok",
                             "large-arrays: the call keeps too much memory",
-                            "links: the call keeps too much memory");
+                            "links: the call keeps too much memory",
+                            "on a view large-arrays: INTERNAL");
         } finally {
             child.destroyForcibly();
         }

@@ -3,7 +3,11 @@ package io.dsfm.service.runtime;
 import static io.dsfm.service.runtime.Probe.note;
 
 import example.poison.Bugs;
+import io.dsfm.service.Code;
+import io.dsfm.service.wire.Reply;
+import io.dsfm.statemachine.internal.FrozenQueries;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
@@ -12,13 +16,31 @@ import java.nio.file.Path;
  */
 final class SmallHeap {
 
+    private static final String ON_VIEW = "on a view ";
+
     private SmallHeap() {}
+
+    /** Returns the code of the answer, which is null if the query succeeded. */
+    private static Code queryOnView(Driver driver, String request) {
+        FrozenQueries.View view = driver.machine
+                .internalCapability(FrozenQueries.class)
+                .orElseThrow()
+                .freeze();
+        Runnable watch = view::watch;
+        System.getProperties().put(Bugs.HOOK, watch);
+        return Reply.decode(ByteBuffer.wrap(view.query("", ByteBuffer.wrap(Driver.encode("Read", note(request))))))
+                .code();
+    }
 
     public static void main(String[] args) throws IOException {
         Driver driver = new Driver(GuardedJar.open(Bugs.class, Path.of(args[0])).create());
         Runnable watch = driver.machine::watchCall;
-        System.getProperties().put(Bugs.HOOK, watch);
         for (int i = 1; i < args.length; i++) {
+            if (args[i].startsWith(ON_VIEW)) {
+                System.out.println(args[i] + ": " + queryOnView(driver, args[i].substring(ON_VIEW.length())));
+                continue;
+            }
+            System.getProperties().put(Bugs.HOOK, watch);
             driver.isReplay = args[i].startsWith("replay ");
             long startNanos = System.nanoTime();
             Throwable abort = driver.submit("Run", note(args[i].replace("replay ", ""))).abort;

@@ -114,6 +114,11 @@ public class JarMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
+    public byte @Nullable [] tryQuery(String caller, ByteBuffer query) {
+        return contextLoader.call(() -> machine.tryQuery(caller, query));
+    }
+
+    @Override
     public void writeSnapshot(OutputStream out) throws IOException {
         contextLoader.run(() -> machine.writeSnapshot(out));
     }

@@ -77,6 +77,10 @@ final class Connection implements OutcomeSink {
         closed = true;
     }
 
+    boolean isClosed() {
+        return closed;
+    }
+
     /** Sends the request's timing ahead of its final result. Called on the event loop. */
     void time(long clientId, long requestNumber, EntryTimer timer) {
         TimedRequests requests = timed;

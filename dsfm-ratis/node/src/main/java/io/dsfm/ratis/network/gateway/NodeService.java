@@ -122,7 +122,7 @@ public interface NodeService {
      *
      * @return the answer; fails with {@link RefusedException} if refused, as on any node but the leader
      */
-    CompletableFuture<byte[]> query(String caller, byte[] query);
+    CompletableFuture<byte[]> query(String caller, byte[] query, QueryTicket ticket);
 
     /**
      * An answer from a non-voting node's local state.
@@ -132,7 +132,7 @@ public interface NodeService {
     record DatedAnswer(byte[] answer, long ageNanos) {}
 
     /** Queries the local state on a non-voting node. On a voter, behaves like {@link #query}. */
-    CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query);
+    CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query, QueryTicket ticket);
 
     /**
      * Subscribes the sink to the result stream, with the request's initial credit. The response is

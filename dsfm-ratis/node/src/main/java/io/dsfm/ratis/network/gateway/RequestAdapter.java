@@ -16,6 +16,8 @@ import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SkipReply;
 import io.dsfm.ratis.proto.TableRequest;
 import io.netty.buffer.ByteBufAllocator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -44,6 +46,9 @@ final class RequestAdapter {
     private final Connection sink;
     private final SubmitGate gate;
     private final Requests batch;
+    /** The queries in flight, by their whole request. */
+    private final Map<Query, QueryTicket> queries = new HashMap<>();
+
     private int inFlight;
 
     RequestAdapter(
@@ -266,15 +271,22 @@ final class RequestAdapter {
                     "query too long: sizeBytes=" + query.getQuery().size() + ", accepted: up to " + limitBytes));
             return;
         }
+        QueryTicket earlier = queries.get(query);
+        if (earlier != null && earlier.isLong()) {
+            return; // a client resends a query every few seconds until it is answered
+        }
         gateway.metrics().queries.mark();
         byte[] bytes = query.getQuery().toByteArray();
         String caller = CallerPolicy.callerOf(query.getVoucher(), sink.caller());
         if (query.hasTables()) {
             onTables(id, query.getTables());
         } else if (query.getHere()) {
-            call(id, () -> node.queryHere(caller, bytes), answer -> answer(id, answer.answer(), answer.ageNanos()));
+            call(
+                    id,
+                    () -> track(query, ticket -> node.queryHere(caller, bytes, ticket)),
+                    answer -> answer(id, answer.answer(), answer.ageNanos()));
         } else {
-            call(id, () -> node.query(caller, bytes), answer -> answer(id, answer, 0));
+            call(id, () -> track(query, ticket -> node.query(caller, bytes, ticket)), answer -> answer(id, answer, 0));
         }
     }
 
@@ -296,6 +308,14 @@ final class RequestAdapter {
             }
             return NodeFrame.newBuilder().setBackupPiece(piece.toBuilder().setCorrelationId(id));
         });
+    }
+
+    /** Keeps a query's ticket until just before its response is sent. */
+    private <T> CompletableFuture<T> track(Query query, Function<QueryTicket, CompletableFuture<T>> request) {
+        QueryTicket ticket = new QueryTicket(sink::isClosed);
+        CompletableFuture<T> response = request.apply(ticket);
+        queries.put(query, ticket);
+        return response.whenComplete((answer, failure) -> sink.execute(() -> queries.remove(query, ticket)));
     }
 
     private static NodeFrame.Builder answer(long id, byte[] answer, long ageNanos) {

@@ -192,4 +192,9 @@ final class CallGate {
         long term = call.isSkippable() ? feed.termAt(call.index()) : UncommittedTail.NO_TERM;
         return term != call.term() && term != UncommittedTail.NO_TERM;
     }
+
+    /** Returns one of the records that the node's long queries share. Any thread. */
+    LastCalls.Slot querySlot(int number) {
+        return lastCalls.querySlot(number);
+    }
 }

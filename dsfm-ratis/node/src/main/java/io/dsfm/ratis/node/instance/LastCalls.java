@@ -67,10 +67,11 @@ public final class LastCalls {
     public record Crash(MachineCall call, boolean isRepeated, boolean isSuspect) {}
 
     private final ByteBuffer file;
+    private final int instances;
     private final List<Slot> slots = new ArrayList<>();
     private final List<Crash> crashes = new ArrayList<>();
 
-    /** The record of one instance. */
+    /** The record of one instance, or of one long query at a time. */
     public static final class Slot {
 
         private final ByteBuffer bytes;
@@ -151,8 +152,9 @@ public final class LastCalls {
         }
     }
 
-    private LastCalls(ByteBuffer file) {
+    private LastCalls(ByteBuffer file, int instances) {
         this.file = file;
+        this.instances = instances;
         for (int at = SLOT_BYTES; at + SLOT_BYTES <= file.capacity(); at += SLOT_BYTES) {
             slots.add(new Slot(file.slice(at, SLOT_BYTES).order(ByteOrder.LITTLE_ENDIAN)));
         }
@@ -170,13 +172,13 @@ public final class LastCalls {
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE)) {
             // Allocate the whole file first: writing to an unallocated mapped page on a full disk kills the process.
-            int sizeBytes = (int) Math.max(channel.size(), (instances + 1L) * SLOT_BYTES);
+            int sizeBytes = (int) Math.max(channel.size(), (1L + instances + QueryPool.RUNNING_MAX) * SLOT_BYTES);
             ByteBuffer missing = ByteBuffer.allocate(sizeBytes - (int) channel.size());
             while (missing.hasRemaining()) {
                 channel.write(missing, sizeBytes - missing.remaining());
             }
             MappedByteBuffer file = channel.map(FileChannel.MapMode.READ_WRITE, 0, sizeBytes);
-            LastCalls calls = new LastCalls(file);
+            LastCalls calls = new LastCalls(file, instances);
             calls.takeOver(bootId);
             return calls;
         }
@@ -201,6 +203,11 @@ public final class LastCalls {
 
     Slot slot(int ordinal) {
         return slots.get(ordinal);
+    }
+
+    /** Returns a slot after those of the instances. A query leaves alone what a former instance has finished in it. */
+    Slot querySlot(int number) {
+        return slots.get(instances + number);
     }
 
     /** Returns the calls in which the previous process ended. */

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends a query that exceeds its deadline. A service's query is aborted, which costs nothing else. Any other query, and one
+ * Ends a query that exceeds its deadline on the instance's thread. A service's query is aborted, which costs nothing else. Any other query, and one
  * that does not react, is abandoned, and the instance is rebuilt.
  *
  * <p>Threading: the thread of the {@link StallWatch}. Any thread may call {@link #onFatal}.
@@ -19,7 +19,7 @@ public final class QueryWatch {
     private static final int STALL_TENTHS = 7;
 
     /** A short {@code arbiter.stall} is meant for inputs, and must not fail a scan. */
-    private static final long QUERY_NANOS_MIN = TimeUnit.SECONDS.toNanos(7);
+    static final long QUERY_NANOS_MIN = TimeUnit.SECONDS.toNanos(7);
 
     private final Instance instance;
     private final long stallNanos;
@@ -31,7 +31,7 @@ public final class QueryWatch {
 
         private final transient @Nullable Thread thread;
 
-        private AbandonedQueryException(String message, @Nullable Thread thread) {
+        AbandonedQueryException(String message, @Nullable Thread thread) {
             super(message, null, false, false);
             this.thread = thread;
         }

@@ -23,10 +23,10 @@ public final class StallWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
     /** A longer gap between ticks is a pause of the whole process, and does not count against the call. */
-    private static final long TICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+    static final long TICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** An aborted call normally ends, and a lock is normally released, long before this. */
-    private static final long RUNAWAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long RUNAWAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long NOT_ABORTED = -1;
 

@@ -2,13 +2,19 @@ package io.dsfm.ratis.node.release;
 
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.LongQuery;
+import io.dsfm.ratis.node.instance.QueryPool;
 import io.dsfm.ratis.node.instance.QueryWatch.AbandonedQueryException;
 import io.dsfm.ratis.node.instance.RunningQuery;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.statemachine.internal.FrozenQueries;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -21,15 +27,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs queries, which are linearizable on the leader. An instance answers once its state includes every committed input
  * and every input whose result was released at any level. The answer is held back until that state is releasable,
- * and includes no undecided fallback.
+ * and includes no undecided fallback. A service's long query reads a frozen view, to which the same rules apply.
  *
  * <p>Threading: {@link #ask} runs in the release duty cycle, so no result is released concurrently. Answers arrive on
- * the instances' threads and are passed back to the duty cycle.
+ * the threads of the instances and of the pool, and are passed back to the duty cycle.
  *
  * @param feed reports pending rollbacks
  * @param readIndex the last index that is committed or has a released result
  * @param offeredPosition an instance's last offered outcome; negative if the instance is not trusted
  * @param held holds answers until they are releasable
+ * @param pool runs the queries that are too long for an instance's thread
  * @param releaseCycle runs tasks in the release duty cycle
  */
 record Queries(
@@ -39,53 +46,119 @@ record Queries(
         ToLongFunction<Instance> offeredPosition,
         PendingQueries held,
         QueryBans bans,
+        QueryPool pool,
         Executor releaseCycle) {
 
-    /** Queries the most advanced trusted instance through {@code reader}, and completes {@code reply} with its answer. */
-    void ask(byte[] query, BiFunction<Instance, Replica, byte[]> reader, CompletableFuture<byte[]> reply) {
+    /** The state that an answer reflects. */
+    private record Reflected(long index, BooleanSupplier isDecided) {
+
+        /** Call it on the instance's thread. */
+        static Reflected of(Instance instance, Replica replica) {
+            return new Reflected(
+                    replica.lastIndex(), instance.outcomes().fallbacks().decided());
+        }
+    }
+
+    /** A query that has been given to an instance, which must first execute the log through {@code readIndex}. */
+    private record Asked(
+            Instance instance,
+            long readIndex,
+            byte[] query,
+            PendingQueries.Held begun,
+            CompletableFuture<byte[]> reply) {}
+
+    /** Runs a client's query, in the pool if it turns out to be long, and completes {@code reply} with its answer. */
+    void ask(String caller, byte[] query, QueryTicket ticket, CompletableFuture<byte[]> reply) {
+        Asked asked = begin(query, reply);
+        if (asked != null) {
+            runOnInstance(
+                    asked,
+                    (instance, replica) -> answerUnlessLong(replica, caller, query),
+                    () -> new Pooled(this, asked, caller, ticket).submit());
+        }
+    }
+
+    private static byte @Nullable [] answerUnlessLong(Replica replica, String caller, byte[] query) {
+        byte[] answer = replica.tryQuery(caller, query);
+        if (answer == null
+                && replica.machine().internalCapability(FrozenQueries.class).isEmpty()) {
+            throw new IllegalStateException("the state machine returned null from query()");
+        }
+        return answer;
+    }
+
+    /** Like {@link #ask}, but {@code reader} answers, always on the instance's thread. */
+    void read(byte[] query, BiFunction<Instance, Replica, byte[]> reader, CompletableFuture<byte[]> reply) {
+        Asked asked = begin(query, reply);
+        if (asked != null) {
+            runOnInstance(asked, reader.andThen(Objects::requireNonNull), () -> {});
+        }
+    }
+
+    /** Chooses the most advanced trusted instance. If there is none, it refuses the query and returns null. */
+    private @Nullable Asked begin(byte[] query, CompletableFuture<byte[]> reply) {
         // If every instance bans the query, one is asked anyway, and gives the reason.
         Instance allowed = furthest(each -> bans.refusal(each, query) == null);
-        Instance asked = allowed == null ? furthest(each -> true) : allowed;
-        if (asked == null) {
+        Instance chosen = allowed == null ? furthest(each -> true) : allowed;
+        if (chosen == null) {
             reply.completeExceptionally(new RefusedException(RefusalReason.BUSY, "this node has no healthy instance"));
-            return;
+            return null;
         }
-        PendingQueries.Held begun = held.begin(reply);
-        asked.execute(readIndex.getAsLong(), replica -> {
-                    String ban = bans.refusal(asked, query); // only now: it may have queued behind its twin
-                    if (ban != null) {
-                        throw new RefusedException(RefusalReason.FAILED, ban);
+        return new Asked(chosen, readIndex.getAsLong(), query, held.begin(reply), reply);
+    }
+
+    /** Runs {@code onLong} if the reader returns no answer. */
+    private void runOnInstance(Asked asked, BiFunction<Instance, Replica, byte @Nullable []> reader, Runnable onLong) {
+        Instance instance = asked.instance;
+        instance.execute(asked.readIndex, replica -> {
+                    requireAnswerable(asked, replica);
+                    long digest = QueryBans.digestOf(instance, asked.query);
+                    instance.onQuery(
+                            new RunningQuery(digest, () -> bans.onAbandoned(instance, asked.query, () -> false)));
+                    byte[] answer = reader.apply(instance, replica);
+                    if (answer == null) {
+                        onLong.run();
+                    } else {
+                        bans.onAnswered(digest);
+                        onAnswer(asked, Reflected.of(instance, replica), answer);
                     }
-                    requireHealthy(asked, replica);
-                    long digest = QueryBans.digestOf(asked, query);
-                    asked.onQuery(new RunningQuery(digest, () -> bans.onAbandoned(asked, query, () -> false)));
-                    byte[] answer = reader.apply(asked, replica);
-                    bans.onAnswered(digest);
-                    long index = replica.lastIndex();
-                    BooleanSupplier isDecided = asked.outcomes().fallbacks().decided();
-                    releaseCycle.execute(() -> held.onAnswer(begun, index, isDecided, answer));
-                    return index;
+                    return true;
                 })
-                .whenComplete((index, failure) -> {
+                .whenComplete((done, failure) -> {
                     if (failure instanceof AbandonedQueryException abandoned) {
-                        bans.onAbandoned(asked, query, abandoned::isRunning);
-                        // BUSY makes the client retry, which helps only if a variant without the ban is left.
-                        boolean hasOtherVariant = instances.stream()
-                                .anyMatch(each -> each.isTrusted() && bans.refusal(each, query) == null);
-                        Throwable refused = new RefusedException(
-                                hasOtherVariant ? RefusalReason.BUSY : RefusalReason.FAILED, abandoned.getMessage());
-                        releaseCycle.execute(() -> held.onFailed(begun, refused));
-                    } else if (failure != null) {
-                        if (failure instanceof MachineLostException) {
-                            bans.onLost(asked, query);
-                        }
-                        // A retry goes to another instance.
-                        Throwable reported = failure instanceof MachineLostException
-                                ? new RefusedException(RefusalReason.BUSY, "the queried instance was lost: " + asked)
-                                : failure;
-                        releaseCycle.execute(() -> held.onFailed(begun, reported));
+                        bans.onAbandoned(instance, asked.query, abandoned::isRunning);
+                    } else if (failure instanceof MachineLostException) {
+                        bans.onLost(instance, asked.query);
+                    }
+                    if (failure != null) {
+                        onFailed(asked, failure);
                     }
                 });
+    }
+
+    private void onAnswer(Asked asked, Reflected state, byte[] answer) {
+        releaseCycle.execute(() -> held.onAnswer(asked.begun, state.index, state.isDecided, answer));
+    }
+
+    private void onFailed(Asked asked, Throwable failure) {
+        Throwable reported = explain(asked, failure);
+        releaseCycle.execute(() -> held.onFailed(asked.begun, reported));
+    }
+
+    private Throwable explain(Asked asked, Throwable failure) {
+        if (failure instanceof AbandonedQueryException) {
+            // BUSY makes the client retry, which helps only if a variant without the ban is left.
+            boolean hasOtherVariant =
+                    instances.stream().anyMatch(each -> each.isTrusted() && bans.refusal(each, asked.query) == null);
+            return new RefusedException(
+                    hasOtherVariant ? RefusalReason.BUSY : RefusalReason.FAILED, failure.getMessage());
+        }
+        if (failure instanceof MachineLostException) { // a retry goes to another instance
+            return new RefusedException(RefusalReason.BUSY, "the queried instance was lost: " + asked.instance);
+        }
+        return failure instanceof QueryPool.BusyException
+                ? new RefusedException(RefusalReason.BUSY, failure.getMessage())
+                : failure;
     }
 
     private @Nullable Instance furthest(Predicate<Instance> isEligible) {
@@ -99,11 +172,89 @@ record Queries(
         return furthest;
     }
 
-    private void requireHealthy(Instance asked, Replica replica) throws Exception {
+    private void requireAnswerable(Asked asked, Replica replica) throws Exception {
+        Instance instance = asked.instance;
+        String ban = bans.refusal(instance, asked.query); // only now: it may have queued behind its twin
+        if (ban != null) {
+            throw new RefusedException(RefusalReason.FAILED, ban);
+        }
         long index = replica.lastIndex();
-        if (!asked.isTrusted() || feed.executedOfLog(asked.ordinal(), () -> index) < index) {
+        if (!instance.isTrusted() || feed.executedOfLog(instance.ordinal(), () -> index) < index) {
             throw new RefusedException(
-                    RefusalReason.BUSY, "the queried instance is quarantined or rolling back: " + asked);
+                    RefusalReason.BUSY, "the queried instance is quarantined or rolling back: " + instance);
+        }
+    }
+
+    /**
+     * A long query. It stays in {@link PendingQueries} throughout, so whatever casts doubt on the state of its view also
+     * fails its reply.
+     */
+    private static final class Pooled implements LongQuery {
+
+        private final Queries queries;
+        private final Asked asked;
+        private final String caller;
+        private final QueryTicket ticket;
+
+        // Both set with the view, whose future publishes them. The instance may run another version by the end.
+        private Reflected state;
+        private QueryBans.Ban ban;
+
+        Pooled(Queries queries, Asked asked, String caller, QueryTicket ticket) {
+            this.queries = queries;
+            this.asked = asked;
+            this.caller = caller;
+            this.ticket = ticket;
+        }
+
+        void submit() {
+            ticket.onLong();
+            queries.pool.submit(this).whenComplete((answer, failure) -> {
+                if (failure == null) {
+                    queries.onAnswer(asked, state, answer);
+                } else {
+                    queries.onFailed(asked, failure);
+                }
+            });
+        }
+
+        @Override
+        public Instance instance() {
+            return asked.instance;
+        }
+
+        @Override
+        public boolean isWanted() {
+            return !asked.reply.isDone() && !ticket.isCallerGone();
+        }
+
+        @Override
+        public CompletableFuture<FrozenQueries.View> freeze() {
+            return asked.instance.execute(asked.readIndex, replica -> {
+                queries.requireAnswerable(asked, replica);
+                state = Reflected.of(asked.instance, replica);
+                ban = QueryBans.of(asked.instance, asked.query);
+                return replica.machine()
+                        .internalCapability(FrozenQueries.class)
+                        .orElseThrow(() -> new RefusedException(
+                                RefusalReason.BUSY, "another version was activated while the query waited; retry it"))
+                        .freeze();
+            });
+        }
+
+        @Override
+        public byte[] run(FrozenQueries.View view) {
+            return view.query(caller, ByteBuffer.wrap(asked.query).asReadOnlyBuffer());
+        }
+
+        @Override
+        public long digest() {
+            return ban.query();
+        }
+
+        @Override
+        public void ban(BooleanSupplier isRunning) {
+            queries.bans.onAbandoned(ban, isRunning);
         }
     }
 }

@@ -48,7 +48,10 @@ public final class QueryBans {
     }
 
     void onAbandoned(Instance instance, byte[] query, BooleanSupplier isRunning) {
-        Ban ban = of(instance, query);
+        onAbandoned(of(instance, query), isRunning);
+    }
+
+    void onAbandoned(Ban ban, BooleanSupplier isRunning) {
         renew(ban);
         own.put(ban, isRunning);
     }
@@ -113,7 +116,8 @@ public final class QueryBans {
                         + " of its type have exceeded a limit or crashed a node: type=" + type(instance, query);
     }
 
-    private static Ban of(Instance instance, byte[] query) {
+    /** Returns the ban of a query in the version that the instance runs now. */
+    static Ban of(Instance instance, byte[] query) {
         byte[] type = type(instance, query).getBytes(StandardCharsets.UTF_8);
         return new Ban(digestOf(instance, query), digestOf(instance, type));
     }

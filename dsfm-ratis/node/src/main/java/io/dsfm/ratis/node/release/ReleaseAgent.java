@@ -12,9 +12,11 @@ import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.network.gateway.EntryTimer;
 import io.dsfm.ratis.network.gateway.OutcomeSink;
+import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
+import io.dsfm.ratis.node.instance.QueryPool;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.RefusalReason;
@@ -66,6 +68,7 @@ public final class ReleaseAgent {
     private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
     private final PendingQueries pendingQueries = new PendingQueries();
     private final QueryBans queryBans;
+    private final QueryPool queryPool;
     private final Queries queries;
 
     private volatile Runnable afterwards = () -> {};
@@ -130,6 +133,7 @@ public final class ReleaseAgent {
                 () -> IDLE_NANOS,
                 e -> fatal.onFatal("the release thread failed: " + e.getMessage(), e));
         this.queryBans = new QueryBans(nanoClock);
+        this.queryPool = new QueryPool(rules.arbiter().stall());
         this.queries = new Queries(
                 this.instances,
                 feed,
@@ -137,6 +141,7 @@ public final class ReleaseAgent {
                 arbitration::offeredBy,
                 pendingQueries,
                 queryBans,
+                queryPool,
                 this::atNextTurn);
     }
 
@@ -146,8 +151,9 @@ public final class ReleaseAgent {
         duty.start();
     }
 
-    /** Stops the release thread, abandoning it if it hangs. */
+    /** Stops long queries and the release thread, abandoning any thread that hangs. */
     public void stop(long timeoutMillis) throws InterruptedException {
+        queryPool.stop();
         duty.stop(timeoutMillis, TURN_NANOS_MAX);
     }
 
@@ -320,11 +326,11 @@ public final class ReleaseAgent {
      *
      * @return the answer, once it is releasable; fails if this node is not the leader or the state machine throws
      */
-    public CompletableFuture<byte[]> query(String caller, byte[] query) {
+    public CompletableFuture<byte[]> query(String caller, byte[] query, QueryTicket ticket) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         command(() -> {
             if (isLeader) {
-                queries.ask(query, (instance, replica) -> replica.query(caller, query), reply);
+                queries.ask(caller, query, ticket, reply);
             } else {
                 reply.completeExceptionally(
                         new RefusedException(RefusalReason.NOT_LEADER, "this node is not the leader"));
@@ -334,14 +340,16 @@ public final class ReleaseAgent {
     }
 
     /** Runs a query on any node, against a state that includes everything it knows to be committed. */
-    public CompletableFuture<byte[]> queryHere(String caller, byte[] query) {
-        return readHere(query, (instance, replica) -> replica.query(caller, query));
+    public CompletableFuture<byte[]> queryHere(String caller, byte[] query, QueryTicket ticket) {
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        command(() -> queries.ask(caller, query, ticket, reply));
+        return reply;
     }
 
     /** Like {@link #queryHere}, but {@code reader} answers, on the instance's thread. */
     public CompletableFuture<byte[]> readHere(byte[] query, BiFunction<Instance, Replica, byte[]> reader) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        command(() -> queries.ask(query, reader, reply));
+        command(() -> queries.read(query, reader, reply));
         return reply;
     }
 

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.request;
 
 import io.dsfm.ratis.network.gateway.NodeService.DatedAnswer;
+import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.network.gateway.StreamSink;
 import io.dsfm.ratis.node.group.coordination.StalenessProtocol;
@@ -30,21 +31,21 @@ public record ReadRequests(
         Rivals rivals,
         StalenessProtocol staleness) {
 
-    public CompletableFuture<byte[]> query(String caller, byte[] query) {
+    public CompletableFuture<byte[]> query(String caller, byte[] query, QueryTicket ticket) {
         if (!log.isLeader() || rivals.refusal() != null) {
             // Only the leader answers, since a follower may lag behind the released results.
             return CompletableFuture.failedFuture(new RefusedException(leadership.refusal()));
         }
         return log.readBarrier()
-                .thenCompose(confirmed -> execution.release().query(caller, query))
+                .thenCompose(confirmed -> execution.release().query(caller, query, ticket))
                 .exceptionally(failure -> {
                     throw new CompletionException(leadership.explain("the query was not answered", failure));
                 });
     }
 
-    public CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query) {
+    public CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query, QueryTicket ticket) {
         if (!members.list().isObserver(node) || rivals.refusal() != null) {
-            return query(caller, query).thenApply(answer -> new DatedAnswer(answer, 0));
+            return query(caller, query, ticket).thenApply(answer -> new DatedAnswer(answer, 0));
         }
         Long asOfNanos = staleness.asOfNanos(); // read first, so that the queried state is at least this fresh
         if (asOfNanos == null) {
@@ -53,7 +54,7 @@ public record ReadRequests(
         }
         return execution
                 .release()
-                .queryHere(caller, query)
+                .queryHere(caller, query, ticket)
                 .thenApply(answer -> new DatedAnswer(answer, System.nanoTime() - asOfNanos));
     }
 

@@ -10,6 +10,9 @@ import org.jctools.queues.atomic.MpscAtomicArrayQueue;
  */
 public final class TaskQueue {
 
+    /** Once a turn has lasted this long, it takes no new task, so that a burst of queries does not keep entries waiting. */
+    static final long TURN_NANOS = 1_000_000;
+
     private static final int WAITING_MAX = 65_536;
     private static final int TASKS_PER_TURN = 256;
 
@@ -27,12 +30,13 @@ public final class TaskQueue {
 
     /** Runs a batch of the tasks that are due at {@code executedIndex}; returns whether there were any. */
     public boolean run(long executedIndex) {
+        long startNanos = System.nanoTime();
         int done = 0;
         while (!notDue.isEmpty() && notDue.peek().index() <= executedIndex) {
             notDue.poll().task().run();
             done++;
         }
-        while (done < TASKS_PER_TURN) {
+        while (done == 0 || (done < TASKS_PER_TURN && System.nanoTime() - startNanos < TURN_NANOS)) {
             Waiting next = tasks.relaxedPoll();
             if (next == null) {
                 break;

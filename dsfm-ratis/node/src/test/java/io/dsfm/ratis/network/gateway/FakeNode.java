@@ -324,7 +324,7 @@ public final class FakeNode implements NodeService, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<byte[]> query(String caller, byte[] query) {
+    public CompletableFuture<byte[]> query(String caller, byte[] query, QueryTicket ticket) {
         return leads()
                 ? CompletableFuture.completedFuture(query)
                 : CompletableFuture.failedFuture(new RefusedException(refusal()));
@@ -419,8 +419,8 @@ public final class FakeNode implements NodeService, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query) {
-        return query(caller, query).thenApply(answer -> new DatedAnswer(answer, 0));
+    public CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query, QueryTicket ticket) {
+        return query(caller, query, ticket).thenApply(answer -> new DatedAnswer(answer, 0));
     }
 
     @Override

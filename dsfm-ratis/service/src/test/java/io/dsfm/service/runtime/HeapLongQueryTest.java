@@ -1,0 +1,9 @@
+package io.dsfm.service.runtime;
+
+class HeapLongQueryTest extends LongQueryContract {
+
+    @Override
+    protected String engine() {
+        return "heap";
+    }
+}
