@@ -34,6 +34,14 @@ public final class TableLedger {
         return Done.getDefaultInstance();
     }
 
+    public Account total(Done request) {
+        long cents = 0;
+        for (var row : accounts.scan()) {
+            cents += row.value().getCents();
+        }
+        return Account.newBuilder().setCents(cents).build();
+    }
+
     public Done transfer(TransferRequest request, Context context) {
         long cents = request.getCents();
         if (cents <= 0 || request.getFrom() == request.getTo()) {

@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             Throughput.class,
             SnapshotPause.class,
+            ScanDelay.class,
             LargeRestart.class,
             GrpcComparison.class,
             PostgresComparison.class,

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.ledger;
 
 import io.dsfm.bench.ledger.TableLedger;
+import io.dsfm.bench.ledger.proto.Account;
 import io.dsfm.bench.ledger.proto.TransferRequest;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
@@ -14,12 +15,16 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.harness.load.Sender;
 import io.dsfm.ratis.harness.process.GcLogs;
+import io.dsfm.service.wire.Envelope;
+import io.dsfm.service.wire.Reply;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -99,6 +104,18 @@ final class LedgerGroup implements Servers, AutoCloseable {
             inFlight.add(client.submit(requests.open()));
         }
         inFlight.forEach(CompletableFuture::join);
+    }
+
+    /** Sums all accounts in one query, and throws unless transfers have left the sum as it was. */
+    void requireConstantTotal() {
+        byte[] answer =
+                client.query(new Envelope("Total", new byte[0]).encode()).join();
+        Account total =
+                Account.newBuilder().setCents(accounts * Requests.OPENING_CENTS).build();
+        if (!Arrays.equals(answer, Reply.ok("Total", total.toByteArray()).encode())) {
+            throw new IllegalStateException(
+                    "the scan failed, or found a wrong sum: " + Reply.decode(ByteBuffer.wrap(answer)));
+        }
     }
 
     /** Returns the transfers per second in a closed loop. */
