@@ -28,14 +28,18 @@ final class SimulationTest {
     private static final long NANOS = 10_000_000_000L;
     /** How long a wrong rule may go unnoticed. */
     private static final int SEEDS_TO_FIND = 400_000;
-    /** Where to begin with those that go unnoticed for thousands of seeds: some before the first one that finds them. */
+    /** Where to begin with those that go unnoticed for many seeds: some before the first one that finds them. */
     private static final Map<String, Long> RARE = Map.of(
             "a recovering node writes down only what it has now", 42_000L,
             "an entry of an older term is covered on its own", 5_000L,
             "what waits leaves as committed while a snapshot is loaded", 4_500L,
             "a node that is stopped before it has flushed says that it forgot nothing", 3_300L,
             "a node forgets the acknowledgement that it wrote down", 2_150L,
-            "a recovering node stands", 2_150L);
+            "a recovering node stands", 2_150L,
+            "a new leader does not ask what became of what it has executed", 1_800L,
+            "an answer is shown that was given from what was truncated", 1_750L,
+            "a log with nothing behind its snapshot ends nowhere", 850L,
+            "a restoring node campaigns as if it had restored its snapshot", 820L);
 
     @Test
     void noPromiseIsBroken() throws InterruptedException {
