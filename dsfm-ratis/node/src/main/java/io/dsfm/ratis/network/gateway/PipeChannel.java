@@ -14,6 +14,7 @@ import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +28,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the event loop.
  *
  * <p>Invariants: as with a socket, a write never runs the other end's handlers before it returns, and the other end
- * reads what was sent before a close. While an end has auto-read off, writes wait in the sender's outbound buffer.
+ * reads what was sent before a close. While an end has auto-read off or is full, writes wait in the sender's outbound
+ * buffer, where the sender's limits count them.
  */
 final class PipeChannel extends AbstractChannel {
+
+    /** An end accepts no further buffer once it holds this much, like a socket's receive buffer. */
+    static final int CAPACITY_BYTES = 256 << 10;
 
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
     /** Appears in log messages. */
@@ -43,11 +48,13 @@ final class PipeChannel extends AbstractChannel {
 
     private final ChannelConfig config = new DefaultChannelConfig(this);
     private final PipeChannel other;
-    /** Holds at most what the other end writes until the next task runs. */
     private final Queue<ByteBuf> received = new ArrayDeque<>();
 
     private final Runnable read = this::readReceived;
     private final Runnable close = this::closeImmediately;
+    /** What this end has accepted since it last made room. */
+    private long receivedBytes;
+
     private boolean isReadScheduled;
     private volatile State state = State.NEW;
 
@@ -88,7 +95,7 @@ final class PipeChannel extends AbstractChannel {
         if (!other.config.isAutoRead()) {
             return;
         }
-        while (flushed.current() instanceof ByteBuf bytes) {
+        while (!other.isFull() && flushed.current() instanceof ByteBuf bytes) {
             other.receive(bytes.retain());
             flushed.remove();
         }
@@ -104,7 +111,12 @@ final class PipeChannel extends AbstractChannel {
         ((PipeUnsafe) other.unsafe()).resumeWriting();
     }
 
+    private boolean isFull() {
+        return receivedBytes >= CAPACITY_BYTES;
+    }
+
     private void receive(ByteBuf bytes) {
+        receivedBytes += bytes.readableBytes();
         received.add(bytes);
         if (!isReadScheduled) {
             isReadScheduled = true;
@@ -121,9 +133,20 @@ final class PipeChannel extends AbstractChannel {
                 bytes.release();
             }
         }
+        if (isFull()) {
+            // Unlike an ordinary task, a scheduled one runs only after the event loop has served its sockets.
+            eventLoop().schedule(this::makeRoom, 0, TimeUnit.NANOSECONDS);
+        } else {
+            receivedBytes = 0;
+        }
         if (isActive()) {
             pipeline().fireChannelReadComplete();
         }
+    }
+
+    private void makeRoom() {
+        receivedBytes = 0;
+        doBeginRead();
     }
 
     @Override

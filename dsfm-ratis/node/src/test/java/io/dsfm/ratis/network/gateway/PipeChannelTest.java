@@ -8,6 +8,7 @@ import io.dsfm.ratis.wire.Transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
@@ -18,6 +19,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -128,6 +130,30 @@ final class PipeChannelTest {
         server.config().setAutoRead(true);
         assertThat(atServer.next()).isEqualTo(large);
         assertThat(client.isWritable()).isTrue();
+    }
+
+    /** The gateway's send limits count unfinished writes, and the event loop must get to its sockets and timers. */
+    @Test
+    void aBurstWaitsInTheSenderAndLetsTheEventLoopTurn() throws Exception {
+        Channel server = atServer.channel.join();
+        String large = "x".repeat(PipeChannel.CAPACITY_BYTES);
+        CompletableFuture<Integer> readAtNextTurn = new CompletableFuture<>();
+
+        long finishedWrites = eventLoop
+                .submit(() -> {
+                    eventLoop.schedule(() -> readAtNextTurn.complete(atClient.events.size()), 0, TimeUnit.SECONDS);
+                    return IntStream.range(0, 10)
+                            .mapToObj(number -> server.writeAndFlush(bytes(number + large)))
+                            .filter(ChannelFuture::isDone)
+                            .count();
+                })
+                .get();
+
+        assertThat(finishedWrites).isEqualTo(1);
+        assertThat(readAtNextTurn.get()).isEqualTo(1);
+        for (int number = 0; number < 10; number++) {
+            assertThat(atClient.next()).isEqualTo(number + large);
+        }
     }
 
     @Test
