@@ -47,6 +47,8 @@ public final class SnapshotStore {
     private final SnapshotFile.Identity identity;
     private final RaftDirectory directory;
     private volatile @Nullable SnapshotHandle latest;
+    /** A snapshot that {@link #verifyAssumed} has found damaged. It stays the latest until another is published. */
+    private volatile @Nullable SnapshotName knownDamaged;
 
     public record Temporary(Path file, SnapshotName stored) {}
 
@@ -94,9 +96,16 @@ public final class SnapshotStore {
         return newest;
     }
 
-    /** Verifies the result of {@link #assumeNewest} while the node runs. Unlike {@link #findNewest}, it renames nothing. */
+    /** Verifies the result of {@link #assumeNewest} while the node runs. If it is damaged, {@link #publish} renames it. */
     public void verifyAssumed(SnapshotName assumed) throws IOException {
-        SnapshotFile.verify(assumed.file());
+        try {
+            SnapshotFile.verify(assumed.file());
+        } catch (FileSystemException e) {
+            throw e; // a file that cannot be opened is not necessarily damaged
+        } catch (IOException e) {
+            knownDamaged = assumed;
+            throw e;
+        }
         SnapshotHandle verified = SnapshotHandle.of(assumed, assumed.file()); // the saved checksum may be damaged
         synchronized (this) {
             if (latestIndex() == assumed.index()) {
@@ -125,8 +134,7 @@ public final class SnapshotStore {
             } catch (FileSystemException | ClosedByInterruptException e) {
                 throw e; // a file that cannot be opened, or whose reader is interrupted, is not necessarily damaged
             } catch (IOException e) {
-                Path renamed = stored.file().resolveSibling(stored.file().getFileName() + DAMAGED_SUFFIX);
-                Files.move(stored.file(), renamed, StandardCopyOption.REPLACE_EXISTING);
+                Path renamed = setAside(stored);
                 LOG.warn(
                         "a snapshot is damaged and will be ignored: file={}, renamedTo={}, {}",
                         stored.file(),
@@ -143,6 +151,11 @@ public final class SnapshotStore {
         }
         latest = null;
         return null;
+    }
+
+    private static Path setAside(SnapshotName damaged) throws IOException {
+        Path renamed = damaged.file().resolveSibling(damaged.file().getFileName() + DAMAGED_SUFFIX);
+        return Files.move(damaged.file(), renamed, StandardCopyOption.REPLACE_EXISTING);
     }
 
     /**
@@ -201,6 +214,13 @@ public final class SnapshotStore {
         synchronized (this) {
             if (latestIndex() <= stored.index()) {
                 latest = handle.renamed();
+            }
+        }
+        SnapshotName damaged = knownDamaged;
+        if (damaged != null && damaged.index() <= stored.index()) {
+            knownDamaged = null;
+            if (damaged.index() < stored.index() && Files.exists(damaged.file())) {
+                setAside(damaged); // otherwise it would count as one of those to keep
             }
         }
         return stored;
