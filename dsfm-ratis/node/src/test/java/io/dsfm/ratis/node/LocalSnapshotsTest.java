@@ -55,6 +55,8 @@ final class LocalSnapshotsTest {
     private static final int BEFORE_LOCAL = 20;
     private static final int AFTER_LOCAL = 3;
     private static final int ALL = BEFORE_PORTABLE + BEFORE_LOCAL + AFTER_LOCAL;
+    /** Enough for several log segments. */
+    private static final int FILLERS = 40;
 
     @TempDir
     private Path directory;
@@ -188,6 +190,49 @@ final class LocalSnapshotsTest {
     }
 
     @Test
+    void aDamagedPortableSnapshotDoesNotDisplaceAnIntactOne() throws Exception {
+        start(2, "n1");
+        fill();
+        long intactIndex = raft("n1").allSnapshots().get(0).index();
+        snapshot("n1", false);
+        submit(1);
+        group.stop("n1");
+        SnapshotName damaged = raft("n1").allSnapshots().get(0);
+        flipAByte(damaged.file());
+
+        restart("n1");
+        TestGroup.eventually(
+                "it is set aside", () -> !SnapshotStore.findSetAside(raft("n1")).isEmpty());
+        group.stop("n1");
+
+        assertThat(raft("n1").allSnapshots())
+                .map(SnapshotName::index)
+                .hasSize(2)
+                .contains(intactIndex)
+                .doesNotContain(damaged.index());
+    }
+
+    /** Without a leader, Ratis does not learn that the local snapshot's entries are committed. */
+    @Test
+    void theLogIsNotPurgedAheadOfRatis() throws Exception {
+        start("n1", "n2", "n3");
+        fill();
+        fillLogSegments();
+        assertThat(Set.copyOf(group.digestsAt(ALL + FILLERS))).hasSize(1);
+        assertThat(snapshot("n1", true).getLocal()).isTrue();
+        List.of("n1", "n2", "n3").forEach(group::stop);
+        restart("n1");
+
+        long index = snapshot("n1", false).getIndex();
+        assertThat(group.node("n1").parts().storage().log().appliedIndex()).isLessThan(index);
+        group.startAllOf("n2", "n3");
+
+        TestGroup.eventually(
+                "Ratis has caught up",
+                () -> group.node("n1").parts().storage().log().appliedIndex() >= index);
+    }
+
+    @Test
     void aLocalSnapshotOfTruncatedEntriesIsNotPublished() throws Exception {
         start("n1", "n2", "n3");
         group.lead("n1");
@@ -224,24 +269,20 @@ final class LocalSnapshotsTest {
         group.lead("n1");
         fill();
         group.stop("n3");
-        try (GroupClient client = group.client()) {
-            for (int i = 0; i < 40; i++) {
-                client.submit(new byte[8_000]).join(); // fills log segments
-            }
-        }
+        fillLogSegments();
         long index = snapshot("n1", false).getIndex();
         TestGroup.eventually(
                 "the log is purged",
                 () -> group.raftFiles("n1", "current", "log_.*").size() <= 2);
 
         restart("n3");
-        assertThat(Set.copyOf(group.digestsAt(ALL + 40))).hasSize(1);
+        assertThat(Set.copyOf(group.digestsAt(ALL + FILLERS))).hasSize(1);
         assertThat(group.status("n3").getSnapshotIndex()).isEqualTo(index);
         assertThat(snapshot("n3", true).getLocal()).isTrue();
         group.stop("n3");
         restart("n3");
 
-        assertThat(Set.copyOf(group.digestsAt(ALL + 40))).hasSize(1);
+        assertThat(Set.copyOf(group.digestsAt(ALL + FILLERS))).hasSize(1);
         assertThat(localDirectories("n3")).hasSize(1);
     }
 
@@ -260,9 +301,21 @@ final class LocalSnapshotsTest {
         assertThat(localDirectories("n2")).hasSize(1);
     }
 
+    private void fillLogSegments() {
+        try (GroupClient client = group.client()) {
+            for (int i = 0; i < FILLERS; i++) {
+                client.submit(new byte[8_000]).join();
+            }
+        }
+    }
+
     private void start(String... nodes) throws Exception {
+        start(1, nodes);
+    }
+
+    private void start(int snapshotsKept, String... nodes) throws Exception {
         group = new TestGroup(directory, nodes)
-                .with(new NodeConfig.Snapshots(200_000, 64L << 20, 1, 64 << 10))
+                .with(new NodeConfig.Snapshots(200_000, 64L << 20, snapshotsKept, 64 << 10))
                 .with(new NodeConfig.Limits(8 << 10, 256 << 10, 16 << 10, 256, 4, 65_536, 65_536, 100, 16 << 20))
                 .with(new StateMachineCatalog(
                         Stream.of(nodes).map(this::provider).toList()));

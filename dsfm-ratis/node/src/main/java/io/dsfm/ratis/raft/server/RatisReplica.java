@@ -196,7 +196,9 @@ public final class RatisReplica implements Raft {
 
     @Override
     public void purge(long index) {
-        LogPurge.begin(directory.segments(), index, division.getRaftLog()::purge);
+        // After a restart from a local snapshot, the instances are ahead of Ratis, which still reads every entry.
+        long purgeable = Math.min(index, appliedIndex());
+        LogPurge.begin(directory.segments(), purgeable, division.getRaftLog()::purge);
     }
 
     @Override
