@@ -38,6 +38,9 @@ public interface KeyStorage {
     /** Overwrites the freed chunks in any file. */
     default void eraseFreed() {}
 
+    /** Deletes the name of any file. The chunks stay readable, but can no longer be shared. Any thread may call this. */
+    default void unlink() {}
+
     /** Frees all chunks. Idempotent. */
     default void close() {}
 }

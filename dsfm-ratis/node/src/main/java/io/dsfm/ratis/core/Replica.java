@@ -32,6 +32,7 @@ public final class Replica implements AutoCloseable {
     private final TimerTable timers;
     private final SessionTable sessions;
     private final KeyTable keys;
+    private final KeyStorage keyStorage;
     private final Output output;
     private final ReplicaCursor cursor = new ReplicaCursor(this::version);
     private final InputExecutor inputs;
@@ -70,6 +71,7 @@ public final class Replica implements AutoCloseable {
         this.timers = new TimerTable(undo);
         this.sessions = sessions == null ? new SessionTable(undo) : sessions;
         this.keys = new KeyTable(undo, storage);
+        this.keyStorage = storage;
         this.output = new Output(outputBytesMax, timers);
         this.inputs =
                 new InputExecutor(slot, cursor, this.sessions, keys, timers, output, this::settings, this::dueDigest);
@@ -343,6 +345,11 @@ public final class Replica implements AutoCloseable {
         settings.writeTo(out);
         sessions.writeTo(out, format);
         timers.writeTo(out);
+    }
+
+    /** Deletes the file of the idempotency keys, for a replica that its hung thread cannot close. Any thread may call this. */
+    public void unlinkKeys() {
+        keyStorage.unlink();
     }
 
     KeyTable keys() {

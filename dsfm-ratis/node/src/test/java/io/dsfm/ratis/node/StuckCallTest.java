@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig.Arbitration;
 import io.dsfm.ratis.config.NodeConfig.Dispute;
@@ -185,6 +186,28 @@ final class StuckCallTest {
             group.start("n1");
             assertThat(count(get(client.submit(input("next"))))).isEqualTo(2);
         }
+    }
+
+    /** Erasure could not reach the file. */
+    @Test
+    void anAbandonedInstanceLeavesNoFileOfIdempotencyKeys() throws Exception {
+        try (TestGroup group = group("plain");
+                GroupClient client = group.client()) {
+            for (int key = 0; key < 20; key++) {
+                get(client.submit(input("long 20000"), SubmitOptions.DEFAULT.withIdempotencyKey("key " + key)));
+            }
+            eventually("the keys are in a file", () -> !keyFiles(group).isEmpty());
+            Path abandoned = keyFiles(group).get(0);
+
+            assertThatThrownBy(() -> get(client.query(input("wait")))).hasMessageContaining("abandoned");
+
+            eventually("it is deleted", () -> !keyFiles(group).contains(abandoned));
+            releaseAbandonedThreads();
+        }
+    }
+
+    private static List<Path> keyFiles(TestGroup group) {
+        return group.raftFiles("n1", "tmp", "dsfm-keys-.*");
     }
 
     @Test

@@ -277,6 +277,7 @@ public final class Instance implements Runnable {
         boolean isWrong = quarantine.isFoundWrong() && !left.isSkippable();
         fail(QuarantineReason.ABANDONED, isWrong ? left.index() : Quarantine.SOUND);
         store.forgetLatest();
+        replica.unlinkKeys(); // nothing erases them any more
         replica = store.create(); // for the tasks that run before the rebuild
     }
 

@@ -148,6 +148,16 @@ public final class KeyFile implements KeyStorage {
     }
 
     @Override
+    public void unlink() {
+        writer.execute(() -> {
+            Handles open = handles;
+            if (open != null) {
+                unlink(open.name);
+            }
+        });
+    }
+
+    @Override
     public void close() {
         if (isUsed) {
             writer.execute(this::closeHandles);
