@@ -1,5 +1,6 @@
 package io.dsfm.ratis.variants;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,10 +22,18 @@ final class Results {
     Results(Path file, Conditions conditions) throws IOException {
         this.file = file;
         for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
-            Run run = JSON.readValue(line, Run.class);
+            Run run = parse(line);
             if (run.conditions().equals(conditions)) {
                 runs.add(run);
             }
+        }
+    }
+
+    private Run parse(String line) throws IOException {
+        try {
+            return JSON.readValue(line, Run.class);
+        } catch (JsonProcessingException e) {
+            throw new IOException("a line of " + file + " is not a run; delete the line or the file", e);
         }
     }
 

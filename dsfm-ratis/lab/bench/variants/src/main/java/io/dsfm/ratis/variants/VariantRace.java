@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "run.sh",
         description = "Compares two racing instances with each alone. The summary includes earlier runs with the same"
-                + " options and JDK.",
+                + " options and JDK, so delete target/results.jsonl after you change DSFM.",
         mixinStandardHelpOptions = true,
         showDefaultValues = true)
 public final class VariantRace implements Callable<Integer> {
@@ -34,7 +34,7 @@ public final class VariantRace implements Callable<Integer> {
             names = "--setups",
             paramLabel = "REGEX",
             defaultValue = ".",
-            description = "Selects setups by their titles, such as 'g1 a+b'.")
+            description = "Selects setups by their titles, such as 'g1 a.b'.")
     Pattern selection;
 
     @Option(names = "--rounds", defaultValue = "2", description = "Runs of each setup; 0 prints only the summary.")
