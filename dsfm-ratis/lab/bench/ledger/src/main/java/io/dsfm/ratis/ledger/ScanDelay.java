@@ -48,7 +48,11 @@ final class ScanDelay extends LedgerBench.Benchmark {
         for (LedgerBench.EngineName engine : engines) {
             String variant = engine.variant();
             try (LedgerGroup group = new LedgerGroup(
-                    Requests.TABLES, variant, LedgerBench.scratchDirectory(), WINDOW, UnaryOperator.identity())) {
+                    Requests.TABLES,
+                    variant,
+                    LedgerBench.scratchDirectory().resolve(variant),
+                    WINDOW,
+                    UnaryOperator.identity())) {
                 out().printf("%s: opening %,d accounts, and warming up for %d s%n", variant, accounts, warmUpSeconds);
                 group.openAccounts(accounts);
                 transferAndScan(group, warmUpSeconds);
