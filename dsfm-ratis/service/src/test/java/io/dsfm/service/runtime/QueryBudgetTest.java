@@ -54,6 +54,20 @@ class QueryBudgetTest {
         assertThat(driver.machine.tryQuery("", read(bug))).isNull();
     }
 
+    @Test
+    void soDoFewReadsThatTakeLong() {
+        try (Driver probed = Driver.of(Probe.class, "heap")) {
+            Probe.ask(probed, probe -> {
+                for (long key = 0; key < 32; key++) {
+                    probe.longs.get(key);
+                    Thread.sleep(1);
+                }
+            });
+
+            assertThat(probed.machine.tryQuery("", read(""))).isNull();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"empty-loop", "swallows", "stream", "sleeps", "scoped"})
     void aQueryThatReadsNothingIsDeclinedByTheWatchWithoutCountingAsAborted(String bug) {
