@@ -94,6 +94,7 @@ public final class Attempt {
     private boolean isUnwinding;
     private int gracePollsLeft;
     private long graceEndNanos;
+    private boolean probesStack = true;
     private int ticksLeft;
     private int entriesSeen;
 
@@ -106,6 +107,11 @@ public final class Attempt {
         this.storeLock = mayBeAbandoned ? new ReentrantLock() : null;
     }
 
+    /** Saves a long scan a probe per row. Only for a frozen view, which an overflow cannot damage. */
+    void skipStackProbes() {
+        probesStack = false;
+    }
+
     static @Nullable Attempt current() {
         return CURRENT.get();
     }
@@ -113,6 +119,9 @@ public final class Attempt {
     /** Throws if the attempt is to end, or if the stack may not suffice for a table operation. */
     public void poll() {
         throwIfStopped();
+        if (!probesStack) {
+            return;
+        }
         int entries = Guard.entries;
         int entered = entries - entriesSeen; // negative after a lost update
         entriesSeen = entries;

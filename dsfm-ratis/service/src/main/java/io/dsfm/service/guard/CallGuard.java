@@ -33,7 +33,7 @@ public final class CallGuard {
         Heap.prepare();
     }
 
-    /** Returns a guard for a query that runs while another thread executes inputs. */
+    /** Returns a guard for a query that reads a frozen view, while another thread executes inputs. */
     public static CallGuard besideInputs(long memoryBytes) {
         return new CallGuard(memoryBytes, KeptMemory.Rule.BESIDE_INPUTS);
     }
@@ -59,6 +59,9 @@ public final class CallGuard {
      */
     public <T> @Nullable T run(String method, boolean isReplay, Attempt.Body<T> body, Runnable undo) throws Throwable {
         Attempt attempt = new Attempt(method, false, budget);
+        if (memoryRule == KeptMemory.Rule.BESIDE_INPUTS) {
+            attempt.skipStackProbes();
+        }
         current = new Call(attempt, isReplay ? KeptMemory.Rule.REPLAY : memoryRule);
         try {
             T result = attempt.run(body);

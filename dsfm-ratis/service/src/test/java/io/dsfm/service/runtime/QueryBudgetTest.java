@@ -123,6 +123,12 @@ class QueryBudgetTest {
     }
 
     @Test
+    void aQueryOnAViewGetsADeepStackAndFailsAloneIfThatOverflows() {
+        assertThat(code(freeze().query("", read("nest 100000")))).isNull();
+        assertThat(code(freeze().query("", read("nest -1")))).isEqualTo(Code.INTERNAL);
+    }
+
+    @Test
     void aQueryOnAViewHasTheJarsContextClassLoader() {
         CompletableFuture<ClassLoader> seen = new CompletableFuture<>();
         setHook(() -> seen.complete(Thread.currentThread().getContextClassLoader()));
