@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.monitoring;
 
 import com.codahale.metrics.MetricRegistry;
+import io.dsfm.ratis.support.memory.JvmHeap;
 import io.dsfm.ratis.support.metrics.Exposition;
 import io.dsfm.ratis.support.metrics.NodeMetric;
 import java.lang.management.GarbageCollectorMXBean;
@@ -8,7 +9,6 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
@@ -25,15 +25,13 @@ import java.util.function.ToLongFunction;
  */
 public final class JvmMetrics {
 
-    /** The beans under which G1, the serial and the parallel collector count full collections. */
-    private static final Set<String> FULL = Set.of("G1 Old Generation", "MarkSweepCompact", "PS MarkSweep");
-
     private JvmMetrics() {}
 
     public static void register(MetricRegistry metrics) {
         List<GarbageCollectorMXBean> all = ManagementFactory.getGarbageCollectorMXBeans();
-        List<GarbageCollectorMXBean> full =
-                all.stream().filter(bean -> FULL.contains(bean.getName())).toList();
+        List<GarbageCollectorMXBean> full = all.stream()
+                .filter(bean -> JvmHeap.FULL_COLLECTORS.contains(bean.getName()))
+                .toList();
         metrics.registerGauge(
                 "jvm.heapUsedBytes",
                 () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
