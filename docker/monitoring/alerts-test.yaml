@@ -17,6 +17,8 @@ tests:
       - {series: 'dsfm_behind_results{group="g", node="n1"}', values: '0 5 0 70 0x127'}
       - {series: 'dsfm_disk_free_bytes{group="g", node="n1"}', values: '50x130'}
       - {series: 'dsfm_disk_bytes{group="g", node="n1"}', values: '100x130'}
+      - {series: 'dsfm_heap_live_ratio{group="g", node="n1"}', values: '0.74x80 0.86 0.74x49'}
+      - {series: 'dsfm_heap_refusing{group="g", node="n1"}', values: '0x80 1 0x49'}
       - {series: 'dsfm_snapshot_failures_total{group="g", node="n1"}', values: '0x130'}
       - {series: 'dsfm_idempotency_protected_bytes{group="g", node="n1"}', values: '70x130'}
       - {series: 'dsfm_idempotency_max_bytes{group="g", node="n1"}', values: '100x130'}
@@ -46,6 +48,8 @@ tests:
       - {series: 'dsfm_behind_results{group="g", node="n1"}', values: '0x5 10+10x60'}
       - {series: 'dsfm_disk_free_bytes{group="g", node="n1"}', values: '50x5 9x60'}
       - {series: 'dsfm_disk_bytes{group="g", node="n1"}', values: '100x65'}
+      - {series: 'dsfm_heap_live_ratio{group="g", node="n1"}', values: '0.5x5 0.75x60'}
+      - {series: 'dsfm_heap_refusing{group="g", node="n1"}', values: '0x5 1x60'}
       - {series: 'dsfm_snapshot_failures_total{group="g", node="n1"}', values: '0x5 1x60'}
       - {series: 'dsfm_idempotency_protected_bytes{group="g", node="n1"}', values: '50x5 81x60'}
       - {series: 'dsfm_idempotency_max_bytes{group="g", node="n1"}', values: '100x65'}
@@ -67,6 +71,8 @@ tests:
           - {labels: '{alertname="DsfmNodeNotReady"}', value: 1}
           - {labels: '{alertname="DsfmNodeLagging"}', value: 1}
           - {labels: '{alertname="DsfmDiskNearlyFull"}', value: 1}
+          - {labels: '{alertname="DsfmHeapNearlyFull"}', value: 1}
+          - {labels: '{alertname="DsfmHeapFull"}', value: 1}
           - {labels: '{alertname="DsfmSnapshotsFail"}', value: 1}
           - {labels: '{alertname="DsfmKeyTableNearlyFull"}', value: 1}
           - {labels: '{alertname="DsfmCertificateExpires"}', value: 1}

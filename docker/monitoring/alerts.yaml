@@ -138,6 +138,24 @@ groups:
           runbook_url: docs/operating/runbooks.md#dsfmdisknearlyfull
           description: The node exits when its disk is full. Free some space, or retain fewer snapshots and results.
 
+      - alert: DsfmHeapNearlyFull
+        expr: dsfm_heap_live_ratio >= 0.75
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The heap of node {{ $labels.node }} of group {{ $labels.group }} is nearly full
+          runbook_url: docs/operating/runbooks.md#dsfmheapnearlyfull
+          description: The group will soon refuse new commands. Raise the heap size, switch to the disk engine, or delete data.
+
+      - alert: DsfmHeapFull
+        expr: max by (group) (dsfm_heap_refusing) == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: Group {{ $labels.group }} refuses new commands because a heap is full
+          runbook_url: docs/operating/runbooks.md#dsfmheapfull
+          description: Queries still work. Raise the heap size or switch to the disk engine, with a rolling restart.
+
       - alert: DsfmSnapshotsFail
         expr: increase(dsfm_snapshot_failures_total[15m]) > 0
         labels: {severity: warning}

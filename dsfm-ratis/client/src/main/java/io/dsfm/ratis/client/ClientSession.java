@@ -295,12 +295,18 @@ final class ClientSession {
 
     /** Returns the exception for a final outcome that has no result. */
     private static GroupClientException exception(Request request, OutcomeKind kind) {
+        if (kind == OutcomeKind.SKIPPED && request.heapRefusal != null) {
+            return new RefusedException(
+                    RefusedException.Reason.HEAP_FULL,
+                    request.heapRefusal + ", requestNumber=" + request.requestNumber + ", executed=no");
+        }
         if (kind != OutcomeKind.ANSWER_FORGOTTEN) {
             return Refusals.exception(kind, request.requestNumber);
         }
-        // The discarded outcome of a request with a key may have been a refusal.
+        // The discarded outcome of a request with a key, or of a withdrawn one, may have been a refusal.
+        boolean isExecuted = request.key.isEmpty() && request.heapRefusal == null;
         return new IndeterminateException("result is no longer kept: requestNumber=" + request.requestNumber
-                + ", executed=" + (request.key.isEmpty() ? "yes" : "unknown"));
+                + ", executed=" + (isExecuted ? "yes" : "unknown"));
     }
 
     /** Handles a request that was sent but did not enter the log. */
@@ -309,6 +315,9 @@ final class ClientSession {
         long number = refusal.getRequestNumber();
         if (numbers == null || refusal.getClientId() != clientId || !numbers.onRefused(number)) {
             return Verdict.CONTINUE;
+        }
+        if (refusal.getHeapFull()) {
+            onHeapFull(requireNonNull(numbers.get(number)), refusal);
         }
         return switch (refusal.getReason()) {
             case NOT_LEADER -> Verdict.FIND_LEADER;
@@ -319,6 +328,18 @@ final class ClientSession {
             }
             default -> Verdict.WAIT;
         };
+    }
+
+    /**
+     * Fails the request, or withdraws it if an earlier transmission may be in the log. Skipping its number then brings
+     * either that transmission's result, or the certainty that it is never executed.
+     */
+    private void onHeapFull(Request request, Refusal refusal) {
+        if (request.mayBeExecuted()) {
+            request.heapRefusal = refusal.getDetail();
+        } else if (!request.hasFailed()) {
+            fail(request, request.failure(RefusedException.Reason.HEAP_FULL, refusal.getDetail()));
+        }
     }
 
     private void onRefusedPermanently(Request request, Refusal refusal) {

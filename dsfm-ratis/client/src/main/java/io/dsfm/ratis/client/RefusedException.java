@@ -29,7 +29,9 @@ public sealed class RefusedException extends GroupClientException permits NotPer
         /** The node rejected the request as invalid, so a retry will fail too. */
         INVALID,
         /** Any other reason; see the message. */
-        OTHER
+        OTHER,
+        /** A node's heap is full, so the group refuses new inputs until an operator has made room. */
+        HEAP_FULL
     }
 
     private final Reason reason;

@@ -64,6 +64,10 @@ final class Request extends CompletableFuture<Result> {
     @Nullable
     OutcomeKind provisionalFailure;
 
+    /** The group's explanation, if the request is withdrawn because a heap is full; null otherwise. */
+    @Nullable
+    String heapRefusal;
+
     /** Whether a transmission has asked the group to skip the number. */
     boolean isSkipSent;
 
@@ -122,6 +126,11 @@ final class Request extends CompletableFuture<Result> {
         if (released != null) {
             released.complete(result);
         }
+    }
+
+    /** The input for the next transmission, or null if that has to skip the number. */
+    byte @Nullable [] inputToSend() {
+        return heapRefusal == null ? input : null;
     }
 
     /** Whether the caller's future has already failed. */

@@ -47,7 +47,7 @@ final class SubmitFrame {
         batchBytes = 0;
     }
 
-    /** Adds a numbered request, unless the batch is full. The first always fits. A failed request becomes a skip. */
+    /** Adds a numbered request, unless the batch is full. The first always fits. A failed or withdrawn request becomes a skip. */
     boolean tryAdd(Request request) {
         int bytes = nestedBytes(SubmitBatch.REQUESTS_FIELD_NUMBER, submitBytes(request));
         if (!requests.isEmpty() && (bytes > BATCH_BYTES - batchBytes || requests.size() == BATCH_REQUESTS)) {
@@ -89,7 +89,7 @@ final class SubmitFrame {
                 + numberBytes(Submit.ACKNOWLEDGED_THROUGH_FIELD_NUMBER, acknowledgedThrough)
                 + numberBytes(
                         Submit.RELEASE_FIELD_NUMBER, request.release.level().getNumber());
-        byte[] input = request.input;
+        byte[] input = request.inputToSend();
         if (input == null) {
             return bytes + computeBoolSize(Submit.SKIP_FIELD_NUMBER, true);
         }
@@ -106,7 +106,7 @@ final class SubmitFrame {
         writeNumber(out, Submit.SESSION_ID_FIELD_NUMBER, sessionId);
         writeNumber(out, Submit.REQUEST_NUMBER_FIELD_NUMBER, request.requestNumber);
         writeNumber(out, Submit.ACKNOWLEDGED_THROUGH_FIELD_NUMBER, acknowledgedThrough);
-        byte[] input = request.input;
+        byte[] input = request.inputToSend();
         if (input == null) {
             out.writeBool(Submit.SKIP_FIELD_NUMBER, true);
         } else if (input.length > 0) {

@@ -397,6 +397,42 @@ class ClientSessionTest {
         assertThat(session.loss().what()).contains("number cannot be skipped");
     }
 
+    @Test
+    void aFullHeapFailsANewRequestAtOnce() {
+        session.onOpened(opened(1));
+        Request request = submit(100);
+        numbers();
+
+        session.onRefused(
+                refusal(1, RefusalReason.BUSY).toBuilder().setHeapFull(true).build());
+
+        assertThat(reasonOf(request)).isEqualTo(RefusedException.Reason.HEAP_FULL);
+        assertThat(nextBatch().getRequests(0).getSkip()).isTrue();
+    }
+
+    @Test
+    void aFullHeapWithdrawsRequestsThatMayBeInTheLog() {
+        session.onOpened(opened(1));
+        Request executed = submit(100);
+        Request lost = submit(100);
+        numbers();
+        session.restart();
+        numbers();
+
+        session.onRefused(
+                refusal(1, RefusalReason.BUSY).toBuilder().setHeapFull(true).build());
+        session.onRefused(refusal(2, RefusalReason.PREDECESSOR_REFUSED).toBuilder()
+                .setHeapFull(true)
+                .build());
+
+        assertThat(lost).isNotDone();
+        assertThat(nextBatch().getRequestsList()).hasSize(2).allMatch(Submit::getSkip);
+        onOutcome(outcome(1, OutcomeKind.EXECUTED));
+        onOutcome(outcome(2, OutcomeKind.SKIPPED));
+        assertThat(executed).isCompleted();
+        assertThat(reasonOf(lost)).isEqualTo(RefusedException.Reason.HEAP_FULL);
+    }
+
     private Request submit(long deadlineNanos) {
         queue.tryReserve();
         Request request = new Request(new byte[1], Release.GROUP, deadlineNanos);

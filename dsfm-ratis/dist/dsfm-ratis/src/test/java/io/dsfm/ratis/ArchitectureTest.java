@@ -115,11 +115,13 @@ final class ArchitectureTest {
                     RATIS + "application.host",
                     RATIS + "application.jar..",
                     RATIS + "core",
+                    RATIS + "support.memory",
                     "io.dsfm.statemachine",
                     "io.dsfm.statemachine.internal",
                     "org.agrona..",
                     "org.jspecify..",
                     "",
+                    "com.sun.management",
                     "javax..",
                     "jdk..",
                     "sun.."));

@@ -528,6 +528,12 @@ public final class Replica implements AutoCloseable {
         cursor.hasSeenCaller = hasSeen;
     }
 
+    /** Whether the sender has this session open, and the session has not used the request number yet. */
+    public boolean isUnused(long clientId, long sessionId, Owner sender, long requestNumber) {
+        Session session = sessions.find(clientId, sessionId, sender);
+        return session != null && requestNumber > session.lastNumber;
+    }
+
     /** Returns the index of the entry that executed an idempotency key, or 0 if the key is not retained. */
     public long indexOf(RequestKey key) {
         Response first = keys.find(key);

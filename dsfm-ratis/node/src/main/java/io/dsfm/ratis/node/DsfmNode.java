@@ -18,6 +18,7 @@ import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.server.RatisSettings;
 import io.dsfm.ratis.stored.directory.DataDirectory;
 import io.dsfm.ratis.support.disk.DiskFault;
+import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.ratis.support.thread.Fatal;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -255,6 +257,11 @@ public final class DsfmNode implements AutoCloseable {
     /** Fails the node as a fatal error would, for example after an uncaught exception on one of its threads. */
     public void fail(String what, Throwable cause) {
         fatal.onFatal(what, cause);
+    }
+
+    /** For {@code dsfm node}, whose node has the JVM to itself: heeds the JVM's heap from now on. Not public API. */
+    public void watchHeap(Supplier<HeapUsage> gauge) {
+        parts.watchHeap(gauge);
     }
 
     /** The configuration with which this node was started. */

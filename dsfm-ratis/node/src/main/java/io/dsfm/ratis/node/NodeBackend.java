@@ -13,9 +13,11 @@ import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.network.gateway.Requests;
 import io.dsfm.ratis.network.gateway.StreamSink;
+import io.dsfm.ratis.network.gateway.SubmitReader;
 import io.dsfm.ratis.node.monitoring.StatusReader;
 import io.dsfm.ratis.node.monitoring.StopNotices;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.request.HeapAdmission;
 import io.dsfm.ratis.node.request.InputRequests;
 import io.dsfm.ratis.node.request.MemberDirectory;
 import io.dsfm.ratis.node.request.MemberRequests;
@@ -79,6 +81,7 @@ final class NodeBackend implements NodeService {
     private final BackupSender backups;
     private final MemberDirectory directory;
     private final SessionRequests sessions;
+    private final HeapAdmission heapAdmission;
     private final ReadRequests reads;
     private final TableViews tables;
     private final InputRequests inputs = new InputRequests();
@@ -119,6 +122,7 @@ final class NodeBackend implements NodeService {
                 execution,
                 requestParts.features(),
                 requestParts.compatibility());
+        heapAdmission = new HeapAdmission(peers.heapNotices, group.leadership(), execution);
         reads = new ReadRequests(
                 node, log, group.members(), group.leadership(), execution, peers.rivals, peers.staleness);
         tables = new TableViews(
@@ -204,6 +208,11 @@ final class NodeBackend implements NodeService {
     @Override
     public boolean isGenuine(String voucher) {
         return access.callers().isGenuine(voucher);
+    }
+
+    @Override
+    public Refusal.@Nullable Builder refusalForHeap(SubmitReader request, Caller caller) {
+        return heapAdmission.check(request, caller);
     }
 
     @Override

@@ -29,12 +29,14 @@ import io.dsfm.ratis.stored.backup.ArchiveSource;
 import io.dsfm.ratis.stored.backup.BackupSender;
 import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.support.disk.DiskFault;
+import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.tls.NodeTls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -227,6 +229,7 @@ final class NodeParts {
         metrics.ofGroup(group.members(), storage.log(), group.catchUp());
         metrics.ofPriority(config.leaderPriorities().of(config.node()));
         metrics.ofReadiness(monitoring.readiness());
+        metrics.ofHeaps(group.peers().heaps, group.peers().heapNotices);
         metrics.ofTls(surroundings.tls());
     }
 
@@ -331,6 +334,11 @@ final class NodeParts {
                 .recordIfClean(
                         execution.release().released().watermark(),
                         storage.store().latestEntry());
+    }
+
+    /** Makes the node heed its JVM's heap. Only for a node that has the JVM to itself. */
+    void watchHeap(Supplier<HeapUsage> gauge) {
+        group.peers().heaps.watch(gauge);
     }
 
     // For DsfmNode, and for tests

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.group.coordination.FallbackMessages;
+import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.group.coordination.LimitProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.group.coordination.Ticker;
@@ -143,6 +144,7 @@ final class PeerEvents implements PeerListener {
             housekeeping.run();
         }
         calls.tick();
+        peers.heapNotices.tick(isSlowTick);
     }
 
     private NodeState sampleState() {
@@ -228,6 +230,9 @@ final class PeerEvents implements PeerListener {
         if (PriorityMessage.isRequest(body)) {
             return leaderReturn.onRequest(from, body);
         }
+        if (HeapProtocol.isRequest(body)) {
+            return peers.heapNotices.onNotice(from, body);
+        }
         return FallbackMessages.isRequest(body)
                 ? peers.fallbacks.onRequest(from, body)
                 : peers.snapshotPolls.onRequest(from, body);
@@ -274,5 +279,6 @@ final class PeerEvents implements PeerListener {
     public void onLinkDown(String node) {
         peers.followers.onLinkDown(node);
         calls.onLinkDown(node);
+        peers.heapNotices.onLinkDown(node);
     }
 }

@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.group.coordination.FallbackProtocol;
+import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.group.coordination.JoinProtocol;
 import io.dsfm.ratis.node.group.coordination.ProgressAdapter;
 import io.dsfm.ratis.node.group.coordination.ProgressProtocol;
@@ -23,6 +24,7 @@ import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.membership.MembershipPublisher;
 import io.dsfm.ratis.node.group.membership.MembershipTracker;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
+import io.dsfm.ratis.node.instance.NodeHeaps;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.snapshot.SnapshotProtocol;
@@ -58,6 +60,8 @@ final class PeerParts {
     final Rivals rivals;
     final SnapshotProtocol snapshotPolls;
     final FallbackProtocol fallbacks;
+    final NodeHeaps heaps;
+    final HeapProtocol heapNotices;
     final Ticker ticker;
 
     private final ScheduledExecutorService executor =
@@ -110,6 +114,8 @@ final class PeerParts {
         snapshotPolls = new SnapshotProtocol(network, log, execution, snapshots, followers);
         fallbacks = new FallbackProtocol(node, members, network, log, execution);
         execution.release().fallbacks().connect(fallbacks);
+        heaps = new NodeHeaps(execution.instances());
+        heapNotices = new HeapProtocol(node, members, network, heaps);
 
         ticker = new Ticker(executor, division, fatal);
         if (join.isParticipating()) {

@@ -80,6 +80,7 @@ final class RequestParts {
                 group.leadership()::refusal,
                 metrics,
                 fatal);
+        inputPath.pauseTimersWhile(group.peers().heapNotices::mustTimersWait);
         compatibility = new LogCompatibility(
                 join::excludesLegacyNodes,
                 () -> group.members().others(config.node()),

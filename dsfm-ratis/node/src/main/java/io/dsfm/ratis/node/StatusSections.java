@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.monitoring.Readiness;
 import io.dsfm.ratis.node.preflight.ExposureCheck;
 import io.dsfm.ratis.node.request.LogCompatibility;
@@ -43,7 +44,12 @@ record StatusSections(
                 .addAllWarnings(tls == null ? List.of() : tls.warnings())
                 .addAllWarnings(access.tokens().warnings())
                 .addAllWarnings(group.peers().rivals.warnings())
-                .addAllWarnings(group.changes().featureWarnings());
+                .addAllWarnings(group.changes().featureWarnings())
+                .addAllWarnings(group.peers().heaps.warnings());
+        HeapProtocol.Shortage shortage = group.peers().heapNotices.shortage();
+        if (shortage != null && storage.log().isLeader()) {
+            status.addWarnings(shortage.describe());
+        }
     }
 
     private void describeClients(Status.Builder status) {

@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +30,7 @@ import java.util.concurrent.locks.LockSupport;
  * broken}. The variant {@code undoing} can return to earlier states. Of the variant {@code fragile} a process can make only
  * two, which gives no snapshot after three inputs, and ends with its process when it is given one with four. The variant
  * {@code slow} is missing from the class path of other processes. The input {@code fail} gets the fallback reply -1
- * from every variant, and {@code stumble} only from {@code broken}.
+ * from every variant, and {@code stumble} only from {@code broken}. {@code keep N} holds on to N MiB, which no snapshot has.
  */
 class LedgerMachine implements StateMachine {
 
@@ -38,6 +39,7 @@ class LedgerMachine implements StateMachine {
     private static final AtomicInteger fragilesMade = new AtomicInteger();
 
     private final String variant;
+    private final List<byte[]> kept = new ArrayList<>();
     private long count;
     private long digest = Digest64.EMPTY;
     private long timersFired;
@@ -116,6 +118,9 @@ class LedgerMachine implements StateMachine {
         if (variant.equals("broken") && text.startsWith("take ")) {
             take(Long.parseLong(text.substring(5)));
         }
+        if (text.startsWith("keep ")) {
+            keep(Integer.parseInt(text.substring(5)));
+        }
         count++;
         digest = Digest64.append(digest, bytes, 0, bytes.length);
         if (text.startsWith("timer ")) {
@@ -125,6 +130,12 @@ class LedgerMachine implements StateMachine {
         boolean isWrong = variant.equals("deviant") && text.equals("differ");
         outputs.reply(state(isWrong ? 1 : 0));
         outputs.event(1, text.startsWith("long ") ? new byte[Integer.parseInt(text.substring(5))] : bytes);
+    }
+
+    private void keep(int mebibytes) {
+        for (int i = 0; i < mebibytes << 10; i++) {
+            kept.add(new byte[1_024]);
+        }
     }
 
     private static void take(long millis) {

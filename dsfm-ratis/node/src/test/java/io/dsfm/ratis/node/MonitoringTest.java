@@ -60,6 +60,7 @@ final class MonitoringTest {
             documented.keySet().removeIf(name -> name.matches("dsfm_(method|table)_.*")); // only a service's
             documented.remove(NodeMetric.SNAPSHOT_TIME.family().name());
             documented.remove(NodeMetric.CERTIFICATE.family().name());
+            documented.remove(NodeMetric.HEAP_LIVE.family().name());
             documented.keySet().removeIf(name -> name.startsWith("dsfm_token_"));
             documented.remove(NodeMetric.STUCK.family().name());
             documented.remove(NodeMetric.LAST_FALLBACK.family().name());

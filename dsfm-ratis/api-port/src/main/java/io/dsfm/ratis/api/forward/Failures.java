@@ -55,7 +55,7 @@ final class Failures {
     private static Code code(RefusedException.Reason reason, Code other) {
         return switch (reason) {
             case KEY_REUSED, INVALID -> Code.INVALID_ARGUMENT;
-            case KEY_TABLE_FULL, TOO_LARGE, OVERLOADED -> Code.RESOURCE_EXHAUSTED;
+            case KEY_TABLE_FULL, HEAP_FULL, TOO_LARGE, OVERLOADED -> Code.RESOURCE_EXHAUSTED;
             case DEADLINE -> Code.DEADLINE_EXCEEDED;
             case NOT_PERMITTED -> Code.PERMISSION_DENIED;
             // Keys work as soon as every member has been reached and runs a recent version.

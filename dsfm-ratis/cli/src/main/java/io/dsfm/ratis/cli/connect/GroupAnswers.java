@@ -49,7 +49,7 @@ public final class GroupAnswers {
 
     private static boolean meansUnreachable(RefusedException.Reason reason, boolean isLate) {
         return switch (reason) {
-            case NOT_PERMITTED -> false;
+            case NOT_PERMITTED, HEAP_FULL -> false;
             case DEADLINE -> true;
             default -> isLate;
         };

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli.node;
 
+import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.ConfigOverrides;
 import io.dsfm.ratis.cli.common.DsfmCommand;
@@ -19,6 +20,7 @@ import io.dsfm.ratis.node.preflight.ListenCheck;
 import io.dsfm.ratis.node.preflight.ProcessorCheck;
 import io.dsfm.ratis.node.preflight.VariantCheck;
 import io.dsfm.ratis.stored.directory.DataDirectory;
+import io.dsfm.ratis.support.memory.HeapGauge;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.tls.NodeTls;
 import java.lang.management.ManagementFactory;
@@ -101,6 +103,7 @@ public final class NodeCommand extends DsfmCommand {
             overrides.set("bootstrap", bootstrap);
         }
         NodeConfig config = overrides.read(configFile);
+        HeapGauge heap = heapGauge();
         MemoryWatchdog.start();
         StoppableStart start = new StoppableStart();
         DsfmNode node = null;
@@ -116,6 +119,8 @@ public final class NodeCommand extends DsfmCommand {
             node = start.run(() -> prepare(config));
             shutdown.exitOnUncaught();
             if (node.awaitRestored()) {
+                heap.start(); // only now, so that its collections do not slow the restore
+                node.watchHeap(heap);
                 announce(config);
                 HeapPacer.start(); // only now, because a state that is being restored is not garbage
                 if (!startsCold) {
@@ -134,6 +139,14 @@ public final class NodeCommand extends DsfmCommand {
             background.close();
         }
         return ExitCode.OK.code();
+    }
+
+    private static HeapGauge heapGauge() throws CommandException {
+        try {
+            return HeapGauge.ofThisJvm();
+        } catch (IllegalArgumentException e) {
+            throw CommandException.usage(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Runs the startup checks and an early warm-up, and returns the action that starts the node. */

@@ -2,6 +2,7 @@ package io.dsfm.ratis.application.host;
 
 import io.dsfm.ratis.application.version.SearchMain;
 import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.support.memory.HeapGauge;
 import io.dsfm.ratis.support.thread.Nice;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,6 +67,9 @@ final class HostCommand {
         if (isBackground) {
             command.add(ONE_CORE);
             command.add(LESS_MEMORY);
+        }
+        if (options.replaceAtPercent() != ProcessOptions.NEVER) { // such a host is replaced so that it never collects
+            command.add("-D" + HeapGauge.LIMIT_PROPERTY + "=" + HeapGauge.OFF);
         }
         // An archive works only with the JVM that built it.
         List<String> archive = java == null ? JvmFlags.archive(options.options()) : List.of();

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.application.host;
 
+import io.dsfm.ratis.support.memory.HeapUsage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -25,7 +26,7 @@ final class HostConnector {
     private final Message message = new Message();
     private volatile Link link;
     private int lengthMax;
-    private @Nullable SharedMemory memory;
+    private volatile @Nullable SharedMemory memory;
 
     /** Creates a connector on the host's standard output ({@code in}) and standard input ({@code out}). */
     HostConnector(InputStream in, OutputStream out) {
@@ -75,8 +76,14 @@ final class HostConnector {
         return shared == null ? 0 : shared.heapPercent();
     }
 
+    /** Returns the host's live data. For any thread: the lock keeps the memory mapped during the read. */
+    synchronized HeapUsage liveHeap() {
+        SharedMemory shared = memory;
+        return shared == null ? HeapUsage.UNKNOWN : shared.liveHeap();
+    }
+
     /** Unmaps the shared memory, after which the link must not be used. Only for the link's thread. */
-    void unmap() {
+    synchronized void unmap() {
         SharedMemory shared = memory;
         memory = null;
         if (shared != null) {

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.application.host;
 
 import io.dsfm.ratis.application.jar.Variants;
+import io.dsfm.ratis.support.memory.HeapGauge;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.EOFException;
 import java.io.FileDescriptor;
@@ -56,7 +57,8 @@ public final class HostMain {
         Handshake handshake = Handshake.read(message);
         SharedMemory memory = handshake.memory().isEmpty() ? null : SharedMemory.open(Path.of(handshake.memory()));
         ProcessHandle node = ProcessHandle.current().parent().orElse(null);
-        Thread watchdog = new Thread(() -> watchNode(node, memory), "node-watch");
+        HeapGauge gauge = HeapGauge.ofThisJvm();
+        Thread watchdog = new Thread(() -> watchNode(node, memory, gauge), "node-watch");
         watchdog.setDaemon(true);
         watchdog.start();
         Link link = memory == null ? pipe : MemoryLink.ofProcess(memory, in, out);
@@ -109,12 +111,19 @@ public final class HostMain {
     }
 
     /** Halts this process when its node exits, even if the state machine hangs. Until then, reports the heap usage. */
-    private static void watchNode(@Nullable ProcessHandle node, @Nullable SharedMemory memory) {
+    private static void watchNode(@Nullable ProcessHandle node, @Nullable SharedMemory memory, HeapGauge gauge) {
         Runtime runtime = Runtime.getRuntime();
+        boolean isMeasuring = false;
         // Watch for reparenting, because an exited node can linger as a zombie.
         while (node == null || node.equals(ProcessHandle.current().parent().orElse(null))) {
             if (memory != null) {
-                memory.heap(runtime.totalMemory() - runtime.freeMemory(), runtime.maxMemory());
+                long usedBytes = runtime.totalMemory() - runtime.freeMemory();
+                memory.heap(usedBytes, runtime.maxMemory());
+                if (!isMeasuring && usedBytes >= runtime.maxMemory() / 100 * HeapGauge.WARN_PERCENT) {
+                    isMeasuring = true; // not earlier, because loading the management classes would slow every start
+                    gauge.start();
+                }
+                memory.liveHeap(gauge.get());
             }
             LockSupport.parkNanos(WATCH_NANOS);
         }

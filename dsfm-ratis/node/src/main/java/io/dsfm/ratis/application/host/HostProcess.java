@@ -3,6 +3,7 @@ package io.dsfm.ratis.application.host;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.HangDetector;
 import java.io.EOFException;
@@ -138,6 +139,10 @@ final class HostProcess {
     /** Returns the host's heap usage in percent, or 0 if unknown. Only for the link's thread. */
     int heapPercent() {
         return connector.heapPercent();
+    }
+
+    HeapUsage liveHeap() {
+        return connector.liveHeap();
     }
 
     boolean isShadow() {

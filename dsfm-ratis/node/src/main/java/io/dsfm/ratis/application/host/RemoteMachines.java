@@ -7,6 +7,7 @@ import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -173,6 +174,11 @@ public final class RemoteMachines {
     /** Returns the host's heap usage in percent, or 0 if unknown. Only for the thread that uses the machines. */
     public int heapPercent() {
         return process.heapPercent();
+    }
+
+    /** Returns the host's live data, which it measures only once its heap has been three quarters full. */
+    public HeapUsage liveHeap() {
+        return process.liveHeap();
     }
 
     public boolean isLost() {

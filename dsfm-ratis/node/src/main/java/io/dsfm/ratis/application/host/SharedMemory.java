@@ -1,5 +1,6 @@
 package io.dsfm.ratis.application.host;
 
+import io.dsfm.ratis.support.memory.HeapUsage;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -32,6 +33,7 @@ final class SharedMemory {
     private static final int PROCESS_SLEEPS = 256;
     private static final int HEAP_USED = 384;
     private static final int HEAP_MAX = 392;
+    private static final int HEAP_LIVE = 400;
 
     private static final VarHandle LONGS = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
@@ -108,6 +110,14 @@ final class SharedMemory {
     void heap(long usedBytes, long maxBytes) {
         LONGS.set(mapped, HEAP_MAX, maxBytes);
         LONGS.setVolatile(mapped, HEAP_USED, usedBytes);
+    }
+
+    void liveHeap(HeapUsage usage) {
+        LONGS.setVolatile(mapped, HEAP_LIVE, usage.encode());
+    }
+
+    HeapUsage liveHeap() {
+        return HeapUsage.decode((long) LONGS.getVolatile(mapped, HEAP_LIVE));
     }
 
     /** Returns the host's heap usage in percent, or 0 before its first report. */

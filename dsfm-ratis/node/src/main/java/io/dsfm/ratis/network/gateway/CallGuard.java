@@ -10,20 +10,36 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the voucher, the method and the idempotency key of each input and query on one connection. */
-record CallGuard(NodeService node, AccessGuard guard, Denials denials) {
+record CallGuard(NodeService node, AccessGuard guard, Denials denials) implements SubmitGate.Guard {
 
-    /** Returns the refusal of a well-formed request, or null. */
-    @Nullable
-    Refusal check(SubmitReader request) {
+    @Override
+    public @Nullable Refusal check(SubmitReader request) {
         Refusal.Builder refusal = request.skip() ? null : checkCaller(request);
         if (refusal == null && request.hasKey()) {
             refusal = checkKey(request);
+        }
+        if (refusal == null) {
+            refusal = node.refusalForHeap(request, guard.caller());
         }
         return refusal == null
                 ? null
                 : refusal.setClientId(request.clientId())
                         .setRequestNumber(request.requestNumber())
                         .build();
+    }
+
+    /**
+     * Completes the refusal of a request that follows a refused one. If a full heap would refuse it too, the client can
+     * then fail its whole window at once, instead of one request per round trip.
+     */
+    @Override
+    public Refusal explain(SubmitReader request, Refusal predecessorRefused) {
+        // The refusal must not reveal whether another caller's key exists.
+        boolean mayLookUp = !request.hasKey() || checkKey(request) == null;
+        Refusal.Builder full = mayLookUp ? node.refusalForHeap(request, guard.caller()) : null;
+        return full == null || !full.getHeapFull()
+                ? predecessorRefused
+                : full.mergeFrom(predecessorRefused).build();
     }
 
     @Nullable

@@ -60,7 +60,7 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
         this.gateway = gateway;
         guard = new AccessGuard(gateway.denials());
         calls = new CallGuard(gateway.node(), guard, gateway.denials());
-        SubmitGate gate = new SubmitGate(gateway.limits().inputBytes(), calls::check);
+        SubmitGate gate = new SubmitGate(gateway.limits().inputBytes(), calls);
         publisher = new ConnectionPublisher(
                 channel, gateway.limits().connectionBytes(), gateway.budget(), gateway.metrics(), gateway.warning());
         sink = new Connection(channel, publisher, gate, guard);

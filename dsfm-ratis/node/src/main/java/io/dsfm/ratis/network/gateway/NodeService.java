@@ -85,6 +85,9 @@ public interface NodeService {
     /** See {@link CallerPolicy#isGenuine}. */
     boolean isGenuine(String voucher);
 
+    /** Returns the refusal of a request that could make the state grow while a heap is full, or null. */
+    Refusal.@Nullable Builder refusalForHeap(SubmitReader request, Caller caller);
+
     /** Returns why {@link #submit} refused a request. */
     Refusal refusal();
 

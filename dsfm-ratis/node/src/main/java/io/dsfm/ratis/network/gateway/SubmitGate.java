@@ -4,7 +4,6 @@ import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.wire.IdempotencyKeys;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ final class SubmitGate {
     private static final long NONE = 0;
 
     private final int inputBytes;
-    private final Function<SubmitReader, @Nullable Refusal> guard;
+    private final Guard guard;
     private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
 
     private static final class Client {
@@ -38,8 +37,19 @@ final class SubmitGate {
         private long sessionId = NO_SESSION;
     }
 
-    /** Creates the gate. {@code guard} returns the refusal of a well-formed request, or null. */
-    SubmitGate(int inputBytes, Function<SubmitReader, @Nullable Refusal> guard) {
+    /** The checks that depend on the caller and the node. */
+    interface Guard {
+        /** Returns the refusal of a well-formed request, or null. */
+        @Nullable
+        Refusal check(SubmitReader request);
+
+        /** May add to the refusal of a request that follows a refused one. */
+        default Refusal explain(SubmitReader request, Refusal predecessorRefused) {
+            return predecessorRefused;
+        }
+    }
+
+    SubmitGate(int inputBytes, Guard guard) {
         this.guard = guard;
         this.inputBytes = inputBytes;
     }
@@ -92,7 +102,7 @@ final class SubmitGate {
             client.refusedFrom = NONE;
         }
         if (client.refusedFrom != NONE && number > client.refusedFrom) {
-            return predecessorRefused(request);
+            return guard.explain(request, predecessorRefused(request));
         }
         Refusal refusal = invalid(request);
         if (refusal == null && request.hasKey()) {
@@ -100,7 +110,7 @@ final class SubmitGate {
             refusal = problem == null ? null : refusal(request, RefusalReason.INVALID, problem);
         }
         if (refusal == null) {
-            refusal = guard.apply(request);
+            refusal = guard.check(request);
         }
         if (refusal != null) {
             client.refusedFrom = number;

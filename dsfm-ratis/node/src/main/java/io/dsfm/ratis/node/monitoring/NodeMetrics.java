@@ -9,9 +9,11 @@ import com.codahale.metrics.Sampling;
 import com.codahale.metrics.Snapshot;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
+import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.NodeHeaps;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
 import io.dsfm.ratis.node.request.input.InputPath;
@@ -185,6 +187,11 @@ public final class NodeMetrics extends MetricRegistry {
     private static Optional<File> newest(SnapshotStore store) {
         return Optional.ofNullable(store.latest())
                 .map(newest -> newest.name().file().toFile());
+    }
+
+    public void ofHeaps(NodeHeaps heaps, HeapProtocol notices) {
+        register("heap.liveRatio", (Gauge<@Nullable Double>) heaps::liveRatio);
+        add("heap.refusing", () -> notices.shortage() == null ? 0 : 1);
     }
 
     public void ofTls(@Nullable NodeTls tls) {

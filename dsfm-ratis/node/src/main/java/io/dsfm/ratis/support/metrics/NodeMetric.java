@@ -233,6 +233,12 @@ public enum NodeMetric {
             "Snapshots that could not be taken, sent or received."),
     DISK_FREE("disk.freeBytes", "dsfm_disk_free_bytes", "Free space on the data directory's file system."),
     DISK_SIZE("disk.bytes", "dsfm_disk_bytes", "Size of the data directory's file system."),
+    HEAP_LIVE(
+            "heap.liveRatio",
+            "dsfm_heap_live_ratio",
+            "Live data as a share of the node's fullest heap. Below 0.75 it includes garbage; absent if no heap is measured."),
+    HEAP_REFUSING(
+            "heap.refusing", "dsfm_heap_refusing", "1 while new commands are refused because a voter's heap is full."),
     CERTIFICATE(
             "tls.expiryMillis",
             "dsfm_certificate_expiry_timestamp_seconds",

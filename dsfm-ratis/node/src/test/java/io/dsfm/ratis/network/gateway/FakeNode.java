@@ -280,6 +280,11 @@ public final class FakeNode implements NodeService, AutoCloseable {
     }
 
     @Override
+    public Refusal.@Nullable Builder refusalForHeap(SubmitReader request, Caller caller) {
+        return null;
+    }
+
+    @Override
     public Refusal refusal() {
         return Refusal.newBuilder()
                 .setReason(leads() ? RefusalReason.BUSY : RefusalReason.NOT_LEADER)

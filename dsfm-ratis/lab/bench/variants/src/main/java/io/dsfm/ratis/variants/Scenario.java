@@ -11,14 +11,14 @@ import java.util.Map;
  * A cause of pauses, and the instances that race to hide it.
  *
  * <p>The young generations are small, and the Parallel collector's old generation has little room, so that a short run
- * includes each kind of collection. The sizes within a pair have no simple ratio, or the pauses would often coincide.
+ * includes each kind of collection. That room is less than the heap limit leaves, so the limit is off there. The sizes within a pair have no simple ratio, or the pauses would often coincide.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the fields are immutable records, which the checker cannot tell
 enum Scenario {
     PARALLEL(
             Workload.OBJECTS,
-            objects("a", "-XX:+UseParallelGC", "-Xms1280m", "-Xmx1280m", "-Xmn64m"),
-            objects("b", "-XX:+UseParallelGC", "-Xms1300m", "-Xmx1300m", "-Xmn45m")),
+            objects("a", "-XX:+UseParallelGC", "-Xms1280m", "-Xmx1280m", "-Xmn64m", "-Ddsfm.heap-limit=off"),
+            objects("b", "-XX:+UseParallelGC", "-Xms1300m", "-Xmx1300m", "-Xmn45m", "-Ddsfm.heap-limit=off")),
     G1(
             Workload.OBJECTS,
             objects("a", "-XX:+UseG1GC", "-Xms2g", "-Xmx2g", "-Xmn64m"),

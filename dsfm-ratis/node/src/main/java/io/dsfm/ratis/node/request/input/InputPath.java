@@ -9,6 +9,7 @@ import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.RequestKey;
 import io.dsfm.ratis.network.gateway.OutcomeSink;
 import io.dsfm.ratis.network.gateway.Requests;
 import io.dsfm.ratis.network.gateway.SubmitReader;
@@ -17,6 +18,7 @@ import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.raft.LogWriter;
 import io.dsfm.ratis.support.thread.DutyThread;
 import io.dsfm.ratis.support.thread.Fatal;
+import io.dsfm.ratis.tls.Caller;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,6 +153,17 @@ public final class InputPath {
             case io.dsfm.ratis.proto.ReleaseLevel.COVERED_VALUE -> ReleaseLevel.COVERED;
             default -> ReleaseLevel.LOCAL; // the loosest level, so that the group's level applies
         };
+    }
+
+    /** Returns the idempotency key of the reader's current request, as the log stores it. */
+    public static RequestKey key(SubmitReader request, Caller caller) {
+        String owner = request.keyOwner();
+        return RequestKey.of(owner.isEmpty() ? caller.keyOwner() : owner, request.idempotencyKey());
+    }
+
+    /** No timer fires while the condition holds. Call it before {@link #start}. */
+    public void pauseTimersWhile(BooleanSupplier condition) {
+        timers.pauseWhile(condition);
     }
 
     /**

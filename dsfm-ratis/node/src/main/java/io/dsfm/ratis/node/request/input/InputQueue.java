@@ -56,7 +56,7 @@ final class InputQueue {
         SubmitReader request = requests.rewind();
         try {
             while (taken < wanted && request.next() && payloadBytes + request.inputBytes() <= PAYLOAD_BYTES_MAX) {
-                RequestKey key = request.hasKey() ? key(request, sink) : null;
+                RequestKey key = request.hasKey() ? InputPath.key(request, sink.caller()) : null;
                 String caller = request.skip() ? "" : CallerPolicy.callerOf(request.voucher(), sink.caller());
                 entryFor(InputBatchCodec.submitBytes(sender, key, caller, request.inputBytes()))
                         .add(request, sender, key, caller, sink);
@@ -67,11 +67,6 @@ final class InputQueue {
             size = waiting + taken;
         }
         return taken;
-    }
-
-    private static RequestKey key(SubmitReader request, OutcomeSink sink) {
-        String owner = request.keyOwner();
-        return RequestKey.of(owner.isEmpty() ? sink.caller().keyOwner() : owner, request.idempotencyKey());
     }
 
     /** Queues an input without a payload, or returns false if the queue is full. */

@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -24,13 +25,24 @@ final class TimerTrigger {
     /** The deadline for which the input path's thread is sleeping. */
     private volatile long awaitedNanos = NO_DEADLINE;
 
+    private volatile BooleanSupplier isPaused = () -> false;
+
     TimerTrigger(ExecutionView execution, LongSupplier logTime) {
         this.execution = execution;
         this.logTime = logTime;
     }
 
+    void pauseWhile(BooleanSupplier condition) {
+        isPaused = condition;
+    }
+
+    /** The thread notices the end of a pause within {@link #IDLE_NANOS}. */
+    private long deadlineNanos(Progress reached) {
+        return isPaused.getAsBoolean() ? NO_DEADLINE : reached.nextDeadlineNanos();
+    }
+
     boolean isDue(Progress reached) {
-        return reached.nextDeadlineNanos() <= Math.max(logTime.getAsLong(), reached.timestampNanos());
+        return deadlineNanos(reached) <= Math.max(logTime.getAsLong(), reached.timestampNanos());
     }
 
     void addIfDue(List<Input> batch, Progress reached) {
@@ -45,16 +57,16 @@ final class TimerTrigger {
 
     /** Whether an instance has scheduled a timer before the deadline for which the thread is sleeping. */
     boolean needsWakeUp(Progress reached) {
-        return reached.nextDeadlineNanos() < awaitedNanos;
+        return deadlineNanos(reached) < awaitedNanos;
     }
 
     /** How long the input path's thread may sleep before the next timer is due. */
     long sleepNanos() {
-        long deadline = execution.progress().nextDeadlineNanos();
+        long deadline = deadlineNanos(execution.progress());
         long now = logTime.getAsLong(); // even without a deadline: LogClock must be read regularly
         long waitNanos = deadline == NO_DEADLINE ? IDLE_NANOS : deadline - now;
         awaitedNanos = waitNanos > 0 ? deadline : NO_DEADLINE;
-        if (execution.progress().nextDeadlineNanos() < deadline) {
+        if (deadlineNanos(execution.progress()) < deadline) {
             return 0; // an earlier timer appeared before awaitedNanos was set, so its wake-up may have been skipped
         }
         return Math.min(IDLE_NANOS, Math.max(waitNanos, RETRY_NANOS));

@@ -1,0 +1,175 @@
+package io.dsfm.ratis.node.group.coordination;
+
+import io.dsfm.ratis.node.group.membership.Members;
+import io.dsfm.ratis.node.instance.NodeHeaps;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.support.memory.HeapUsage;
+import io.dsfm.ratis.support.memory.HeapUsage.Pressure;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether any voter's heap is full, and logs this node's heap pressure. A node with a full heap tells all
+ * members, so that a new leader knows from its first request on. A group with room sends nothing.
+ *
+ * <p>A notice travels as a request of type {@code PROGRESS}, which older nodes reject without closing the connection. It
+ * is the kind and an encoded {@link HeapUsage}.
+ *
+ * <p>Threading: {@link #tick} on the tick thread; the rest on any thread, non-blocking.
+ */
+public final class HeapProtocol {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HeapProtocol.class);
+
+    private static final byte KIND = 23;
+    private static final int NOTICE_BYTES = 1 + Long.BYTES;
+    /** How long a notice counts unless it is repeated. Long enough for most full collections. */
+    private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /**
+     * A voter whose heap is full.
+     *
+     * @param sinceNanos since when some voter's heap has been full, as far as this node knows
+     */
+    public record Shortage(String node, HeapUsage usage, long sinceNanos) {
+
+        /** Tells a client or an operator what has happened, and what helps. */
+        public String describe() {
+            return "new commands are refused because the heap of a node is full: node=" + node + ", " + usage.describe()
+                    + "; retry after an operator has made room";
+        }
+    }
+
+    private record Notice(HeapUsage usage, long receivedNanos) {}
+
+    private final String self;
+    private final Members members;
+    private final PeerNetwork network;
+    private final NodeHeaps heaps;
+    /** The members with a full heap, including this node. */
+    private final Map<String, Notice> notices = new ConcurrentHashMap<>();
+
+    private volatile @Nullable Shortage shortage;
+    private Pressure announced = Pressure.NORMAL;
+    private long announceUntilNanos = System.nanoTime();
+    private boolean hasWarned;
+
+    public HeapProtocol(String self, Members members, PeerNetwork network, NodeHeaps heaps) {
+        this.self = self;
+        this.members = members;
+        this.network = network;
+        this.heaps = heaps;
+    }
+
+    /** The voter with the highest pressure, or null if no voter's heap is full. */
+    public @Nullable Shortage shortage() {
+        return shortage;
+    }
+
+    public boolean mustTimersWait() {
+        Shortage current = shortage;
+        return current != null && current.usage.pressure() == Pressure.CRITICAL;
+    }
+
+    public void tick(boolean isSlowTick) {
+        long nowNanos = System.nanoTime();
+        HeapUsage usage = heaps.decisive();
+        note(self, usage, nowNanos);
+        announce(usage, isSlowTick, nowNanos);
+        warn();
+        if (shortage != null || !notices.isEmpty()) {
+            notices.values().removeIf(notice -> nowNanos - notice.receivedNanos > NOTICE_NANOS);
+            onShortage(findShortage(nowNanos));
+        }
+    }
+
+    /** Repeats that the heap has room again for as long as an earlier notice may count, since any one may be lost. */
+    private void announce(HeapUsage usage, boolean isSlowTick, long nowNanos) {
+        if (isFull(usage)) {
+            announceUntilNanos = nowNanos + NOTICE_NANOS;
+        }
+        if (nowNanos - announceUntilNanos < 0 && (isSlowTick || usage.pressure() != announced)) {
+            announced = usage.pressure();
+            byte[] notice = ByteBuffer.allocate(NOTICE_BYTES)
+                    .put(KIND)
+                    .putLong(usage.encode())
+                    .array();
+            for (String node : members.others(self)) {
+                CompletableFuture<?> unused = network.ask(node, PeerMessage.PROGRESS, notice);
+            }
+        }
+    }
+
+    private void warn() {
+        boolean isHigh = heaps.fullest().pressure().isAtLeast(Pressure.HIGH);
+        if (isHigh && !hasWarned) {
+            heaps.warnings().forEach(LOG::warn);
+        } else if (!isHigh && hasWarned) {
+            LOG.info("the heap is no longer nearly full: node={}", self);
+        }
+        hasWarned = isHigh;
+    }
+
+    private @Nullable Shortage findShortage(long nowNanos) {
+        Shortage before = shortage;
+        Shortage worst = null;
+        for (String voter : members.voters()) {
+            Notice notice = notices.get(voter);
+            if (notice != null && (worst == null || !worst.usage.pressure().isAtLeast(notice.usage.pressure()))) {
+                worst = new Shortage(voter, notice.usage, before == null ? nowNanos : before.sinceNanos);
+            }
+        }
+        return worst;
+    }
+
+    private void onShortage(@Nullable Shortage next) {
+        Shortage before = shortage;
+        boolean didTimersWait = mustTimersWait();
+        shortage = next;
+        if (next == null) {
+            if (before != null) {
+                LOG.info("new commands are accepted again: no voter reports a full heap");
+            }
+            return;
+        }
+        if (before == null) {
+            LOG.warn(next.describe());
+        }
+        if (mustTimersWait() && !didTimersWait) {
+            LOG.warn("timers wait until a full heap has room: node={}, {}", next.node, next.usage.describe());
+        }
+    }
+
+    public static boolean isRequest(byte[] body) {
+        return body.length >= NOTICE_BYTES && body[0] == KIND;
+    }
+
+    public CompletableFuture<byte[]> onNotice(String from, byte[] body) {
+        note(from, HeapUsage.decode(ByteBuffer.wrap(body).getLong(1)), System.nanoTime());
+        return CompletableFuture.completedFuture(new byte[0]);
+    }
+
+    /** A node that is down needs no protection, and may return with a larger heap. */
+    public void onLinkDown(String node) {
+        notices.remove(node);
+    }
+
+    private void note(String node, HeapUsage usage, long nowNanos) {
+        if (isFull(usage)) {
+            notices.put(node, new Notice(usage, nowNanos));
+        } else {
+            notices.remove(node);
+        }
+    }
+
+    private static boolean isFull(HeapUsage usage) {
+        return usage.pressure().isAtLeast(Pressure.FULL);
+    }
+}
