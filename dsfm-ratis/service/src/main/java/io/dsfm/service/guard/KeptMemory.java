@@ -16,7 +16,7 @@ final class KeptMemory {
         CALL,
         /** Only to save the JVM, because its result may have been acknowledged. */
         REPLAY,
-        /** Like a call, but its limit counts only in a tight heap, because the inputs beside it make the heap grow too. */
+        /** Like a call, but over its limit only if the heap has no room for as much again: inputs make it grow too. */
         BESIDE_INPUTS
     }
 
@@ -122,11 +122,11 @@ final class KeptMemory {
         boolean isFull = usedBytes > FULL * Heap.MAX_BYTES;
         boolean isOverLimit = keptBytes > limitBytes;
         boolean isToBlame = keptBytes > limitBytes / SHARE_DIVISOR;
-        boolean isTight = usedBytes > TIGHT * Heap.MAX_BYTES;
+        boolean cannotDouble = usedBytes + keptBytes > FULL * Heap.MAX_BYTES;
         return switch (rule) {
             case CALL -> isOverLimit || (isToBlame && isFull);
             case REPLAY -> isOverLimit && isFull;
-            case BESIDE_INPUTS -> (isOverLimit && isTight) || (isToBlame && isFull);
+            case BESIDE_INPUTS -> (isOverLimit && cannotDouble) || (isToBlame && isFull);
         };
     }
 
