@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import io.dsfm.ratis.LoggedLines;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.support.thread.DutyThread;
 import java.nio.file.Path;
@@ -102,7 +103,7 @@ final class ExecutionTest extends ExecutionFixture {
         submit(1, 2, 1);
         awaitExecuted(2);
         execution.onLeader(1, true);
-        CompletableFuture<byte[]> held = execution.release().query("", new byte[1]);
+        CompletableFuture<byte[]> held = execution.release().query("", new byte[1], new QueryTicket());
         drainedTasks();
         drained();
         assertThat(held).as("its state may not be shown yet").isNotDone();
