@@ -259,7 +259,7 @@ public final class DsfmNode implements AutoCloseable {
         fatal.onFatal(what, cause);
     }
 
-    /** For {@code dsfm node}, whose node has the JVM to itself: heeds the JVM's heap from now on. Not public API. */
+    /** Internal: makes the node heed its JVM's heap. Only for {@code dsfm node}, whose node has the JVM to itself. */
     public void watchHeap(Supplier<HeapUsage> gauge) {
         parts.watchHeap(gauge);
     }
