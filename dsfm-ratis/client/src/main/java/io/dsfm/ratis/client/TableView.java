@@ -84,6 +84,11 @@ public final class TableView implements AutoCloseable {
                 .iterator();
     }
 
+    /** Internal: reads one page of this view. */
+    public TablePage read(TableRequest.Builder page) {
+        return node.apply(page.setView(description.getView()).setKeep(true).build());
+    }
+
     /** Lets the leader free the rows that only this view still needs. */
     @Override
     public void close() {

@@ -81,7 +81,11 @@ final class TableViewsTest {
 
         @Override
         public byte[] readTables(ByteBuffer request) {
-            open.addAndGet(request.get() == 1 ? 1 : -1);
+            byte operation = request.get();
+            if (operation > 3) { // as a library that knows no changes
+                return new byte[0];
+            }
+            open.addAndGet(operation == 1 ? 1 : -1);
             return new byte[] {5, 1, 0, 0, 0, 0};
         }
 

@@ -62,7 +62,8 @@ final class MachineTables implements ServiceTables {
 
     private void continueOn(int version, RowStore store, String engine, Summary summary, Map<String, Long> sizesBytes)
             throws IOException {
-        SharedState state = new SharedState(engine, summary, () -> NodeStores.toBridge(store), sizesBytes);
+        SharedState state =
+                new SharedState(engine, summary, () -> NodeStores.toBridge(store), sizesBytes, SharedState.NO_JOURNAL);
         machine.takeOver(version, state.export());
     }
 }

@@ -2,7 +2,6 @@ package io.dsfm.service.runtime;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import io.dsfm.service.store.View;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,16 +17,23 @@ import java.util.Map;
  * 1 view                          opens:  catalog (name rowCount sizeBytes)*
  * 2 view table fromKey rowsMax    scans:  (key value)*
  * 3 view                          closes
+ * 4 view                          names:  digest
+ * 5 view table position rowsMax   diffs:  (1 key value isDeleted)* 0 cursor
  * 16 0                            sizes:  (name rowCount sizeBytes)*, without system tables
  * </pre>
+ *
+ * <p>A position is the digest of an earlier state and a {@linkplain ViewChanges cursor}, with eight bytes each. Earlier
+ * versions of this library answer 4 and 5 with no bytes.
  */
 final class OpenViews {
     private static final int OPEN = 1;
     private static final int SCAN = 2;
     private static final int CLOSE = 3;
+    private static final int DIGEST = 4;
+    private static final int CHANGES = 5;
     private static final int SIZES = 16;
 
-    private final Map<Long, View> views = new HashMap<>();
+    private final Map<Long, ViewChanges> views = new HashMap<>();
 
     byte[] serve(ByteBuffer request, Rows rows, byte[] catalog) {
         CodedInputStream in = CodedInputStream.newInstance(request);
@@ -36,9 +42,9 @@ final class OpenViews {
         try {
             int operation = in.readInt32();
             long id = in.readInt64();
-            View view = views.get(id);
+            ViewChanges open = views.get(id);
             if (operation == OPEN) {
-                views.put(id, rows.freeze());
+                views.put(id, rows.freezeWithChanges());
                 out.writeByteArrayNoTag(catalog);
                 for (String name : rows.rowCounts().keySet()) {
                     writeSize(out, rows.table(name));
@@ -49,14 +55,20 @@ final class OpenViews {
                         writeSize(out, table);
                     }
                 }
-            } else if (view == null) {
+            } else if (open == null) {
                 throw new IllegalStateException("the instance was rebuilt, or another version was activated");
             } else if (operation == SCAN) {
-                for (byte[] part : view.scan(in.readString(), in.readByteArray(), null, false, in.readInt32())) {
+                for (byte[] part : open.view().scan(in.readString(), in.readByteArray(), null, false, in.readInt32())) {
                     out.writeByteArrayNoTag(part);
                 }
             } else if (operation == CLOSE) {
-                views.remove(id).close();
+                views.remove(id).view().close();
+            } else if (operation == DIGEST) {
+                out.writeInt64NoTag(open.digest());
+            } else if (operation == CHANGES) {
+                String table = in.readString();
+                ByteBuffer position = ByteBuffer.wrap(in.readByteArray());
+                open.write(table, position.getLong(), position.getLong(), in.readInt32(), out);
             }
             out.flush();
         } catch (IOException e) {
@@ -72,6 +84,6 @@ final class OpenViews {
     }
 
     void close() {
-        views.values().forEach(View::close);
+        views.values().forEach(open -> open.view().close());
     }
 }

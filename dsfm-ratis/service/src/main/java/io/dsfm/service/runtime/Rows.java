@@ -8,6 +8,7 @@ import java.io.IOError;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -44,6 +45,10 @@ final class Rows implements AutoCloseable {
     /** Set while the application's code runs. It may stop a read or a write before that begins. */
     @Nullable
     Attempt attempt;
+
+    /** Null while a snapshot is loaded, whose rows are no changes. */
+    @Nullable
+    WriteJournal journal;
 
     Rows(Supplier<Store> stores) {
         this(stores, stores.get(), Map.of(), 0);
@@ -112,6 +117,9 @@ final class Rows implements AutoCloseable {
         try {
             byte[] before = ownStore().put(table.name(), key, value);
             if (before != null || value != null) {
+                if (journal != null) {
+                    journal.add(digest, table, key);
+                }
                 digest += table.onWrite(key, before, value);
                 if (isInTransaction) {
                     undoLog.add(new UndoLog.Change(table, key, before));
@@ -184,6 +192,17 @@ final class Rows implements AutoCloseable {
     View freeze() {
         requireUsable();
         return ownStore().freeze();
+    }
+
+    /** Like {@link #freeze}, for a view whose changes can be read too. */
+    ViewChanges freezeWithChanges() {
+        WriteJournal writes = Objects.requireNonNull(journal);
+        return new ViewChanges(freeze(), writes, writes.end(), digest);
+    }
+
+    /** As {@link WriteJournal#giveAway}. */
+    Object giveAwayJournal() {
+        return Objects.requireNonNull(journal).giveAway();
     }
 
     /** As {@link Store#checkpoint}. */

@@ -62,6 +62,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         this.checkedCatalog = catalog;
         this.evolvedCatalog = catalog;
         Rows rows = new Rows(stores);
+        rows.journal = new WriteJournal();
         try {
             this.dispatcher = new Dispatcher(definition, rows, guard, meter);
             dispatcher.indexes.onActivated(definition.service().version());
@@ -212,6 +213,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         try {
             byte[] next = SnapshotFormat.read(in, rows, stored -> evolve(specificationVersion, stored));
             requireTimerHandlers(rows.rowCounts());
+            rows.journal = new WriteJournal();
             switchTo(rows, specificationVersion, next);
         } finally {
             closeUnlessCurrent(rows);
@@ -227,7 +229,8 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         Rows rows = rows();
         Map<String, Long> sizesBytes = rows.rowCounts();
         sizesBytes.replaceAll((name, count) -> rows.table(name).sizeBytes);
-        return new SharedState(engine.name(), summary(), () -> StoreBridge.export(rows.giveAway()), sizesBytes);
+        return new SharedState(
+                engine.name(), summary(), () -> StoreBridge.export(rows.giveAway()), sizesBytes, rows::giveAwayJournal);
     }
 
     @Override
@@ -252,7 +255,14 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
                     "the state is not that of a service on the same storage engine: engine=" + engine.name());
         }
         byte[] next = evolve(version, shared.summary().catalog());
-        continueOn(StoreBridge.importStore(shared.store().get()), shared.summary(), shared.sizesBytes(), version, next);
+        WriteJournal journal = WriteJournal.from(shared.journal().get());
+        continueOn(
+                StoreBridge.importStore(shared.store().get()),
+                journal,
+                shared.summary(),
+                shared.sizesBytes(),
+                version,
+                next);
     }
 
     /** As {@link Store#checkpoint}. */
@@ -266,13 +276,19 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         int version = definition.service().version();
         byte[] next = evolve(version, summary.catalog());
         requireTimerHandlers(summary.rowCounts());
-        continueOn(engine.reopen(settings, description), summary, sizesBytes, version, next);
+        continueOn(engine.reopen(settings, description), new WriteJournal(), summary, sizesBytes, version, next);
     }
 
     private void continueOn(
-            Store store, Summary summary, Map<String, Long> sizesBytes, int fromVersion, byte[] nextCatalog)
+            Store store,
+            WriteJournal journal,
+            Summary summary,
+            Map<String, Long> sizesBytes,
+            int fromVersion,
+            byte[] nextCatalog)
             throws IOException {
         Rows rows = new Rows(stores, store, summary.rowCounts(), summary.digest());
+        rows.journal = journal;
         sizesBytes.forEach((name, sizeBytes) -> rows.table(name).sizeBytes = sizeBytes);
         try {
             switchTo(rows, fromVersion, nextCatalog);

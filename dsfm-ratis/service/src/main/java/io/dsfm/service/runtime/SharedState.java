@@ -13,14 +13,24 @@ import org.jspecify.annotations.Nullable;
  * @param engine the name of the engine that keeps the rows
  * @param store makes the machine give its store away, and returns it as a {@link StoreBridge} function
  * @param sizesBytes by table; empty from earlier versions of this library
+ * @param journal makes the machine {@linkplain WriteJournal#giveAway give its journal away}
  */
-record SharedState(String engine, Summary summary, Supplier<Object> store, Map<String, Long> sizesBytes) {
+record SharedState(
+        String engine,
+        Summary summary,
+        Supplier<Object> store,
+        Map<String, Long> sizesBytes,
+        Supplier<Object> journal) {
+
+    /** For rows whose writes are unknown, as from earlier versions of this library. */
+    static final Supplier<Object> NO_JOURNAL = List::of;
 
     /** Versions of this library with different formats exchange snapshots instead. */
     static final String FORMAT = "dsfm-service/1";
 
     Object export() {
-        return List.of(FORMAT, engine, summary.catalog(), summary.rowCounts(), summary.digest(), store, sizesBytes);
+        return List.of(
+                FORMAT, engine, summary.catalog(), summary.rowCounts(), summary.digest(), store, sizesBytes, journal);
     }
 
     /** Reverses {@link #export}. Returns null for the state of any other kind of machine. */
@@ -32,6 +42,7 @@ record SharedState(String engine, Summary summary, Supplier<Object> store, Map<S
         Summary summary =
                 new Summary((byte[]) parts.get(2), (SortedMap<String, Long>) parts.get(3), (Long) parts.get(4));
         Map<String, Long> sizesBytes = parts.size() > 6 ? (Map<String, Long>) parts.get(6) : Map.of();
-        return new SharedState((String) parts.get(1), summary, (Supplier<Object>) parts.get(5), sizesBytes);
+        Supplier<Object> journal = parts.size() > 7 ? (Supplier<Object>) parts.get(7) : NO_JOURNAL;
+        return new SharedState((String) parts.get(1), summary, (Supplier<Object>) parts.get(5), sizesBytes, journal);
     }
 }

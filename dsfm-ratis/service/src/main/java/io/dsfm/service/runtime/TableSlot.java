@@ -20,9 +20,17 @@ final class TableSlot {
 
     TableSlot(String name, long rowCount) {
         this.name = name;
-        this.nameHash = Digest64.of(name.getBytes(StandardCharsets.UTF_8));
+        this.nameHash = hashOf(name);
         this.rowCount = rowCount;
         this.sizeBytes = rowCount == 0 ? 0 : UNKNOWN;
+    }
+
+    static long hashOf(String name) {
+        return Digest64.of(name.getBytes(StandardCharsets.UTF_8));
+    }
+
+    long nameHash() {
+        return nameHash;
     }
 
     String name() {

@@ -2,9 +2,11 @@ package io.dsfm.service.text;
 
 import com.google.gson.JsonElement;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.wire.ProtoFiles;
 import java.util.HexFormat;
@@ -67,6 +69,11 @@ public final class JsonMessages {
         } catch (InvalidProtocolBufferException e) {
             return "{" + quote(JsonForm.UNKNOWN) + ": " + quote(HexFormat.of().formatHex(message)) + "}";
         }
+    }
+
+    /** Like {@link #show(Descriptor, byte[], Function)}, for the value of one field. */
+    public static String show(Message message, FieldDescriptor field, Function<String, @Nullable Descriptor> types) {
+        return JsonSyntax.format(new MessagePrinter(types::apply, false).print(message, field));
     }
 
     public static JsonElement tree(String json) {

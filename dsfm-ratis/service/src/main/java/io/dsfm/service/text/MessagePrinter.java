@@ -44,6 +44,10 @@ final class MessagePrinter {
         return message(message, 0);
     }
 
+    JsonElement print(Message message, FieldDescriptor field) {
+        return field(message, field, 0);
+    }
+
     private JsonElement message(Message message, int depth) {
         Descriptor type = message.getDescriptorForType();
         List<FieldDescriptor> fields = type.getFields();

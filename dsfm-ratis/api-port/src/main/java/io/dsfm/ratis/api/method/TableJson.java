@@ -8,7 +8,11 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.network.api.TableFormat;
 import io.dsfm.ratis.proto.TablePage;
@@ -17,9 +21,11 @@ import io.dsfm.service.schema.Catalog;
 import io.dsfm.service.schema.CatalogTypes;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.text.JsonMessages;
+import io.dsfm.service.wire.Canonical;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
@@ -55,7 +61,8 @@ public final class TableJson implements TableFormat {
                 () -> CatalogTypes.of(Catalog.decode(page.getCatalog().toByteArray())));
     }
 
-    private Descriptor type(String fullName) {
+    @Override
+    public Descriptor type(String fullName) {
         return types.computeIfAbsent(
                 fullName,
                 name -> Optional.ofNullable(schema.get())
@@ -66,6 +73,20 @@ public final class TableJson implements TableFormat {
     @Override
     public String row(String rowType, byte[] row) {
         return JsonMessages.show(type(rowType), row, this::type);
+    }
+
+    @Override
+    public Message parse(String rowType, byte[] row) {
+        try {
+            return Canonical.parseStored(DynamicMessage.getDefaultInstance(type(rowType)), row);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("a stored row is not a valid " + rowType, e);
+        }
+    }
+
+    @Override
+    public String field(Message row, FieldDescriptor field) {
+        return JsonMessages.show(row, field, this::type);
     }
 
     @Override
@@ -122,6 +143,22 @@ public final class TableJson implements TableFormat {
                     });
         }
         return json.toString();
+    }
+
+    @Override
+    public List<Object> keyParts(String keyType, byte[] key) {
+        ByteBuffer in = ByteBuffer.wrap(key);
+        List<Object> parts = new ArrayList<>();
+        for (String token : tokens(keyType)) {
+            switch (token) {
+                case "(", ",", ")" -> {}
+                case "int" -> parts.add(read(Keys.INT, in));
+                case "string" -> parts.add(read(Keys.STRING, in));
+                case "bytes" -> parts.add(read(Keys.BYTES, in));
+                default -> parts.add(read(Keys.LONG, in));
+            }
+        }
+        return parts;
     }
 
     private static <K> K read(Keys<K> type, ByteBuffer in) {

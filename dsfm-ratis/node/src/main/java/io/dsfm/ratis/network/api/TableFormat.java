@@ -1,5 +1,8 @@
 package io.dsfm.ratis.network.api;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.dsfm.ratis.proto.TableInfo;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +29,18 @@ public interface TableFormat {
 
     /** Returns the {@link #columns} that hold a {@code google.protobuf.Value}, which may be any JSON value. */
     Set<String> freeFormColumns(String rowType);
+
+    /** Returns the parts of a key, with tuples flattened: each a Long, Integer, String or ByteString. */
+    List<Object> keyParts(String keyType, byte[] key);
+
+    /** Returns the message type with this full name. */
+    Descriptor type(String fullName);
+
+    /** Parses a row as a handler would, or throws {@link IllegalArgumentException}. */
+    Message parse(String rowType, byte[] row);
+
+    /** Returns the JSON of one field. */
+    String field(Message row, FieldDescriptor field);
 
     /** Finds a table, or throws {@link IllegalArgumentException}. */
     static TableInfo find(List<TableInfo> tables, String name) {

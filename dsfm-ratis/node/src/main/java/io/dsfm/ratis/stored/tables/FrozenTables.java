@@ -69,13 +69,16 @@ public record FrozenTables(TablePage origin, long[] timers, RowSource rows) {
     public TablePage read(TableRequest request) throws IOException {
         String table = request.getTable();
         if (table.isEmpty()) {
-            return origin.toBuilder()
-                    .setCatalog(rows.summary().getCatalog())
-                    .addAllTables(tables())
-                    .build();
+            return description();
         }
         boolean isTimers = table.equals(TableFormat.TIMERS);
         TablePage.Builder page = origin.toBuilder().clearSchema().addTables(TableFormat.find(tables(), table));
+        if (request.hasChangedSince()) {
+            if (isTimers) {
+                throw new IllegalArgumentException("timers have no changes; accepted: a table");
+            }
+            return changes(request, page);
+        }
         ByteString from = Collections.max(List.of(request.getFrom(), request.getPrefix()), KEY_ORDER);
         long sizeBytes = 0;
         while (true) {
@@ -99,6 +102,40 @@ public record FrozenTables(TablePage origin, long[] timers, RowSource rows) {
         }
     }
 
+    private TablePage description() throws IOException {
+        TablePage summary = rows.summary();
+        TablePage.Builder page =
+                origin.toBuilder().setCatalog(summary.getCatalog()).addAllTables(tables());
+        if (summary.hasStateDigest()) {
+            page.setStateDigest(summary.getStateDigest());
+        }
+        return page.build();
+    }
+
+    private TablePage changes(TableRequest request, TablePage.Builder page) throws IOException {
+        if (request.getFrom().isEmpty() && !reachesBackTo(request.getChangedSince())) {
+            return page.setChangesLost(true).build();
+        }
+        ByteString cursor = request.getFrom();
+        long sizeBytes = 0;
+        do {
+            TablePage step = rows.changes(request.getTable(), request.getChangedSince(), cursor);
+            page.addAllRows(step.getRowsList()).setChangesLost(step.getChangesLost());
+            sizeBytes += step.getSerializedSize();
+            cursor = step.getNext();
+        } while (!cursor.isEmpty() && page.getRowsCount() < PAGE_ROWS_MAX && sizeBytes < PAGE_BYTES_MAX);
+        return page.setNext(cursor).build();
+    }
+
+    /** Asks for the changes of no table, so that a client does not fetch all known writes only to discard them. */
+    private boolean reachesBackTo(long digest) throws IOException {
+        TablePage step = rows.changes("", digest, ByteString.EMPTY);
+        while (!step.getNext().isEmpty()) {
+            step = rows.changes("", digest, step.getNext());
+        }
+        return !step.getChangesLost();
+    }
+
     static TableInfo describe(TableLayout.Table table) {
         return TableInfo.newBuilder()
                 .setName(table.name())
@@ -117,7 +154,8 @@ public record FrozenTables(TablePage origin, long[] timers, RowSource rows) {
                     .filter(size -> size.getName().equals(declared.name()))
                     .forEach(table::mergeFrom);
             if (declared.isIndex()) {
-                table.setIncomplete(!LAYOUT.isIndexComplete(declared.name(), origin.getVersion(), this::firstValue));
+                table.setIndex(true)
+                        .setIncomplete(!LAYOUT.isIndexComplete(declared.name(), origin.getVersion(), this::firstValue));
             }
             all.add(table.build());
         }
