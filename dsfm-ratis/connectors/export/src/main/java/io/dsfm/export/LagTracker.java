@@ -3,12 +3,12 @@ package io.dsfm.export;
 import java.util.ArrayDeque;
 
 /**
- * Measures the lag as the time since the sink was last known to have all of the group's results. That knowledge needs
+ * Internal: measures the lag as the time since the sink was last known to have all of the group's results. That knowledge needs
  * answers from both, so the lag grows while either is down.
  *
  * <p>Threading: thread-safe.
  */
-final class LagTracker {
+public final class LagTracker {
 
     /** A sink that was caught up this recently still counts as caught up, because it is checked only periodically. */
     private static final long CURRENT_MILLIS = 3_000;
@@ -29,11 +29,13 @@ final class LagTracker {
 
     private record Sample(long millis, long head) {}
 
-    LagTracker(long nowMillis) {
+    /** Starts to count the lag at this time. */
+    public LagTracker(long nowMillis) {
         completeMillis = nowMillis;
     }
 
-    synchronized void onHead(long newest, long nowMillis) {
+    /** The group had no later result at this time. */
+    public synchronized void onHead(long newest, long nowMillis) {
         head = newest;
         Sample last = samples.peekLast();
         if (last != null && nowMillis - last.millis() < SAMPLE_MILLIS) {
@@ -46,7 +48,7 @@ final class LagTracker {
     }
 
     /** The sink has just confirmed its position. */
-    synchronized void onPosition(long position) {
+    public synchronized void onPosition(long position) {
         sequence = position;
         while (!samples.isEmpty() && samples.getFirst().head() <= position) {
             advance(samples.removeFirst().millis());
@@ -63,11 +65,13 @@ final class LagTracker {
         isMeasured = true;
     }
 
-    synchronized long results() {
+    /** Returns the number of results that the sink lacks. */
+    public synchronized long results() {
         return sequence < 0 ? 0 : Math.max(0, head - sequence);
     }
 
-    synchronized long millis(long nowMillis) {
+    /** Returns the lag, or 0 while the sink is caught up. */
+    public synchronized long millis(long nowMillis) {
         long age = Math.max(0, nowMillis - completeMillis);
         return results() == 0 && age < CURRENT_MILLIS ? 0 : age;
     }

@@ -6,12 +6,14 @@ import io.dsfm.export.ExportException;
 import io.dsfm.export.ExportStatus;
 import io.dsfm.export.Exporter;
 import io.dsfm.export.Sink;
+import io.dsfm.export.mirror.Mirror;
 import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.ShutdownHook;
 import io.dsfm.ratis.cli.connect.SubscriberCommand;
+import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.network.http.HttpPort;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,13 +36,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.Unmatched;
 
-/** {@code dsfm export}: copies the group's events to a sink. */
+/** {@code dsfm export}: copies the group's events to a sink, or mirrors its tables. */
 @Command(
         name = "export",
         description = {
-            "Copies the group's events to a database or to Kafka, exactly once and in order.",
+            "Copies the group's events to a database or to Kafka, exactly once and in order. With --tables, keeps PostgreSQL tables equal to a service's tables instead.",
             "Runs until it is stopped, and resumes after outages of the sink or the group. Start a second exporter for availability: the one that starts last is active, and the other stands by.",
-            "Never skips a result: exits with 7 if the next one is no longer retained, and with 8 if the group has another history, as after a restore. With --deadline, exits with 4 if it cannot start in that time."
+            "An export of events never skips a result: it exits with 7 if the next one is no longer retained, and with 8 if the group has another history, as after a restore. With --deadline, exits with 4 if it cannot start in that time."
         })
 final class ExportCommand extends SubscriberCommand {
 
@@ -86,10 +89,43 @@ final class ExportCommand extends SubscriberCommand {
     /** Why the exporter did not start within the deadline. Written by a timer. */
     private volatile @Nullable String timeout;
 
+    /** An export of events, or a mirror. */
+    private record Job(
+            String sink, Work work, Runnable stop, BooleanSupplier hasStarted, Supplier<ExportStatus> status) {}
+
+    private interface Work {
+        void run() throws ExportException, InterruptedException;
+    }
+
     @Override
     public Integer call() throws Exception {
         requireNoUnknown();
         Destination destination = destination(List.of(jdbc, kafka));
+        return jdbc.isMirror() ? mirror() : exportEvents(destination);
+    }
+
+    private int mirror() throws Exception {
+        if (from != null || isBase64) {
+            throw CommandException.usage("--tables takes no --from or --base64: a mirror starts from the current rows");
+        }
+        StreamOptions known = streamOptions().build();
+        Supplier<ClientOptions> client = () -> ClientOptions.builder(known.addresses())
+                .group(known.group())
+                .groupId(known.groupId())
+                .tls(known.tls())
+                .token(known.token())
+                .build();
+        Mirror mirror;
+        try {
+            Supplier<String> password = Password.source(passwordFile, environment());
+            mirror = jdbc.mirror(new Destination.Shared(name, user, password, result -> List.of()), client);
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+        }
+        return run(new Job(mirror.toString(), mirror::run, mirror::stop, mirror::hasStarted, mirror::status), jdbc);
+    }
+
+    private int exportEvents(Destination destination) throws Exception {
         StreamOptions options = streamOptions()
                 .from(Objects.requireNonNullElse(from, 1L))
                 .source(StreamOptions.Source.LEADER) // never lags, and has the results that the clients got
@@ -107,18 +143,25 @@ final class ExportCommand extends SubscriberCommand {
         }
         Exporter.Builder builder = Exporter.builder(options, sink);
         Exporter exporter = (isBase64 ? builder : builder.versionCheck(events)).build();
-        HttpPort port = listen(
-                () -> ExportPages.metrics(sink.toString(), exporter.status()),
-                () -> ExportPages.readiness(exporter.status()));
-        ShutdownHook shutdown = stopOnSignal(
-                exporter::stop, () -> "sequence=" + exporter.status().sequence());
+        try (events) {
+            return run(
+                    new Job(sink.toString(), exporter::run, exporter::stop, exporter::hasStarted, exporter::status),
+                    destination);
+        }
+    }
+
+    private int run(Job job, Destination destination) throws Exception {
+        Supplier<ExportStatus> status = job.status();
+        HttpPort port =
+                listen(() -> ExportPages.metrics(job.sink(), status.get()), () -> ExportPages.readiness(status.get()));
+        ShutdownHook shutdown =
+                stopOnSignal(job.stop(), () -> "sequence=" + status.get().sequence());
         try (port;
-                events;
                 shutdown) {
-            stopUnlessStarted(exporter);
-            exporter.run();
+            stopUnlessStarted(job);
+            job.work().run();
         } catch (ExportException e) {
-            throw failure(e, destination, exporter.status().sequence() > 0);
+            throw failure(e, destination, status.get().sequence() > 0);
         }
         if (timeout != null) {
             throw new CommandException(ExitCode.UNREACHABLE, timeout);
@@ -161,18 +204,18 @@ final class ExportCommand extends SubscriberCommand {
         return builds;
     }
 
-    private void stopUnlessStarted(Exporter exporter) {
+    private void stopUnlessStarted(Job job) {
         Duration deadline = givenDeadline();
         if (deadline != null) {
             CompletableFuture.delayedExecutor(deadline.toMillis(), TimeUnit.MILLISECONDS)
                     .execute(() -> {
-                        ExportStatus status = exporter.status();
-                        if (!exporter.hasStarted()) {
+                        ExportStatus status = job.status().get();
+                        if (!job.hasStarted().getAsBoolean()) {
                             timeout = "the export did not start: deadline=" + deadline.toMillis() + "ms; "
                                     + (status.problem().isEmpty()
                                             ? "the sink or the group has not answered"
                                             : status.problem());
-                            exporter.stop();
+                            job.stop().run();
                         }
                     });
         }

@@ -2,15 +2,21 @@ package io.dsfm.export.command;
 
 import io.dsfm.export.Sink;
 import io.dsfm.export.jdbc.JdbcSink;
+import io.dsfm.export.mirror.Mirror;
+import io.dsfm.export.mirror.Selection;
 import io.dsfm.ratis.application.jar.ApplicationClassPath;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.client.ClientOptions;
 import java.sql.Driver;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.ServiceConfigurationError;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
@@ -37,6 +43,23 @@ final class JdbcOptions implements Destination {
             description = "With --jdbc: the table, which is created if it is missing (default: " + DEFAULT_TABLE + ").")
     private @Nullable String table;
 
+    @Option(
+            names = "--tables",
+            paramLabel = "TABLE",
+            split = ",",
+            description = "With --jdbc: mirror these tables of a service into PostgreSQL, instead of exporting events.")
+    private @Nullable List<String> tables;
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "TABLE.FIELD",
+            split = ",",
+            description = "With --tables: leave out these fields. Append '?' to one that the active version may lack.")
+    private List<String> excluded = new ArrayList<>();
+
+    /** The password of the latest connection. */
+    private final AtomicReference<String> usedPassword = new AtomicReference<>("");
+
     /** Keeps the driver's log level, since the JDK holds loggers only weakly. */
     private @Nullable Logger driverLog;
 
@@ -47,11 +70,37 @@ final class JdbcOptions implements Destination {
 
     @Override
     public boolean isSelected() {
-        return url != null || table != null;
+        return url != null || table != null || isMirror();
+    }
+
+    boolean isMirror() {
+        return tables != null || !excluded.isEmpty();
     }
 
     @Override
     public Sink sink(Shared shared) throws CommandException {
+        return JdbcSink.builder(connector(shared))
+                .name(shared.name())
+                .redactCurrent(usedPassword::get)
+                .events(table(), shared.format());
+    }
+
+    /** Creates the mirror, without connecting. An {@link IllegalArgumentException} is reported as a usage error. */
+    Mirror mirror(Shared shared, Supplier<ClientOptions> group) throws CommandException {
+        if (tables == null) {
+            throw CommandException.usage("--exclude requires --tables");
+        }
+        if (table != null) {
+            throw CommandException.usage(
+                    "give either --table for events or --tables for a mirror, each to its own exporter");
+        }
+        if (url == null || !url.strip().startsWith(POSTGRESQL)) {
+            throw CommandException.usage("--tables requires --jdbc with a PostgreSQL URL, such as " + EXAMPLE);
+        }
+        return new Mirror(group, connector(shared), usedPassword::get, shared.name(), new Selection(tables, excluded));
+    }
+
+    private JdbcSink.Connector connector(Shared shared) throws CommandException {
         if (url == null) {
             throw new CommandException(ExitCode.USAGE, "--table requires --jdbc URL");
         }
@@ -66,16 +115,11 @@ final class JdbcOptions implements Destination {
         driverLog = Logger.getLogger("org.postgresql");
         driverLog.setLevel(Level.SEVERE);
         Driver driver = driver(address);
-        AtomicReference<String> usedPassword = new AtomicReference<>("");
-        JdbcSink.Connector connector = () -> {
+        return () -> {
             Properties properties = properties(address, shared);
             usedPassword.set(properties.getProperty("password", ""));
             return driver.connect(address, properties);
         };
-        return JdbcSink.builder(connector)
-                .name(shared.name())
-                .redactCurrent(usedPassword::get)
-                .events(table(), shared.format());
     }
 
     private static Driver driver(String address) throws CommandException {

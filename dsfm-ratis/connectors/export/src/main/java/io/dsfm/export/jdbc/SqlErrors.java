@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Tells outages from errors that need an operator. An error of an unknown kind counts as an outage. */
-final class SqlErrors {
+/** Internal: tells outages from errors that need an operator. An error of an unknown kind counts as an outage. */
+public final class SqlErrors {
 
     /** Unsupported feature, bad data, constraint, login, no such database or schema, syntax or privilege, limit. */
     private static final Set<String> PERMANENT_CLASSES = Set.of("0A", "22", "23", "28", "3D", "3F", "42", "54");
@@ -35,6 +35,8 @@ final class SqlErrors {
     private static final Pattern POOL_DENIAL = Pattern.compile("authentication failed|no such (user|database)");
 
     private static final String REFUSED = "the database refused the export: ";
+    private static final String EVENT_PRIVILEGES =
+            "the user needs SELECT and INSERT on the events, SELECT, INSERT and UPDATE on the position, and CREATE for a missing table";
     private static final int MESSAGE_CHARS_MAX = 500;
 
     private SqlErrors() {}
@@ -44,8 +46,16 @@ final class SqlErrors {
                 || String.valueOf(failure.getMessage()).contains("no such table");
     }
 
-    /** Converts an exception. The result has no cause, whose message could contain the password. */
     static SinkException convert(SQLException thrown, String password) {
+        return convert(thrown, password, EVENT_PRIVILEGES);
+    }
+
+    /**
+     * Converts an exception. The result has no cause, whose message could contain the password.
+     *
+     * @param privileges the advice if a privilege is missing
+     */
+    public static SinkException convert(SQLException thrown, String password, String privileges) {
         // A batch's own message repeats the statement, with all of its values.
         SQLException failure = thrown instanceof BatchUpdateException && thrown.getNextException() != null
                 ? thrown.getNextException()
@@ -68,7 +78,7 @@ final class SqlErrors {
             return new SinkException(Kind.TRANSIENT, message + advice(state));
         }
         return state.equals(INSUFFICIENT_PRIVILEGE)
-                ? SinkException.denied(REFUSED + message + advice(state), null)
+                ? SinkException.denied(REFUSED + message + "; " + privileges, null)
                 : new SinkException(Kind.PERMANENT, REFUSED + message + advice(state));
     }
 
@@ -93,11 +103,8 @@ final class SqlErrors {
     }
 
     private static String advice(String state) {
-        if (PREPARED_STATEMENT_MIX_UP.contains(state)) {
-            return "; behind a pool in transaction mode, add prepareThreshold=0 to the URL";
-        }
-        return state.equals(INSUFFICIENT_PRIVILEGE)
-                ? "; the user needs SELECT and INSERT on the events, SELECT, INSERT and UPDATE on the position, and CREATE for a missing table"
+        return PREPARED_STATEMENT_MIX_UP.contains(state)
+                ? "; behind a pool in transaction mode, add prepareThreshold=0 to the URL"
                 : "";
     }
 

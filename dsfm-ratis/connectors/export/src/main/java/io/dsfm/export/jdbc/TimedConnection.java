@@ -13,13 +13,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection with a thread of its own, so that the caller can abandon a call that takes too long. A driver's timeouts
+ * Internal: a connection with a thread of its own, so that the caller can abandon a call that takes too long. A driver's timeouts
  * miss a login or a write that blocks, and its {@code abort} may block too, or do nothing. An abandoned transaction may
  * still commit, like any other whose outcome is unknown.
  *
  * <p>Threading: one caller at a time.
  */
-final class TimedConnection {
+public final class TimedConnection {
 
     private final JdbcSink.Connector connector;
     private final Duration timeout;
@@ -29,12 +29,12 @@ final class TimedConnection {
     private boolean isAbandoned;
 
     /** Runs on the connection's thread. */
-    interface Call<T> {
+    public interface Call<T> {
         T run(Connection open) throws SQLException, SinkException;
     }
 
     /** Takes a permit until the connection's thread has ended, which bounds the threads that hang. */
-    TimedConnection(JdbcSink.Connector connector, Duration timeout, Semaphore permits) throws SinkException {
+    public TimedConnection(JdbcSink.Connector connector, Duration timeout, Semaphore permits) throws SinkException {
         if (!permits.tryAcquire()) {
             throw new SinkException(Kind.TRANSIENT, "too many earlier connections hang; set the driver's timeouts");
         }
@@ -44,7 +44,7 @@ final class TimedConnection {
     }
 
     /** Connects if necessary, and makes the call. After a timeout, only {@link #close} may follow. */
-    <T> T call(Call<T> call) throws SQLException, SinkException {
+    public <T> T call(Call<T> call) throws SQLException, SinkException {
         CompletableFuture<T> result = new CompletableFuture<>();
         thread.execute(() -> {
             try {
@@ -80,7 +80,7 @@ final class TimedConnection {
     }
 
     /** Rolls back and closes the connection, as soon as its last call has returned. */
-    void close() {
+    public void close() {
         CompletableFuture<Void> closed = CompletableFuture.runAsync(this::closeNow, thread);
         thread.shutdown();
         if (!isAbandoned && !await(closed)) {

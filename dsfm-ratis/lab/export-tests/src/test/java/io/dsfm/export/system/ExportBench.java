@@ -16,7 +16,8 @@ import picocli.CommandLine.Spec;
 /** The program behind {@code bench.sh}. The group, its client, the exporter and the sink all share this machine. */
 @Command(
         name = "bench.sh",
-        description = "Measures how fast dsfm export catches up with a backlog, and its lag under a steady load.",
+        description =
+                "Measures how fast dsfm export catches up with a backlog, and its lag under a steady load. For a mirror, the backlog is the first copy.",
         mixinStandardHelpOptions = true,
         showDefaultValues = true)
 public final class ExportBench implements Callable<Integer> {
@@ -27,9 +28,13 @@ public final class ExportBench implements Callable<Integer> {
     /** The collector of Kafka's own start script. */
     private static final List<String> BROKER_FLAGS = List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20");
 
+    /** A mirror's memory does not depend on the size of the tables. */
+    private static final String MIRROR_HEAP = "-Xmx128m";
+
     enum SinkName {
         POSTGRESQL,
-        KAFKA
+        KAFKA,
+        MIRROR
     }
 
     @Spec
@@ -47,6 +52,14 @@ public final class ExportBench implements Callable<Integer> {
     @Option(names = "--seconds", description = "The duration of the steady load.")
     private int seconds = 30;
 
+    @Option(names = "--rows", description = "Accounts that the mirror copies first.")
+    private int rows = 1_000_000;
+
+    @Option(
+            names = "--transfers",
+            description = "Transfers per second of the mirror's steady load, between those accounts.")
+    private int transfers = 10_000;
+
     /** Runs the benchmark, and exits with its code. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new ExportBench())
@@ -59,16 +72,40 @@ public final class ExportBench implements Callable<Integer> {
         require("--backlog", backlog, 10_000, 5_000_000);
         require("--rate", rate, 100, 1_000_000);
         require("--seconds", seconds, 1, 600);
+        require("--rows", rows, 10_000, 5_000_000);
+        require("--transfers", transfers, 100, 1_000_000);
         Path scratch = Path.of(System.getProperty("dsfm.bench.scratch"));
         for (SinkName sink : sinks) {
             Path directory = scratch.resolve(sink.name());
+            if (sink == SinkName.MIRROR) {
+                mirror(directory);
+                continue;
+            }
             try (Target target = target(sink, directory.resolve("sink"));
                     Group group = new Group(directory.resolve("group"), List.of())) {
                 Child exporter = catchUp(target, group);
-                follow(target, group, exporter);
+                follow(target, group, exporter, rate, "events");
             }
         }
         return 0;
+    }
+
+    /** Measures the copy from the exporter's announcement, so its start does not count, but its JIT compilation does. */
+    private void mirror(Path directory) throws Exception {
+        try (MirrorTarget target = new MirrorTarget(directory.resolve("sink"));
+                Group group = new Group(directory.resolve("group"), List.of(), rows)) {
+            print("%s: opening about %,d accounts", target, rows);
+            group.submit(rows, UNLIMITED);
+            Await.reaches("the accounts", group.requested(), group::executed);
+            Child exporter = target.startExporter(group, List.of(MIRROR_HEAP));
+            exporter.awaitLog("copying all rows");
+            long startNanos = System.nanoTime();
+            target.awaitExported(group.requested(), exporter, group);
+            double copySeconds = secondsSince(startNanos);
+            long copied = target.accounts();
+            print("%s: copied %,d rows at %,.0f rows/s, with %s", target, copied, copied / copySeconds, MIRROR_HEAP);
+            follow(target, group, exporter, transfers, "transfers");
+        }
     }
 
     private void require(String option, int value, int min, int max) {
@@ -102,10 +139,10 @@ public final class ExportBench implements Callable<Integer> {
     }
 
     /** The lag is the time since the client received the oldest result that the sink lacks. */
-    private void follow(Target target, Group group, Child exporter) throws Exception {
-        int count = rate * seconds / 4 * 4;
+    private void follow(Target target, Group group, Child exporter, int perSecond, String unit) throws Exception {
+        int count = perSecond * seconds / 4 * 4;
         long startNanos = System.nanoTime();
-        long before = group.submit(count, rate);
+        long before = group.submit(count, perSecond);
         TreeMap<Long, Long> nanosByExecuted = new TreeMap<>();
         List<Long> lagsMillis = new ArrayList<>();
         double loadSeconds = 0;
@@ -124,10 +161,11 @@ public final class ExportBench implements Callable<Integer> {
         double exportSeconds = secondsSince(startNanos);
         lagsMillis.sort(null);
         print(
-                "%s: offered %,d events/s, executed %,.0f, exported %,.0f; lag p50 %,d ms, p99 %,d ms, max %,d ms"
+                "%s: offered %,d %s/s, executed %,.0f, exported %,.0f; lag p50 %,d ms, p99 %,d ms, max %,d ms"
                         + " (sampled about every %d ms)",
                 target,
-                rate,
+                perSecond,
+                unit,
                 count / (loadSeconds == 0 ? exportSeconds : loadSeconds),
                 count / exportSeconds,
                 lagsMillis.get(lagsMillis.size() / 2),

@@ -31,6 +31,7 @@ final class Group implements AutoCloseable {
     private static final List<String> MEMOS =
             List.of("rent", "'); DROP TABLE dsfm_events; --", "\"a\"\\\n\t", "Zo\u00eb \ud83d\ude00", "");
 
+    private final int accounts;
     private final LocalCluster cluster;
     private final GroupClient client;
     private final ExecutorService submitter = Executors.newSingleThreadExecutor();
@@ -39,6 +40,12 @@ final class Group implements AutoCloseable {
     private volatile @Nullable Throwable failure;
 
     Group(Path directory, List<String> flags) {
+        this(directory, flags, ACCOUNTS);
+    }
+
+    /** Spreads the transfers over this many accounts. An account exists from its first transfer on. */
+    Group(Path directory, List<String> flags, int accounts) {
+        this.accounts = accounts;
         ClusterOptions options = ClusterOptions.of(
                         FeeLedger.APPLICATION, directory, Collections.nCopies(3, List.of("heap")))
                 .withStartTimeout(Await.TIMEOUT)
@@ -99,10 +106,10 @@ final class Group implements AutoCloseable {
         leader.restart();
     }
 
-    private static byte[] transfer(long sequence) {
+    private byte[] transfer(long sequence) {
         TransferRequest request = TransferRequest.newBuilder()
-                .setFrom(sequence % ACCOUNTS)
-                .setTo(sequence * 7 % ACCOUNTS)
+                .setFrom(sequence % accounts)
+                .setTo(sequence * 7 % accounts)
                 .setCents(sequence % 4 == 2 ? 0 : sequence)
                 .setFee(sequence % 4 == 3 ? 25 : 0)
                 .setMemo(MEMOS.get((int) (sequence % MEMOS.size())))

@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The default table of a PostgreSQL server. */
-final class PostgresTarget extends Target {
+class PostgresTarget extends Target {
 
     private static final String UNDEFINED_TABLE = "42P01";
 
@@ -39,8 +39,13 @@ final class PostgresTarget extends Target {
 
     @Override
     long exported() throws SQLException {
+        return number("SELECT max(sequence) FROM dsfm_events");
+    }
+
+    /** Returns the query's value, or 0 if it has none or its table is missing. */
+    final long number(String query) throws SQLException {
         try (Statement statement = statement();
-                ResultSet row = statement.executeQuery("SELECT max(sequence) FROM dsfm_events")) {
+                ResultSet row = statement.executeQuery(query)) {
             return row.next() ? row.getLong(1) : 0;
         } catch (SQLException e) {
             if (UNDEFINED_TABLE.equals(e.getSQLState())) {

@@ -1,0 +1,171 @@
+package io.dsfm.export.mirror;
+
+import io.dsfm.export.SinkException;
+import io.dsfm.export.SinkException.Kind;
+import io.dsfm.export.jdbc.JdbcSink;
+import io.dsfm.export.jdbc.SqlErrors;
+import io.dsfm.export.jdbc.TimedConnection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connection on which a mirror writes. Each statement has a timeout, but a transaction may take as long as a copy. It
+ * sets nothing that outlives a transaction, so it works through PgBouncer.
+ *
+ * <p>Threading: one thread.
+ *
+ * <p>Failure: after any exception, call {@link #disconnect}, which rolls back.
+ */
+final class Database {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final int CONNECTIONS_MAX = 256;
+
+    /**
+     * The isolation level overrides the role's default. The wait for a lock exceeds {@code deadlock_timeout}, after which
+     * autovacuum gives way. The idle time covers a request to the group.
+     */
+    private static final String SETTINGS = "SET TRANSACTION ISOLATION LEVEL READ COMMITTED;"
+            + " SET LOCAL statement_timeout = '15s'; SET LOCAL lock_timeout = '2s';"
+            + " SET LOCAL idle_in_transaction_session_timeout = '60s'";
+
+    private static final String LOCK_TIMEOUT = "55P03";
+
+    /** A table or a column does not exist. */
+    private static final Set<String> DROPPED = Set.of("42P01", "42703");
+
+    private static final String PRIVILEGES =
+            "the user needs CREATE on the schema, and must own the mirrored tables and dsfm_mirror";
+
+    private final JdbcSink.Connector connector;
+    private final Supplier<String> password;
+    private final Semaphore permits = new Semaphore(CONNECTIONS_MAX);
+    private @Nullable TimedConnection connection;
+    private String schema = "";
+
+    Database(JdbcSink.Connector connector, Supplier<String> password) {
+        this.connector = connector;
+        this.password = password;
+    }
+
+    /** Starts a transaction, and connects if necessary. */
+    void begin() throws SinkException {
+        boolean isNew = connection == null;
+        if (isNew) {
+            connection = new TimedConnection(connector, TIMEOUT, permits);
+        }
+        call(open -> {
+            open.setAutoCommit(false);
+            return true;
+        });
+        execute(SETTINGS);
+        if (isNew) {
+            inspect();
+        }
+    }
+
+    private void inspect() throws SinkException {
+        List<String> row = query("SELECT current_schema(), current_setting('server_encoding')")
+                .get(0);
+        if (row.get(0).isEmpty()) {
+            throw new SinkException(
+                    Kind.PERMANENT,
+                    "the search path has no schema that the user may use; create it, and grant USAGE and CREATE");
+        }
+        if (!row.get(1).equals("UTF8")) {
+            throw new SinkException(
+                    Kind.PERMANENT,
+                    "the database cannot store every text: encoding=" + row.get(1) + ", accepted: UTF8");
+        }
+        schema = row.get(0);
+    }
+
+    /** Returns a table's quoted name in the first schema of the search path, so that no other schema's table is meant. */
+    String qualify(String table) {
+        return SqlText.quote(schema) + "." + SqlText.quote(table);
+    }
+
+    boolean exists(String table) throws SinkException {
+        return !query("SELECT to_regclass(?)", qualify(table)).get(0).get(0).isEmpty();
+    }
+
+    void execute(String sql, Object... parameters) throws SinkException {
+        query(sql, parameters);
+    }
+
+    /** Returns the rows as text, with NULL as the empty string. A parameter may be an array of strings. */
+    List<List<String>> query(String sql, Object... parameters) throws SinkException {
+        return call(open -> {
+            try (PreparedStatement statement = open.prepareStatement(sql)) {
+                for (int i = 0; i < parameters.length; i++) {
+                    Object value = parameters[i];
+                    statement.setObject(
+                            i + 1, value instanceof String[] texts ? open.createArrayOf("text", texts) : value);
+                }
+                return statement.execute() ? rows(statement.getResultSet()) : List.of();
+            }
+        });
+    }
+
+    private static List<List<String>> rows(ResultSet result) throws SQLException {
+        List<List<String>> rows = new ArrayList<>();
+        while (result.next()) {
+            List<String> row = new ArrayList<>();
+            for (int column = 1; column <= result.getMetaData().getColumnCount(); column++) {
+                String value = result.getString(column);
+                row.add(value == null ? "" : value);
+            }
+            rows.add(row);
+        }
+        return rows;
+    }
+
+    void commit() throws SinkException {
+        call(open -> {
+            open.commit();
+            return true;
+        });
+    }
+
+    void rollback() throws SinkException {
+        call(open -> {
+            open.rollback();
+            return true;
+        });
+    }
+
+    void disconnect() {
+        TimedConnection open = connection;
+        connection = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    private <T> T call(TimedConnection.Call<T> call) throws SinkException {
+        if (connection == null) {
+            throw new IllegalStateException("no transaction has begun");
+        }
+        try {
+            return connection.call(call);
+        } catch (SQLException e) {
+            if (LOCK_TIMEOUT.equals(e.getSQLState())) {
+                throw new SinkException(
+                        Kind.TRANSIENT,
+                        "another session holds a lock on a mirrored table, such as a long report before a new column; see pg_locks");
+            }
+            SinkException failure = SqlErrors.convert(e, password.get(), PRIVILEGES);
+            // It was dropped after this transaction's check, so the next transaction creates it.
+            boolean isDropped = DROPPED.contains(String.valueOf(e.getSQLState()));
+            throw isDropped ? new SinkException(Kind.TRANSIENT, String.valueOf(failure.getMessage())) : failure;
+        }
+    }
+}

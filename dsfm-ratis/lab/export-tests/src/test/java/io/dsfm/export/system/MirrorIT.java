@@ -1,0 +1,306 @@
+package io.dsfm.export.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Duration;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Timestamp;
+import com.google.protobuf.UInt64Value;
+import com.google.protobuf.Value;
+import io.dsfm.export.jdbc.Postgres;
+import io.dsfm.export.system.shelves.Color;
+import io.dsfm.export.system.shelves.Item;
+import io.dsfm.export.system.shelves.Part;
+import io.dsfm.export.system.shelves.PutRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code dsfm export --tables} between a real node and a real PostgreSQL. Each test has its own schema. */
+@Timeout(600)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class MirrorIT {
+
+    private static final String ITEMS = "\"Order-Items.v1\"";
+    private static final String TOTAL = "SELECT sum(count) FROM counts";
+
+    /** Makes every page of a copy outlast its view. */
+    private static final String SLOW_PAGES = "CREATE FUNCTION nap() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
+            + " IF current_query() NOT LIKE '%CONFLICT%' THEN PERFORM pg_sleep(1.05); END IF; RETURN NULL; END $$;"
+            + " CREATE TRIGGER nap AFTER INSERT ON counts EXECUTE FUNCTION nap()";
+
+    private Postgres postgres;
+    private int schemas;
+    private Path directory;
+    private MirrorFixture mirror;
+
+    @BeforeAll
+    void startPostgres() throws Exception {
+        postgres = Postgres.create();
+    }
+
+    @AfterAll
+    void stopPostgres() throws IOException {
+        if (postgres != null) {
+            postgres.close();
+        }
+    }
+
+    @BeforeEach
+    void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path temporary) throws Exception {
+        directory = temporary;
+        mirror = new MirrorFixture(postgres, directory, "test" + ++schemas);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        mirror.close();
+    }
+
+    @Test
+    void everyTypeAndNameKeepsItsValueInTheCopyAndInChanges() throws Exception {
+        put("copied", extremes());
+        Child exporter = mirror.export("--tables=Order-Items.v1,excluded,user");
+        mirror.awaitMirrored(exporter);
+        put("changed", Item.newBuilder().setRight("first").setMaybe(7));
+        put("nul\0", Item.newBuilder());
+        put("nul\uffff0", Item.newBuilder());
+        put("deleted\0", Item.newBuilder());
+        mirror.awaitMirrored(exporter);
+        put("changed", extremes());
+        put("nul\0", Item.newBuilder());
+        put(
+                "odd",
+                Item.newBuilder()
+                        .setColorValue(9)
+                        .setRatio(Float.NEGATIVE_INFINITY)
+                        .setWeight(Double.MIN_VALUE)
+                        .setAt(Timestamp.newBuilder().setSeconds(Long.MAX_VALUE))
+                        .setSpan(Duration.newBuilder().setSeconds(Long.MIN_VALUE)));
+        mirror.submit("Put", PutRequest.newBuilder().setName("deleted\0").build());
+        mirror.awaitMirrored(exporter);
+
+        mirror.execute("SET TimeZone = 'UTC'");
+        String expected = "-1|\\x00ff|-2147483648|4294967295|-9223372036854775808|18446744073709551615|1e-45|NaN|t|"
+                + "'\"{a,b}\\u0000 NULL \ud83d\ude00\uffff0|\\x005c|BLUE|0001-01-01 00:00:00.999999+00|-87660000:00:00.000001|"
+                + "18446744073709551615|0|0|null|{\"size\": \"18446744073709551615\", \"label\": \"\\\\u0000\uffff0\"}|"
+                + "[0.1, \"NaN\"]|{\"\uffff0\": \"a\", \"\uffff\uffff0\": \"b\"}|{\"n\": 1}|1|2|3|4";
+        assertThat(mirror.rows("SELECT * FROM " + ITEMS + " WHERE key1 IN ('changed', 'copied') ORDER BY key1"))
+                .containsExactly("changed|" + expected, "copied|" + expected);
+        assertThat(mirror.rows("SELECT * FROM " + ITEMS + " WHERE key1 = 'nul\uffff0'"))
+                .containsExactly(
+                        "nul\uffff0|-1|\\x00ff|0|0|0|0|0|0|f||\\x|RED|null|null|null|null|null|null|null|[]|{}|null|0|0|0|0");
+        assertThat(mirror.rows("SELECT color, ratio, weight, at, span, xmin_, \"mixedCase\" FROM " + ITEMS
+                        + " WHERE key1 = 'odd'"))
+                .containsExactly("9|-Infinity|5e-324|infinity|null|0|0");
+        assertThat(mirror.rows("SELECT * FROM \"user\""))
+                .containsExactlyInAnyOrder("changed", "copied", "nul\uffff0", "nul\uffff\uffff0", "odd");
+        assertThat(mirror.rows("SELECT value FROM excluded WHERE key = 'changed'"))
+                .containsExactly("0001-01-01 00:00:00.999999+00");
+        assertThat(copies(exporter)).isEqualTo(1);
+    }
+
+    private static Item.Builder extremes() {
+        return Item.newBuilder()
+                .setSmall(Integer.MIN_VALUE)
+                .setUnsigned(-1)
+                .setBig(Long.MIN_VALUE)
+                .setHuge(-1)
+                .setRatio(Float.MIN_VALUE)
+                .setWeight(Double.NaN)
+                .setFlag(true)
+                .setSelect("'\"{a,b}\\u0000 NULL \ud83d\ude00\0")
+                .setRaw(ByteString.copyFromUtf8("\0\\"))
+                .setColor(Color.BLUE)
+                .setAt(Timestamp.newBuilder().setSeconds(-62_135_596_800L).setNanos(999_999_999))
+                .setSpan(Duration.newBuilder().setSeconds(-315_576_000_000L).setNanos(-1_999))
+                .setWrapped(UInt64Value.of(-1))
+                .setMaybe(0)
+                .setLeft(0)
+                .setPart(Part.newBuilder().setLabel("\\u0000\0").setSize(-1))
+                .addAllSamples(List.of(0.1, Double.NaN))
+                .putLabels("\0", "a")
+                .putLabels("\uffff0", "b")
+                .setFree(Struct.newBuilder()
+                        .putFields("n", Value.newBuilder().setNumberValue(1).build()))
+                .setXmin(1)
+                .setMixedCase(2)
+                .setANameThatIsLongerThanTheSixtyThreeBytesOfPostgresqlOne(3)
+                .setANameThatIsLongerThanTheSixtyThreeBytesOfPostgresqlTwo(4);
+    }
+
+    @Test
+    void aNewCopyKeepsUsersObjectsAndReadersAndFollowsWritesWhileItRuns() throws Exception {
+        mirror.fill(0, 5_000, 1);
+        Child exporter = mirror.export("--tables=counts", "--exclude=counts.secret,counts.later?");
+        mirror.assertCountsEqual(exporter);
+        assertThat(mirror.rows("SELECT * FROM counts WHERE key = 0")).containsExactly("0|1|k");
+        mirror.execute("CREATE VIEW total AS " + TOTAL + "; CREATE INDEX by_count ON counts (count);"
+                + " GRANT SELECT ON counts TO PUBLIC; " + SLOW_PAGES);
+
+        try (Connection report = mirror.connect()) {
+            report.setAutoCommit(false);
+            report.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            MirrorFixture.rows(report, "SELECT 1"); // takes the snapshot, but no lock
+            fallBehind(exporter, () -> mirror.fill(0, 5_000, 2));
+            awaitPageOfCopy(exporter);
+            fallBehind(exporter, () -> mirror.fill(0, 5_000, 3));
+            exporter.awaitLog("the copy starts again");
+            awaitPageOfCopy(exporter);
+            exporter.suspend();
+            assertThat(mirror.rows("TABLE total")).containsExactly("5000");
+            mirror.fill(-10, 10, 4);
+            mirror.fill(100, 200, 0);
+            mirror.fill(1_990, 2_010, 5);
+            mirror.fill(4_000, 4_100, 0);
+            exporter.resume();
+            mirror.assertCountsEqual(exporter);
+            assertThat(MirrorFixture.rows(report, TOTAL)).containsExactly("5000");
+        }
+        assertThat(mirror.rows("TABLE total")).isEqualTo(mirror.rows(TOTAL));
+        assertThat(mirror.rows("SELECT to_regclass('by_count'), has_table_privilege('public', 'counts', 'SELECT')"))
+                .containsExactly("by_count|t");
+
+        mirror.execute("CREATE TABLE notes (key bigint REFERENCES counts ON DELETE CASCADE);"
+                + " INSERT INTO notes VALUES (0); DELETE FROM dsfm_mirror");
+        assertThat(failure(exporter, 1)).contains("notes_key_fkey");
+        assertThat(mirror.rows("TABLE notes")).containsExactly("0");
+    }
+
+    private void fallBehind(Child exporter, Runnable writes) throws Exception {
+        exporter.suspend();
+        writes.run();
+        mirror.churn();
+        exporter.resume();
+    }
+
+    private void awaitPageOfCopy(Child exporter) throws Exception {
+        Await.until("a page of a copy", () -> {
+            exporter.requireAlive();
+            return !mirror.rows("SELECT FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
+                    .isEmpty();
+        });
+    }
+
+    @Test
+    void followsEitherSideBackInTime() throws Exception {
+        mirror.fill(0, 100, 1);
+        Child exporter = mirror.export("--tables=counts");
+        mirror.assertCountsEqual(exporter);
+        mirror.execute("CREATE TABLE old_counts AS TABLE counts; CREATE TABLE old_mirror AS TABLE dsfm_mirror");
+        mirror.fill(0, 10, 2);
+        mirror.assertCountsEqual(exporter);
+
+        // As after a failover to an asynchronous replica, behind a pool that keeps the connection open.
+        mirror.execute(
+                "BEGIN; SELECT FROM dsfm_mirror FOR UPDATE; DELETE FROM counts; INSERT INTO counts TABLE old_counts;"
+                        + " UPDATE dsfm_mirror SET (sequence, state_digest) = (SELECT sequence, state_digest FROM old_mirror); COMMIT");
+        mirror.fill(50, 60, 0);
+        mirror.assertCountsEqual(exporter);
+        mirror.restartPostgres();
+        mirror.fill(60, 70, 3);
+        mirror.assertCountsEqual(exporter);
+        assertThat(copies(exporter)).isEqualTo(1);
+
+        // The same group id and the same sequences, but another history.
+        mirror.stopNode();
+        copy(directory.resolve("n1"), directory.resolve("reverted"));
+        mirror.startNode(directory.resolve("n1"));
+        mirror.fill(200, 210, 4);
+        mirror.assertCountsEqual(exporter);
+        exporter.suspend();
+        mirror.stopNode();
+        mirror.startNode(directory.resolve("reverted"));
+        mirror.fill(300, 310, 5);
+        mirror.fill(310, 320, 6);
+        exporter.resume();
+        mirror.assertCountsEqual(exporter);
+
+        // Another group id, as after a restore.
+        mirror.stopNode();
+        mirror.startNode(directory.resolve("new"));
+        mirror.fill(400, 410, 7);
+        mirror.assertCountsEqual(exporter);
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+
+    @Test
+    void aSuccessorWithOtherOptionsFencesAnExporterThatIsFrozenInATransaction() throws Exception {
+        mirror.fill(0, 100, 1);
+        put("a", Item.newBuilder());
+        Child first = mirror.export("--tables=counts");
+        mirror.assertCountsEqual(first);
+        mirror.execute(SLOW_PAGES + "; UPDATE dsfm_mirror SET layout = NULL");
+        awaitPageOfCopy(first);
+        first.suspend();
+
+        Child second = mirror.export("--tables=user,counts", "--exclude=counts.secret");
+        mirror.fill(0, 10, 2);
+        mirror.assertCountsEqual(second);
+        mirror.execute("DROP TRIGGER nap ON counts");
+        assertThat(second.log()).doesNotContain("holds a lock");
+        first.resume();
+        first.awaitLog("this exporter is the standby");
+        assertThat(mirror.rows("SELECT DISTINCT secret, (TABLE \"user\"), tables FROM counts, dsfm_mirror"))
+                .containsExactly("null|a|{counts,user}");
+
+        second.kill();
+        mirror.fill(10, 20, 3);
+        mirror.assertCountsEqual(first);
+        assertThat(mirror.rows("SELECT tables FROM dsfm_mirror")).containsExactly("{counts}");
+
+        mirror.execute("DROP TABLE counts");
+        mirror.fill(20, 30, 4);
+        mirror.assertCountsEqual(first);
+    }
+
+    @Test
+    void stopsAtWhatItCannotMirrorAndLeavesTheDatabaseAlone() throws Exception {
+        mirror.fill(0, 1, 1);
+        mirror.execute("CREATE TABLE counts (key bigint PRIMARY KEY, count bigint); INSERT INTO counts VALUES (7, 7)");
+
+        assertThat(failure(mirror.export("--tables=counts", "--exclude=counts.secert"), 2))
+                .contains("no field counts.secert", "[count, key, secret]");
+        assertThat(failure(mirror.export("--tables=by-size"), 2)).contains("by-size is an index");
+        assertThat(mirror.rows("SELECT to_regclass('dsfm_lease_position')")).containsExactly("null");
+        assertThat(failure(mirror.export("--tables=counts"), 1)).contains("this mirror did not create it");
+        assertThat(mirror.rows("TABLE counts")).containsExactly("7|7");
+    }
+
+    private void put(String name, Item.Builder item) {
+        mirror.submit("Put", PutRequest.newBuilder().setName(name).setItem(item).build());
+    }
+
+    private static long copies(Child exporter) throws IOException {
+        return exporter.log()
+                .lines()
+                .filter(line -> line.contains("copied all rows"))
+                .count();
+    }
+
+    private static String failure(Child exporter, int exitCode) throws Exception {
+        int found = exporter.awaitExit();
+        assertThat(found).as(exporter.log()).isEqualTo(exitCode);
+        return exporter.log();
+    }
+}
