@@ -53,6 +53,13 @@ final class LedgerMirrorIT {
     private static final long POLL_MILLIS = 50;
     private static final String SEQUENCE = "SELECT sequence FROM dsfm_mirror";
 
+    private static final String MIGRATION = """
+            @Migration
+            public void migrate(int fromVersion) {
+                accounts.put(1L, accounts.get(1L).toBuilder().setChanges(-7).build());
+            }
+            """;
+
     @TempDir
     private Path directory;
 
@@ -92,6 +99,7 @@ final class LedgerMirrorIT {
             transfers = inBackground(load::transfer);
             try {
                 mirrorThroughFaults(jars.second());
+                migrateAndGoBack(jars);
             } finally {
                 load.stop();
                 isStopped = true;
@@ -128,8 +136,7 @@ final class LedgerMirrorIT {
         try (Connection report = postgres.connect()) {
             report.setAutoCommit(false);
             column(report, "TABLE total"); // holds a lock, for which the new column must wait
-            dsfm("deploy", secondJar.toString(), "--no-shadow", "--activate", "--deadline=3m")
-                    .finish();
+            deploy(secondJar);
             exporter.await("another session holds a lock", 1);
         }
         awaitProgress();
@@ -137,6 +144,34 @@ final class LedgerMirrorIT {
         load.stop();
         transfers.get();
         assertEqualToTheService();
+    }
+
+    /** A migration's writes arrive as changes, and a version without a field empties its column. */
+    private void migrateAndGoBack(LedgerJars jars) throws Exception {
+        long copies = exporter.count("copying all rows");
+        Path third = jars.edited(
+                3,
+                proto -> proto.replace(
+                        "Account { int64 id = 1; int64 cents = 2;",
+                        "Account { int64 id = 1; int64 cents = 2; int64 changes = 3;"),
+                code -> code.replace("    public Ledger(", MIGRATION + "    public Ledger("));
+        deploy(third);
+        try (Connection connection = postgres.connect()) {
+            awaitValue(connection, "SELECT count(*) FROM accounts WHERE changes = -7", 1);
+            assertThat(exporter.count("copying all rows")).isEqualTo(copies);
+
+            deploy(directory.resolve("jars/ledger-1.jar"));
+            awaitValue(connection, "SELECT count(*) FROM accounts WHERE changes IS NULL", ACCOUNTS);
+        }
+    }
+
+    private void deploy(Path jar) throws Exception {
+        dsfm("deploy", jar.toString(), "--no-shadow", "--activate", "--deadline=3m")
+                .finish();
+    }
+
+    private void awaitValue(Connection connection, String query, long value) throws Exception {
+        await(query, () -> column(connection, query).get(0) == value);
     }
 
     /** Alternates between one statement under READ COMMITTED, and several under REPEATABLE READ. */
@@ -186,15 +221,19 @@ final class LedgerMirrorIT {
     }
 
     private void awaitRead(long sequence) throws Exception {
+        await("sequence " + sequence, () -> readSequence >= sequence);
+    }
+
+    private void await(String what, Callable<Boolean> condition) throws Exception {
         long startNanos = System.nanoTime();
-        while (readSequence < sequence) {
+        while (!condition.call()) {
             for (FutureTask<?> task : List.of(reads, transfers)) {
                 if (task.isDone()) {
                     task.get(); // throws if it has found a wrong value
                 }
             }
             if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
-                throw new AssertionError("sequence " + sequence + " is not mirrored: " + exporter.output());
+                throw new AssertionError("gave up waiting for " + what + ": " + exporter.output());
             }
             Thread.sleep(POLL_MILLIS);
         }

@@ -44,7 +44,9 @@ final class MirrorFixture implements AutoCloseable {
         this.directory = directory;
         this.schema = schema;
         connection = connect();
-        execute("CREATE SCHEMA " + schema);
+        execute("CREATE SCHEMA " + schema + "; CREATE ROLE " + role() + " LOGIN PASSWORD $$" + Postgres.PASSWORD + "$$;"
+                + " GRANT USAGE, CREATE ON SCHEMA " + schema + " TO " + role() + ";"
+                + " ALTER ROLE " + role() + " SET default_transaction_isolation = 'repeatable read'");
         startNode(directory.resolve("n1"));
     }
 
@@ -89,7 +91,7 @@ final class MirrorFixture implements AutoCloseable {
     }
 
     Child export(String... options) throws IOException {
-        return exportAs(Postgres.USER, url(), options);
+        return exportAs(role(), url(), options);
     }
 
     Child exportAs(String user, String url, String... options) throws IOException {
@@ -168,6 +170,11 @@ final class MirrorFixture implements AutoCloseable {
             }
         }
         return rows;
+    }
+
+    /** Has only the privileges that the guide names. */
+    private String role() {
+        return schema + "_writer";
     }
 
     private String address() {

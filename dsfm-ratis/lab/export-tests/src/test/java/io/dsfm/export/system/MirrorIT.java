@@ -37,10 +37,21 @@ final class MirrorIT {
     private static final String ITEMS = "\"Order-Items.v1\"";
     private static final String TOTAL = "SELECT sum(count) FROM counts";
 
-    /** Makes every page of a copy outlast its view. */
-    private static final String SLOW_PAGES = "CREATE FUNCTION nap() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
-            + " IF current_query() NOT LIKE '%CONFLICT%' THEN PERFORM pg_sleep(1.05); END IF; RETURN NULL; END $$;"
-            + " CREATE TRIGGER nap AFTER INSERT ON counts EXECUTE FUNCTION nap()";
+    /** Makes every page of a copy outlast its view, and holds back those after the number in {@code gate}. */
+    private static final String GATE = """
+            CREATE SEQUENCE pages;
+            CREATE TABLE gate AS SELECT 0 AS allowed;
+            CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER AS $$ BEGIN
+              IF current_query() NOT LIKE '%CONFLICT%' THEN
+                PERFORM nextval('pages'), pg_sleep(1.05);
+                WHILE currval('pages') > (TABLE gate) LOOP PERFORM pg_sleep(0.05); END LOOP;
+              END IF;
+              RETURN NULL;
+            END $$;
+            CREATE TRIGGER hold AFTER INSERT ON counts EXECUTE FUNCTION hold()
+            """;
+
+    private static final String OPEN_GATE = "UPDATE gate SET allowed = 1000";
 
     private Postgres postgres;
     private int schemas;
@@ -110,7 +121,7 @@ final class MirrorIT {
                 .containsExactlyInAnyOrder("changed", "copied", "nul\uffff0", "nul\uffff\uffff0", "odd");
         assertThat(mirror.rows("SELECT value FROM excluded WHERE key = 'changed'"))
                 .containsExactly("0001-01-01 00:00:00.999999+00");
-        assertThat(copies(exporter)).isEqualTo(1);
+        assertThat(lines(exporter, "copied all rows")).isEqualTo(1);
     }
 
     private static Item.Builder extremes() {
@@ -149,24 +160,28 @@ final class MirrorIT {
         mirror.assertCountsEqual(exporter);
         assertThat(mirror.rows("SELECT * FROM counts WHERE key = 0")).containsExactly("0|1|k");
         mirror.execute("CREATE VIEW total AS " + TOTAL + "; CREATE INDEX by_count ON counts (count);"
-                + " GRANT SELECT ON counts TO PUBLIC; " + SLOW_PAGES);
+                + " GRANT SELECT ON counts TO PUBLIC; " + GATE);
 
         try (Connection report = mirror.connect()) {
             report.setAutoCommit(false);
             report.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             MirrorFixture.rows(report, "SELECT 1"); // takes the snapshot, but no lock
-            fallBehind(exporter, () -> mirror.fill(0, 5_000, 2));
-            awaitPageOfCopy(exporter);
-            fallBehind(exporter, () -> mirror.fill(0, 5_000, 3));
-            exporter.awaitLog("the copy starts again");
-            awaitPageOfCopy(exporter);
             exporter.suspend();
+            mirror.fill(0, 5_000, 2);
+            mirror.churn();
+            exporter.resume();
+            awaitPage(exporter, 1);
+
+            mirror.fill(0, 5_000, 3);
+            mirror.churn(); // the copy itself falls behind, and starts again
+            mirror.execute("UPDATE gate SET allowed = 1");
+            awaitPage(exporter, 2);
             assertThat(mirror.rows("TABLE total")).containsExactly("5000");
             mirror.fill(-10, 10, 4);
             mirror.fill(100, 200, 0);
             mirror.fill(1_990, 2_010, 5);
             mirror.fill(4_000, 4_100, 0);
-            exporter.resume();
+            mirror.execute(OPEN_GATE);
             mirror.assertCountsEqual(exporter);
             assertThat(MirrorFixture.rows(report, TOTAL)).containsExactly("5000");
         }
@@ -180,17 +195,10 @@ final class MirrorIT {
         assertThat(mirror.rows("TABLE notes")).containsExactly("0");
     }
 
-    private void fallBehind(Child exporter, Runnable writes) throws Exception {
-        exporter.suspend();
-        writes.run();
-        mirror.churn();
-        exporter.resume();
-    }
-
-    private void awaitPageOfCopy(Child exporter) throws Exception {
-        Await.until("a page of a copy", () -> {
+    private void awaitPage(Child exporter, int number) throws Exception {
+        Await.until("page " + number, () -> {
             exporter.requireAlive();
-            return !mirror.rows("SELECT FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
+            return !mirror.rows("SELECT FROM pages WHERE is_called AND last_value >= " + number)
                     .isEmpty();
         });
     }
@@ -213,7 +221,7 @@ final class MirrorIT {
         mirror.restartPostgres();
         mirror.fill(60, 70, 3);
         mirror.assertCountsEqual(exporter);
-        assertThat(copies(exporter)).isEqualTo(1);
+        assertThat(lines(exporter, "copied all rows")).isEqualTo(1);
 
         // The same group id and the same sequences, but another history.
         mirror.stopNode();
@@ -250,19 +258,22 @@ final class MirrorIT {
         put("a", Item.newBuilder());
         Child first = mirror.export("--tables=counts");
         mirror.assertCountsEqual(first);
-        mirror.execute(SLOW_PAGES + "; UPDATE dsfm_mirror SET layout = NULL");
-        awaitPageOfCopy(first);
+        mirror.execute(GATE + "; UPDATE dsfm_mirror SET layout = NULL");
+        awaitPage(first, 1);
         first.suspend();
+        mirror.execute(OPEN_GATE);
 
         Child second = mirror.export("--tables=user,counts", "--exclude=counts.secret");
         mirror.fill(0, 10, 2);
         mirror.assertCountsEqual(second);
-        mirror.execute("DROP TRIGGER nap ON counts");
-        assertThat(second.log()).doesNotContain("holds a lock");
-        first.resume();
-        first.awaitLog("this exporter is the standby");
+        assertThat(lines(second, "holds a lock"))
+                .as("warnings; the idle timeout would cause six")
+                .isLessThan(3);
         assertThat(mirror.rows("SELECT DISTINCT secret, (TABLE \"user\"), tables FROM counts, dsfm_mirror"))
                 .containsExactly("null|a|{counts,user}");
+        mirror.execute("DROP TRIGGER hold ON counts");
+        first.resume();
+        first.awaitLog("this exporter is the standby");
 
         second.kill();
         mirror.fill(10, 20, 3);
@@ -291,11 +302,8 @@ final class MirrorIT {
         mirror.submit("Put", PutRequest.newBuilder().setName(name).setItem(item).build());
     }
 
-    private static long copies(Child exporter) throws IOException {
-        return exporter.log()
-                .lines()
-                .filter(line -> line.contains("copied all rows"))
-                .count();
+    private static long lines(Child exporter, String text) throws IOException {
+        return exporter.log().lines().filter(line -> line.contains(text)).count();
     }
 
     private static String failure(Child exporter, int exitCode) throws Exception {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Exports through a real PgBouncer in transaction mode, whose clients all share one server connection. */
 @Timeout(300)
@@ -124,6 +125,21 @@ final class PgBouncerIT {
         assertThat(ofAnotherClient("SELECT count(*) FROM pg_prepared_statements"))
                 .isEqualTo("0");
         assertThat(ofAnotherClient(TIMEOUTS)).isEqualTo("0 0 0");
+    }
+
+    /** The schema has the user's name, which puts it first in the search path. */
+    @Test
+    void aMirrorSharesTheConnectionAndLeavesNoSettings(@TempDir Path temporary) throws Exception {
+        try (MirrorFixture mirror = new MirrorFixture(postgres, temporary, Postgres.USER)) {
+            mirror.fill(0, 100, 1);
+            Child exporter = mirror.exportAs(Postgres.USER, url, "--tables=counts");
+            mirror.assertCountsEqual(exporter);
+            mirror.fill(50, 150, 2);
+            mirror.assertCountsEqual(exporter);
+            assertThat(ofAnotherClient(TIMEOUTS)).isEqualTo("0 0 0");
+            exporter.terminate();
+            mirror.execute("DROP SCHEMA " + Postgres.USER + " CASCADE");
+        }
     }
 
     @Test
