@@ -92,10 +92,11 @@ public final class ExportBench implements Callable<Integer> {
 
     /** Measures the copy from the exporter's announcement, so its start does not count, but its JIT compilation does. */
     private void mirror(Path directory) throws Exception {
+        int ids = rows / 3 * 4; // every fourth transfer is rejected, and opens no account
         try (MirrorTarget target = new MirrorTarget(directory.resolve("sink"));
-                Group group = new Group(directory.resolve("group"), List.of(), rows)) {
+                Group group = new Group(directory.resolve("group"), List.of(), ids)) {
             print("%s: opening about %,d accounts", target, rows);
-            group.submit(rows, UNLIMITED);
+            group.submit(ids, UNLIMITED);
             Await.reaches("the accounts", group.requested(), group::executed);
             Child exporter = target.startExporter(group, List.of(MIRROR_HEAP));
             exporter.awaitLog("copying all rows");
