@@ -22,6 +22,7 @@ public sealed interface Input {
      * @param level the release level that the client requests; {@link ReleaseLevel#LOCAL} if it has no preference
      * @param key the idempotency key, or null
      * @param caller who made the request; empty if that is unknown
+     * @param keyText the idempotency key as the caller sent it; empty if the log has only its hash. Execution ignores it
      */
     record Submit(
             long clientId,
@@ -34,8 +35,38 @@ public sealed interface Input {
             ReleaseLevel level,
             Owner owner,
             @Nullable RequestKey key,
-            String caller)
-            implements Input {}
+            String caller,
+            String keyText)
+            implements Input {
+
+        /** Creates a request without the text of its key. */
+        public Submit(
+                long clientId,
+                long sessionId,
+                long requestNumber,
+                long acknowledgedThrough,
+                boolean skip,
+                int offset,
+                int length,
+                ReleaseLevel level,
+                Owner owner,
+                @Nullable RequestKey key,
+                String caller) {
+            this(
+                    clientId,
+                    sessionId,
+                    requestNumber,
+                    acknowledgedThrough,
+                    skip,
+                    offset,
+                    length,
+                    level,
+                    owner,
+                    key,
+                    caller,
+                    "");
+        }
+    }
 
     /**
      * Opens a session, or takes over the session of an earlier process with the same client id.

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The layout is big endian: format (1 byte), timestamp in nanoseconds (8), input count (4), then each input's kind
  * (1) and fields. An input from an authenticated client is preceded by the kind {@code OWNER} (1) and the owner (16).
- * Before that, a submitted input with an idempotency key has the kind {@code KEY} (1) and the key (16).
+ * Before that, a submitted input with an idempotency key has the kind {@code KEY} (1) and the key's hash (16).
+ * That may follow the kind {@code KEY_TEXT} (1), an unsigned length (1) and the key in ASCII.
  * First of all, one with a caller has the kind {@code CALLER} (1), a length (2) and the name in UTF-8.
  * Decoding does not copy payloads: the batch points into the entry's bytes.
  *
@@ -55,6 +56,9 @@ public final class InputBatchCodec {
     static final byte ACTIVATE_JAR = 14;
     static final byte SKIP_INPUT_WITH_KEY = 15;
     static final byte FAIL_INPUT = 16;
+    static final byte KEY_TEXT = 17;
+    /** The kind and the length. */
+    private static final int KEY_TEXT_HEADER_BYTES = 2;
 
     /** Real client ids are positive. */
     static final long NO_CLIENT = 0;
@@ -91,14 +95,15 @@ public final class InputBatchCodec {
 
     public static int sizeBytes(Input input) {
         return input instanceof Input.Submit submit
-                ? submitBytes(submit.owner(), submit.key(), submit.caller(), submit.length())
+                ? submitBytes(submit.owner(), submit.key(), submit.keyText(), submit.caller(), submit.length())
                 : senderBytes(input.owner(), null) + bodyBytes(input);
     }
 
     /** Returns the encoded size of a submitted input with a payload of {@code length} bytes. */
-    public static int submitBytes(Owner owner, @Nullable RequestKey key, String caller, int length) {
+    public static int submitBytes(Owner owner, @Nullable RequestKey key, String keyText, String caller, int length) {
         int callerBytes = caller.isEmpty() ? 0 : 1 + Short.BYTES + caller.getBytes(UTF_8).length;
-        return callerBytes + senderBytes(owner, key) + SUBMIT_BYTES + length;
+        int keyTextBytes = keyText.isEmpty() ? 0 : KEY_TEXT_HEADER_BYTES + keyText.length();
+        return callerBytes + keyTextBytes + senderBytes(owner, key) + SUBMIT_BYTES + length;
     }
 
     private static int senderBytes(Owner owner, @Nullable RequestKey key) {
@@ -130,6 +135,7 @@ public final class InputBatchCodec {
     /** Appends an input, except for the payload of a submitted one. */
     public static void write(ByteBuffer out, Input input) {
         writeCaller(out, input instanceof Input.Submit submit ? submit.caller() : "");
+        writeKeyText(out, input instanceof Input.Submit submit ? submit.keyText() : "");
         writeSender(out, input.owner(), input instanceof Input.Submit submit ? submit.key() : null);
         if (input instanceof Input.Submit submit) {
             writeSubmit(
@@ -189,12 +195,27 @@ public final class InputBatchCodec {
         return out.put(in).array();
     }
 
-    /** Appends the caller of a submitted input, if it has one. {@link #writeSender} must follow. */
+    /** Appends the caller of a submitted input, if it has one. {@link #writeKeyText} comes next. */
     public static void writeCaller(ByteBuffer out, String caller) {
         if (!caller.isEmpty()) {
             byte[] name = caller.getBytes(UTF_8);
             out.put(CALLER).putShort((short) name.length).put(name);
         }
+    }
+
+    /** Appends a well-formed idempotency key, unless it is empty. {@link #writeSender} must follow with its hash. */
+    public static void writeKeyText(ByteBuffer out, String keyText) {
+        if (!keyText.isEmpty()) {
+            out.put(KEY_TEXT).put((byte) keyText.length());
+            for (int i = 0; i < keyText.length(); i++) {
+                out.put((byte) keyText.charAt(i));
+            }
+        }
+    }
+
+    /** Returns the position after what {@link #writeKeyText} has written at {@code start}. */
+    public static int keyTextEnd(byte[] bytes, int start) {
+        return start + KEY_TEXT_HEADER_BYTES + Byte.toUnsignedInt(bytes[start + 1]);
     }
 
     /** Appends what precedes an input: its idempotency key and its owner, if it has them. */

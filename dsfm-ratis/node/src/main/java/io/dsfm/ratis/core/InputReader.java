@@ -10,6 +10,7 @@ import static io.dsfm.ratis.core.InputBatchCodec.KEY;
 import static io.dsfm.ratis.core.InputBatchCodec.OPEN_SESSION;
 import static io.dsfm.ratis.core.InputBatchCodec.OWNER;
 import static io.dsfm.ratis.core.InputBatchCodec.SUBMIT;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.BufferUnderflowException;
@@ -49,6 +50,8 @@ final class InputReader {
     private Owner owner = Owner.NONE;
     private @Nullable RequestKey key;
     private int callerBytes;
+    private int keyTextOffset;
+    private int keyTextBytes;
 
     InputReader(long index, byte[] entry) {
         this.index = index;
@@ -104,6 +107,14 @@ final class InputReader {
             }
             kind = in.position(in.position() + callerBytes).get();
         }
+        keyTextBytes = 0;
+        if (kind == InputBatchCodec.KEY_TEXT) {
+            readKeyText();
+            kind = in.get();
+            if (kind != KEY) {
+                throw damaged("a key's text before an input of kind " + kind);
+            }
+        }
         key = null;
         if (kind == KEY) {
             key = new RequestKey(in.getLong(), in.getLong());
@@ -126,6 +137,15 @@ final class InputReader {
         } else {
             other = readOther(kind);
         }
+    }
+
+    private void readKeyText() {
+        keyTextBytes = Byte.toUnsignedInt(in.get());
+        if (keyTextBytes == 0 || keyTextBytes > in.remaining()) {
+            throw damaged("a key's text of " + keyTextBytes + " bytes");
+        }
+        keyTextOffset = in.position();
+        in.position(keyTextOffset + keyTextBytes);
     }
 
     private void readOwner() {
@@ -224,7 +244,8 @@ final class InputReader {
                         level,
                         owner,
                         key,
-                        caller());
+                        caller(),
+                        keyText());
     }
 
     /** Whether the current input is an {@link Input.Submit}. Only then are the following accessors valid. */
@@ -271,6 +292,10 @@ final class InputReader {
     @Nullable
     RequestKey key() {
         return key;
+    }
+
+    private String keyText() {
+        return keyTextBytes == 0 ? "" : new String(in.array(), keyTextOffset, keyTextBytes, US_ASCII);
     }
 
     String caller() {

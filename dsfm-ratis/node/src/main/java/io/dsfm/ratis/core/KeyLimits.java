@@ -23,6 +23,11 @@ public record KeyLimits(
     private static final int COMPACT_KEY_BYTES = 52;
     private static final int FIXED_KEY_BYTES = 88;
 
+    /** See {@link #recordsText}. Part of the log format. */
+    private static final int TEXT_MARK_NANOS = 1;
+
+    private static final int MICROSECOND_NANOS = 1_000;
+
     public KeyLimits {
         boolean areTimesValid = minRetentionNanos >= 1 && retentionNanos >= minRetentionNanos;
         boolean areSizesValid = softBytesMax >= 1 && bytesMax >= softBytesMax;
@@ -41,6 +46,20 @@ public record KeyLimits(
     /** Returns the limits for a group in which some member reads only format 3, and keeps all keys on its heap. */
     public KeyLimits forOlderMembers() {
         return new KeyLimits(minRetentionNanos, retentionNanos, Math.min(softBytesMax, HEAP_BYTES_MAX));
+    }
+
+    /**
+     * Whether the log records the text of each key. The mark is a retention of whole microseconds plus one nanosecond.
+     * Every snapshot and backup has the retention, so the mark needs no format of its own.
+     */
+    public boolean recordsText() {
+        return isCompact && retentionNanos % MICROSECOND_NANOS == TEXT_MARK_NANOS;
+    }
+
+    /** Returns these compact limits with the mark of {@link #recordsText}, which never shortens the retention. */
+    public KeyLimits recordingText() {
+        long markedNanos = retentionNanos + Math.floorMod(TEXT_MARK_NANOS - retentionNanos, MICROSECOND_NANOS);
+        return new KeyLimits(minRetentionNanos, markedNanos, bytesMax, softBytesMax, true);
     }
 
     /** What a key counts towards the limits besides its output, which has 12 bytes of framing. Part of the log format. */

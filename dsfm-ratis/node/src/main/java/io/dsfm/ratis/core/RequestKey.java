@@ -3,7 +3,7 @@ package io.dsfm.ratis.core;
 import java.nio.ByteBuffer;
 
 /**
- * An idempotency key together with its caller, as the log stores it: the first 16 bytes of the SHA-256 of both. The
+ * An idempotency key together with its caller, as the state stores it: the first 16 bytes of the SHA-256 of both. The
  * hash has a fixed size, and one caller cannot find a key that collides with another's.
  */
 public record RequestKey(long high, long low) {

@@ -125,8 +125,17 @@ final class RequestParts {
         Idempotency keys = config.sessions().idempotency();
         KeyLimits limits = new KeyLimits(
                 keys.minRetention().toNanos(), keys.retention().toNanos(), keys.maxBytes(), keys.softMaxBytes(), true);
+        if (usage.limits().recordsText()) {
+            return limits.recordingText();
+        }
         KeyLimits older = limits.forOlderMembers();
         // An upgraded group keeps the older format while it suffices, so that the upgrade can be rolled back.
-        return usage.hasRoomUnder(older) || !features.supportsCompactKeys() ? older : limits;
+        if (usage.hasRoomUnder(older) || !features.supportsCompactKeys()) {
+            return older;
+        }
+        // For the same reason, the text of keys starts only with the first key, or with a change of the settings.
+        boolean isUnchanged = usage.isUsed()
+                && (usage.limits().equals(limits) || usage.limits().equals(older));
+        return isUnchanged || !features.supportsKeyText() ? limits : limits.recordingText();
     }
 }

@@ -22,10 +22,12 @@ public enum FeatureLevel {
     /** The expiry of stored replies. It is also the first to guarantee eras and skipped inputs, which have no number. */
     REPLY_EXPIRY(4),
     /** Votes on calls that exceed a limit, and skips that cover a request's retries. */
-    LIMIT_VOTES(5);
+    LIMIT_VOTES(5),
+    /** The text of idempotency keys in the log. */
+    KEY_TEXT(6);
 
     /** The feature level of this build. */
-    public static final FeatureLevel LATEST = LIMIT_VOTES;
+    public static final FeatureLevel LATEST = KEY_TEXT;
 
     private final int number;
 

@@ -11,7 +11,8 @@ public enum FeatureRequirement {
     SKIP(FeatureLevel.REPLY_EXPIRY, Harm.DIVERGES, "has skipped an input"),
     LOST_HISTORY(FeatureLevel.REPLY_EXPIRY, Harm.DIVERGES, "was restored or force-recovered"),
     SKIP_WITH_KEY(FeatureLevel.LIMIT_VOTES, Harm.DIVERGES, "has skipped an input and its retries"),
-    FAILED_CALL(FeatureLevel.LIMIT_VOTES, Harm.DIVERGES, "has failed a call that exceeded a limit");
+    FAILED_CALL(FeatureLevel.LIMIT_VOTES, Harm.DIVERGES, "has failed a call that exceeded a limit"),
+    KEY_TEXT(FeatureLevel.KEY_TEXT, Harm.STOPS, "records the text of idempotency keys");
 
     /** What would happen to a node below the feature level if it received the data. */
     private enum Harm {
@@ -39,6 +40,14 @@ public enum FeatureRequirement {
     /** Whether a node that is too old would diverge unnoticed, instead of stopping. */
     public boolean preventsDivergence() {
         return harm == Harm.DIVERGES;
+    }
+
+    /**
+     * Whether a node may be admitted without declaring its feature level. Only versions up to {@link
+     * FeatureLevel#REPLY_EXPIRY} can fail to declare it. A higher requirement may also hide one that prevents divergence.
+     */
+    public boolean admitsUndeclared() {
+        return !preventsDivergence() && FeatureLevel.REPLY_EXPIRY.isAtLeast(level);
     }
 
     /** Explains the refusal of a node that has declared too low a feature level. Both nodes log this text. */

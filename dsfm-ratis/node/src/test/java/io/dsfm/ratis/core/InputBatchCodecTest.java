@@ -124,6 +124,48 @@ final class InputBatchCodecTest {
     }
 
     @Test
+    void aKeysTextStandsBetweenTheCallerAndTheHashAndAppliesToOneInput() {
+        byte[] bytes =
+                encode(17, List.of(withKeyText("k1"), withKeyText(""), withKeyText("~".repeat(255))), new byte[0]);
+
+        assertThat(java.util.HexFormat.of().formatHex(bytes, InputBatchCodec.HEADER_BYTES, bytes.length))
+                .startsWith(
+                        "0c" + "0001" + "61" + "11" + "02" + "6b31" + "08" + "0000000000000005" + "0000000000000006");
+        assertThat(InputBatchCodec.decode(1, INDEX, bytes).inputs())
+                .extracting(input -> ((Input.Submit) input).keyText())
+                .containsExactly("k1", "", "~".repeat(255));
+    }
+
+    @Test
+    void aKeysTextThatIsMalformedOrHasNoHashIsRefused() {
+        int lengthAt = InputBatchCodec.HEADER_BYTES + 5; // after the caller and the kind
+        for (int length : new int[] {0, 1, 255}) {
+            byte[] bytes = encode(17, List.of(withKeyText("k1")), new byte[0]);
+            bytes[lengthAt] = (byte) length;
+
+            assertThatThrownBy(() -> InputBatchCodec.decode(1, INDEX, bytes))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("a key's text");
+        }
+    }
+
+    private static Input withKeyText(String text) {
+        return new Input.Submit(
+                1, 2, 3, 4, false, 0, 0, ReleaseLevel.LOCAL, Owner.NONE, new RequestKey(5, 6), "a", text);
+    }
+
+    @Test
+    void limitsThatRecordTheTextOfKeysAreMarkedInTheirRetention() {
+        KeyLimits plain = new KeyLimits(5, 2_000, 8, 7, true);
+        KeyLimits marked = new KeyLimits(5, 2_001, 8, 7, true);
+
+        assertThat(plain.recordsText()).isFalse();
+        assertThat(marked.recordsText()).isTrue();
+        assertThat(plain.recordingText()).isEqualTo(marked);
+        assertThat(new KeyLimits(5, 1_002, 8, 7, true).recordingText()).isEqualTo(marked);
+    }
+
+    @Test
     void aSenderOfWhatOnlyLeadersWriteIsRefused() {
         byte[] bytes = encode(1, List.of(new Input.OpenSession(5, 6, new Owner(1, 2))), new byte[0]);
         bytes[bytes.length - 17] = 4;

@@ -18,7 +18,9 @@ import io.dsfm.ratis.config.NodeConfig.SessionLimits;
 import io.dsfm.ratis.tls.ClientTls;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -161,8 +163,70 @@ final class IdempotencyKeysTest {
                 group.partition().withHeapKeys.clear();
                 TestGroup.eventually("the limit rises", () -> limitAtNextInput(group, client) == 1 << 20);
                 assertSame(client.submit(input("one"), KEY).join(), first);
+                assertThat(loggedText(group, "after the rise")).isEmpty();
             }
         }
+    }
+
+    @Test
+    void anUpgradedGroupRecordsTheTextOfKeysOnlyAfterAChangeThatEveryMemberReads() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain")) {
+            Set<String> older = group.partition().withoutKeyText;
+            older.addAll(List.of("n1", "n2"));
+            assertThat(loggedText(group.start(), "first key")).isEmpty();
+            restart(group.with(retaining(Duration.ofHours(2))));
+            assertThat(loggedText(group, "changed too early")).isEmpty();
+
+            older.clear();
+            restart(group);
+            assertThat(loggedText(group, "upgraded")).isEmpty();
+
+            restart(group.with(retaining(Duration.ofHours(3))));
+            assertThat(loggedText(group, "changed")).isEqualTo("changed");
+
+            for (String node : List.of("n1", "n2")) {
+                try (NodeClient admin = admin(group, node)) {
+                    admin.snapshot().join();
+                }
+            }
+            restart(group);
+            assertThat(loggedText(group, "from a snapshot")).isEqualTo("from a snapshot");
+            group.lead(group.othersThan(group.awaitLeader()).get(0));
+            assertThat(loggedText(group, "next leader")).isEqualTo("next leader");
+        }
+    }
+
+    private static SessionLimits retaining(Duration retention) {
+        var keys = new Idempotency(Duration.ofHours(1), retention, 1 << 20);
+        return new SessionLimits(Duration.ofHours(1), 100, 100, 1 << 20, keys);
+    }
+
+    private static void restart(TestGroup group) throws Exception {
+        List.of("n1", "n2").forEach(group::stop);
+        group.start();
+    }
+
+    /** Submits a request with this key, and returns the text that both nodes have for it. */
+    private static String loggedText(TestGroup group, String key) throws Exception {
+        Result result;
+        try (GroupClient client = group.client()) {
+            result = client.submit(input("one"), KEY.withIdempotencyKey(key)).join();
+        }
+        Set<String> texts = new HashSet<>();
+        for (String node : List.of("n1", "n2")) {
+            try (NodeClient admin = admin(group, node)) {
+                TestGroup.eventually(
+                        "the entry is committed",
+                        () -> admin.inputs(result.index()).join().getThroughIndex() >= result.index());
+                texts.add(admin.inputs(result.index()).join().getInputs(0).getKey());
+            }
+        }
+        assertThat(texts).hasSize(1);
+        return texts.iterator().next();
+    }
+
+    private static NodeClient admin(TestGroup group, String node) throws Exception {
+        return NodeClient.connect(group.config(node).self().clientAddress(), "test", null, TestGroup.TIMEOUT);
     }
 
     private static double limitAtNextInput(TestGroup group, GroupClient client) {

@@ -47,6 +47,9 @@ final class Partition {
     /** The nodes that declare the first version of idempotency keys. */
     final Set<String> withHeapKeys = ConcurrentHashMap.newKeySet();
 
+    /** The nodes that declare the last feature level whose log has only the hashes of keys. */
+    final Set<String> withoutKeyText = ConcurrentHashMap.newKeySet();
+
     private final AtomicBoolean losesAnswer = new AtomicBoolean();
     private final List<InstallSnapshotResult> installed = new CopyOnWriteArrayList<>();
     private final Set<String> dead = ConcurrentHashMap.newKeySet();
@@ -266,6 +269,9 @@ final class Partition {
             public Optional<FeatureLevel> featureLevel(String node) {
                 if (earlier.contains(node)) {
                     return Optional.of(FeatureLevel.LEGACY);
+                }
+                if (withoutKeyText.contains(node)) {
+                    return network.featureLevel(node).map(level -> FeatureLevel.LIMIT_VOTES);
                 }
                 return network.featureLevel(node).map(level -> withHeapKeys.contains(node) ? FeatureLevel.KEYS : level);
             }

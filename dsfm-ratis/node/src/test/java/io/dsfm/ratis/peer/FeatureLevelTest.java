@@ -21,7 +21,7 @@ final class FeatureLevelTest {
 
     @Test
     void numbersAreConsecutiveAndEndWithTheLatest() {
-        assertThat(FeatureLevel.values()).extracting(FeatureLevel::number).containsExactly(-1, 0, 1, 2, 3, 4, 5);
+        assertThat(FeatureLevel.values()).extracting(FeatureLevel::number).containsExactly(-1, 0, 1, 2, 3, 4, 5, 6);
         assertThat(FeatureLevel.values()).endsWith(FeatureLevel.LATEST);
     }
 

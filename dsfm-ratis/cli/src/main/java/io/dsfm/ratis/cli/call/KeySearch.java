@@ -7,7 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes the requests that had one idempotency key. The log has only a hash of the key and its owner.
+ * Recognizes the requests that had one idempotency key. Where the log lacks the text, it compares the hash of the key
+ * and its owner.
  *
  * <p>Threading: one thread.
  */
@@ -19,7 +20,7 @@ final class KeySearch {
     /** Whether the previous request could not be searched, so that a run of them gets one warning. */
     private boolean isInGap;
 
-    /** With a null {@code owner}, the key may belong to the request's logged caller, or to nobody. */
+    /** With a null {@code owner}, a text may belong to anyone, and a hash to the request's logged caller or to nobody. */
     KeySearch(String key, @Nullable String owner, PrintWriter err) {
         this.key = key;
         this.owner = owner;
@@ -41,7 +42,12 @@ final class KeySearch {
         if (request.getKeyHash().isEmpty()) {
             return false;
         }
-        return owner == null ? isOf("", request) || isOf(request.getCaller(), request) : isOf(owner, request);
+        if (owner != null) {
+            return isOf(owner, request);
+        }
+        return request.getKey().isEmpty()
+                ? isOf("", request) || isOf(request.getCaller(), request)
+                : request.getKey().equals(key);
     }
 
     private boolean isOf(String keyOwner, LoggedInput request) {

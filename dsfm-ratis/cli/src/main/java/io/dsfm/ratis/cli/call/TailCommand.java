@@ -73,8 +73,7 @@ public final class TailCommand extends GroupCommand {
 
     @Option(
             names = "--requests",
-            description =
-                    "Also print each request, its caller and the hash of its idempotency key. Needs the right inspect.")
+            description = "Also print each request, its caller and its idempotency key. Needs the right inspect.")
     private boolean showsRequests;
 
     @Option(
@@ -86,7 +85,7 @@ public final class TailCommand extends GroupCommand {
     @Option(
             names = "--key-owner",
             paramLabel = "NAME",
-            description = "The certificate name that --key belongs to. Needed only if the nodes do not record callers.")
+            description = "Only the call whose --key belongs to this certificate name.")
     private @Nullable String keyOwner;
 
     @Option(
@@ -165,11 +164,13 @@ public final class TailCommand extends GroupCommand {
                     continue;
                 }
                 var request = requests == null || result.isTimer() ? null : requests.of(result, stream.groupId());
-                if (search != null && (request == null || !search.matches(result.sequence(), request))) {
-                    continue;
+                if (search != null) {
+                    if (request == null || !search.matches(result.sequence(), request)) {
+                        continue;
+                    }
+                    request = request.toBuilder().setKey(key).build(); // the log may have only its hash
                 }
-                out.println(
-                        new TailText(formats.at(result.index()), text.json(), isColoured, request, key).lines(result));
+                out.println(new TailText(formats.at(result.index()), text.json(), isColoured, request).lines(result));
                 if (search != null) {
                     out.flush(); // the search may not be idle again for a long time
                 }

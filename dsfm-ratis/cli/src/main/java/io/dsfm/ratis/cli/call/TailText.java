@@ -21,15 +21,12 @@ import org.jspecify.annotations.Nullable;
  * JSON.
  *
  * <p>Threading: immutable.
- *
- * @param key the request's idempotency key, if it is known; otherwise its hash is shown
  */
 record TailText(
         TextFormat format,
         boolean isJson,
         boolean isColoured,
-        @Nullable LoggedInput request,
-        @Nullable String key) {
+        @Nullable LoggedInput request) {
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("HH:mm:ss.SSSSSS", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -80,9 +77,9 @@ record TailText(
                 + format.formatInput(ByteBuffer.wrap(logged.getInput().toByteArray()));
     }
 
-    private String describeKey(LoggedInput logged) {
-        if (key != null) {
-            return " with key " + new TextNode(key);
+    private static String describeKey(LoggedInput logged) {
+        if (!logged.getKey().isEmpty()) {
+            return " with key " + new TextNode(logged.getKey());
         }
         return logged.getKeyHash().isEmpty() ? "" : " with key hash " + keyHash(logged);
     }
@@ -125,8 +122,8 @@ record TailText(
                 if (!request.getKeyHash().isEmpty()) {
                     node.put("idempotencyKeyHash", keyHash(request));
                 }
-                if (key != null) {
-                    node.put("idempotencyKey", key);
+                if (!request.getKey().isEmpty()) {
+                    node.put("idempotencyKey", request.getKey());
                 }
             } else if (request != null) {
                 node.put("requestUnavailable", whyUnavailable(request));

@@ -81,7 +81,7 @@ final class TailRequestsTest {
     }
 
     @Test
-    void printsKeyHashesAndFindsACallByItsKey(@TempDir Path directory) throws Exception {
+    void printsKeysAndFindsACallByItsKey(@TempDir Path directory) throws Exception {
         var builder = EmbeddedNode.builder()
                 .group("ledger")
                 .dataDirectory(directory)
@@ -92,20 +92,22 @@ final class TailRequestsTest {
                         node.clientOptions().deadline(Duration.ofMinutes(2)).build())) {
             client.submit(new byte[] {1}).join();
             client.submit(new byte[] {2}, withKey("order-1")).join();
-            client.submit(new byte[] {3}, withKey("order-2").withCaller("ann")).join();
-            client.submit(new byte[] {4}, withKey("order-2")).join();
+            client.submit(new byte[] {3}, withKey("order-2")).join();
+            client.submit(new byte[] {4}, withKey("order-2").withCaller("ann")).join();
             String hash = HexFormat.of()
                     .formatHex(MessageDigest.getInstance("SHA-256").digest("order-1\0".getBytes(UTF_8)), 0, 16);
 
             assertThat(run(address(1), "--requests", "--count=2").out())
-                    .containsSubsequence("request: 01", "request with key hash " + hash + ": 02");
+                    .containsSubsequence("request: 01", "request with key \"order-1\": 02");
+            assertThat(run(address(1), "--requests", "--count=2", "--json").out())
+                    .containsOnlyOnce("\"idempotencyKey\":\"order-1\"");
             assertThat(run(address(1), "--key=order-1", "--count=1", "--json").out())
                     .contains("\"idempotencyKeyHash\":\"" + hash, "\"idempotencyKey\":\"order-1\"", "\"sequence\":2,");
-            assertThat(run(address(1), "--key=order-2", "--count=1").out())
-                    .contains("request with key \"order-2\": 04");
+            assertThat(run(address(1), "--key=order-2", "--count=2").out())
+                    .containsSubsequence("with key \"order-2\": 03", "with key \"order-2\": 04");
             assertThat(run(address(1), "--key=order-2", "--key-owner=ann", "--count=1")
                             .out())
-                    .contains("request with key \"order-2\": 03");
+                    .contains("request with key \"order-2\": 04");
             assertThat(run(address(1), "--key=").err()).contains("--key: invalid idempotency key: length=0");
             assertThat(run(address(1), "--key-owner=ann").err()).contains("--key-owner needs --key");
         }

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * </pre>
  *
  * <p>A peer that has missed a membership change may never send this node a hello. After {@link #PATIENCE_NANOS} it is
- * admitted, unless it could diverge: otherwise a rolling upgrade could leave it without a leader.
+ * admitted, unless it could diverge or must be too old: otherwise a rolling upgrade could leave it without a leader.
  *
  * <p>The requirement can rise while a connection is open, so each message is checked too. For a peer of the latest
  * feature level, that costs one lookup.
@@ -108,7 +108,7 @@ final class FeatureGate {
     /** Whether the link to a peer may carry a message now. */
     boolean permits(String node) {
         Declaration last = declarations.get(node);
-        return last == null ? !requirement.get().preventsDivergence() : suffices(last.level());
+        return last == null ? requirement.get().admitsUndeclared() : suffices(last.level());
     }
 
     /** Why a peer is refused; empty if it is not, or if it has not been heard from. */

@@ -23,6 +23,7 @@ public final class GroupFeatures {
     private final FeatureSupport compactKeys;
     private final FeatureSupport jarsAndCallers;
     private final FeatureSupport replyExpiry;
+    private final FeatureSupport keyText;
 
     /**
      * Reads what the members supported when they last connected.
@@ -38,6 +39,7 @@ public final class GroupFeatures {
         jarsAndCallers = support(FeatureLevel.JARS_AND_CALLERS, used::hasJarsOrCallers);
         // An expiry leaves no mark in the state, so the members are checked each time.
         replyExpiry = support(FeatureLevel.REPLY_EXPIRY, () -> false);
+        keyText = support(FeatureLevel.KEY_TEXT, used::hasKeyText);
     }
 
     private FeatureSupport support(FeatureLevel level, BooleanSupplier isUsed) {
@@ -55,6 +57,10 @@ public final class GroupFeatures {
 
     public boolean supportsCompactKeys() {
         return compactKeys.isSupported();
+    }
+
+    public boolean supportsKeyText() {
+        return keyText.isSupported();
     }
 
     public boolean supportsDeployedJars() {
@@ -83,6 +89,7 @@ public final class GroupFeatures {
         keys.remember();
         compactKeys.remember();
         jarsAndCallers.remember();
+        keyText.remember();
         if (expiresReplies) {
             replyExpiry.remember();
         }

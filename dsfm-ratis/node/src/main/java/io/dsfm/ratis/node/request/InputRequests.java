@@ -81,6 +81,7 @@ public final class InputRequests {
                                 submit.key() == null
                                         ? ByteString.EMPTY
                                         : ByteString.copyFrom(submit.key().bytes()))
+                        .setKey(submit.keyText())
                         .setInput(ByteString.copyFrom(entry.bytes(), submit.offset(), submit.length()))
                         .build();
                 Input.Submit first = inOrder.putIfAbsent(id, submit);
@@ -96,6 +97,7 @@ public final class InputRequests {
                             .clearInput()
                             .clearCaller()
                             .clearKeyHash()
+                            .clearKey()
                             .setAmbiguous(true);
                     requests.put(id, ambiguous.build());
                 }

@@ -38,12 +38,19 @@ public record UsedFeatures(
         return keys.get().limits().isCompact();
     }
 
+    boolean hasKeyText() {
+        return keys.get().limits().recordsText();
+    }
+
     boolean hasJarsOrCallers() {
         return jarsOrCallers.getAsBoolean();
     }
 
     /** Returns the requirement with the highest feature level. */
     public FeatureRequirement requirement() {
+        if (hasKeyText()) {
+            return FeatureRequirement.KEY_TEXT;
+        }
         if (hasSkip(SkipKind.FAIL)) {
             return FeatureRequirement.FAILED_CALL;
         }

@@ -75,6 +75,16 @@ final class FeatureGateTest {
     }
 
     @Test
+    void refusesANodeThatSendsNoHelloIfNoSuchVersionSuffices() {
+        requirement = FeatureRequirement.KEY_TEXT;
+        gate.tryAdmit("n2", EMPTY_WELCOME);
+        nowNanos += FeatureGate.PATIENCE_NANOS;
+
+        assertThat(gate.tryAdmit("n2", EMPTY_WELCOME)).isFalse();
+        assertThat(gate.refusal("n2")).startsWith("feature level unknown: node=n2, required=6");
+    }
+
+    @Test
     void stopsPermittingMessagesWhenTheRequirementRises() {
         gate.onHello("n2", FeatureLevel.REPLY_EXPIRY, () -> true);
         assertThat(gate.permits("n2")).isTrue();

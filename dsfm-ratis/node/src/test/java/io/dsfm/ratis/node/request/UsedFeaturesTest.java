@@ -63,5 +63,7 @@ final class UsedFeaturesTest {
         assertThat(used.requirement()).isEqualTo(FeatureRequirement.SKIP_WITH_KEY);
         skips = skips.with(new Skips.Skip(1, 3, 3, 3, SkipKind.FAIL));
         assertThat(used.requirement()).isEqualTo(FeatureRequirement.FAILED_CALL);
+        keys = new KeyUsage(true, keys.limits().recordingText(), 0, 0, 0, 0);
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.KEY_TEXT);
     }
 }

@@ -155,10 +155,15 @@ public final class InputPath {
         };
     }
 
-    /** Returns the idempotency key of the reader's current request, as the log stores it. */
+    /** Returns the hash of the idempotency key of the reader's current request. */
     public static RequestKey key(SubmitReader request, Caller caller) {
+        return key(request.idempotencyKey(), request, caller);
+    }
+
+    /** Takes the key's text, so that it is not decoded twice. */
+    static RequestKey key(String text, SubmitReader request, Caller caller) {
         String owner = request.keyOwner();
-        return RequestKey.of(owner.isEmpty() ? caller.keyOwner() : owner, request.idempotencyKey());
+        return RequestKey.of(owner.isEmpty() ? caller.keyOwner() : owner, text);
     }
 
     /** No timer fires while the condition holds. Call it before {@link #start}. */
@@ -243,7 +248,11 @@ public final class InputPath {
         }
         leaderInputs.addDue(own, hasClientInputs);
         WaitingEntry clients = hasClientInputs ? waiting.poll() : null;
-        leaderInputs.addKeyLimits(own, clients != null && clients.hasKey());
+        boolean recordsKeyText = leaderInputs.addKeyLimits(own, clients != null && clients.hasKey());
+        // Not decided on arrival: before the barrier, a new leader may not have executed the log's limits yet.
+        if (clients != null && !recordsKeyText) {
+            clients.dropKeyTexts();
+        }
         if (own.isEmpty() && clients == null) {
             return false;
         }

@@ -56,10 +56,11 @@ final class InputQueue {
         SubmitReader request = requests.rewind();
         try {
             while (taken < wanted && request.next() && payloadBytes + request.inputBytes() <= PAYLOAD_BYTES_MAX) {
-                RequestKey key = request.hasKey() ? InputPath.key(request, sink.caller()) : null;
+                String keyText = request.hasKey() ? request.idempotencyKey() : "";
+                RequestKey key = request.hasKey() ? InputPath.key(keyText, request, sink.caller()) : null;
                 String caller = request.skip() ? "" : CallerPolicy.callerOf(request.voucher(), sink.caller());
-                entryFor(InputBatchCodec.submitBytes(sender, key, caller, request.inputBytes()))
-                        .add(request, sender, key, caller, sink);
+                entryFor(InputBatchCodec.submitBytes(sender, key, keyText, caller, request.inputBytes()))
+                        .add(request, sender, key, keyText, caller, sink);
                 payloadBytes += request.inputBytes();
                 taken++;
             }

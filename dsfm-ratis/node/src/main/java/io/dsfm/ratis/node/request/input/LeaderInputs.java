@@ -26,6 +26,9 @@ public final class LeaderInputs {
     private final TimerTrigger timers;
     private final InFlightInput settingsChange = new InFlightInput();
     private final InFlightInput keyLimitsChange = new InFlightInput();
+    /** Whether the last limits that this node appended record the text of keys. */
+    private boolean hasAppendedTextLimits;
+
     private long checkpointNanos;
     private long checkpointSequence;
 
@@ -71,14 +74,22 @@ public final class LeaderInputs {
         }
     }
 
-    /** Puts the limits ahead of the waiting inputs. A log without keys gets none, so that older versions can read it. */
-    void addKeyLimits(List<Input> own, boolean entryHasKey) {
+    /**
+     * Puts the limits ahead of the waiting inputs. A log without keys gets none, so that older versions can read it.
+     *
+     * @return whether the limits that apply to this entry record the text of keys
+     */
+    boolean addKeyLimits(List<Input> own, boolean entryHasKey) {
         Progress reached = execution.progress();
         boolean usesKeys = entryHasKey || reached.keys().isUsed();
         boolean needsLimits = usesKeys && !reached.keys().limits().equals(keyLimits.get());
         if (needsLimits && keyLimitsChange.tryBegin(reached.index())) {
-            own.add(new Input.ChangeKeyLimits(keyLimits.get()));
+            KeyLimits changed = keyLimits.get();
+            own.add(new Input.ChangeKeyLimits(changed));
+            hasAppendedTextLimits = changed.recordsText();
         }
+        // While limits are needed, the last ones that were appended are in this entry, or not executed yet.
+        return reached.keys().limits().recordsText() || (needsLimits && hasAppendedTextLimits);
     }
 
     /** A checkpoint carries the digest of the released results, against which every instance checks its outputs. */

@@ -8,6 +8,7 @@ import io.dsfm.ratis.core.RequestKey;
 import io.dsfm.ratis.network.gateway.OutcomeSink;
 import io.dsfm.ratis.network.gateway.SubmitReader;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,17 +25,30 @@ final class WaitingEntry {
     private int payloadBytes;
     private boolean hasKey;
     private boolean isUrgent;
+    /** Where the text of each key starts in {@link #encoded}. */
+    private int[] keyTextStarts = new int[8];
+
+    private int keyTexts;
 
     /** Creates an entry whose buffer grows beyond {@code bytesMax} only for an input that needs it. */
     WaitingEntry(int bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    void add(SubmitReader request, Owner sender, @Nullable RequestKey key, String caller, OutcomeSink sink) {
+    void add(
+            SubmitReader request,
+            Owner sender,
+            @Nullable RequestKey key,
+            String keyText,
+            String caller,
+            OutcomeSink sink) {
         int length = request.inputBytes();
         ReleaseLevel level = InputPath.level(request);
-        makeRoom(InputBatchCodec.submitBytes(sender, key, caller, length));
+        makeRoom(InputBatchCodec.submitBytes(sender, key, keyText, caller, length));
         InputBatchCodec.writeCaller(encoded, caller);
+        if (!keyText.isEmpty()) {
+            addKeyText(keyText);
+        }
         InputBatchCodec.writeSender(encoded, sender, key);
         InputBatchCodec.writeSubmit(
                 encoded,
@@ -52,6 +66,31 @@ final class WaitingEntry {
         payloadBytes += length;
         hasKey |= key != null;
         isUrgent |= level != ReleaseLevel.LOCAL;
+    }
+
+    private void addKeyText(String keyText) {
+        if (keyTexts == keyTextStarts.length) {
+            keyTextStarts = Arrays.copyOf(keyTextStarts, 2 * keyTexts);
+        }
+        keyTextStarts[keyTexts++] = encoded.position();
+        InputBatchCodec.writeKeyText(encoded, keyText);
+    }
+
+    /** Leaves only the hash of each key, for a log that does not record the text. */
+    void dropKeyTexts() {
+        if (keyTexts == 0) {
+            return;
+        }
+        byte[] bytes = encoded.array();
+        int keptEnd = keyTextStarts[0];
+        for (int i = 0; i < keyTexts; i++) {
+            int from = InputBatchCodec.keyTextEnd(bytes, keyTextStarts[i]);
+            int to = i + 1 < keyTexts ? keyTextStarts[i + 1] : encoded.position();
+            System.arraycopy(bytes, from, bytes, keptEnd, to - from);
+            keptEnd += to - from;
+        }
+        encoded.position(keptEnd);
+        keyTexts = 0;
     }
 
     void add(Input input, @Nullable OutcomeSink sink) {
@@ -109,6 +148,7 @@ final class WaitingEntry {
         inputs = 0;
         payloadBytes = 0;
         hasKey = false;
+        keyTexts = 0;
         isUrgent = false;
     }
 }

@@ -341,6 +341,31 @@ final class InputPathTest implements LogWriter {
     }
 
     @Test
+    void theLimitsAtTheAppendDecideWhetherKeysKeepTheirText() {
+        KeyLimits plain = new KeyLimits(1, 2, 3, 3, true);
+        List<String> keys = List.of("a", "", "b".repeat(255), "c", "d", "e", "f", "g", "h", "i", "");
+        for (boolean recordsText : new boolean[] {false, true}) {
+            keyLimits = recordsText ? plain : plain.recordingText();
+            InputPath path = path();
+            keys.forEach(key ->
+                    offer(path, input(1, 3).toBuilder().setIdempotencyKey(key).build()));
+            keyLimits = recordsText ? plain.recordingText() : plain;
+
+            assertThat(path.doWork()).isTrue();
+
+            List<Input.Submit> logged = InputBatchCodec.decode(1, 1, lastEntry).inputs().stream()
+                    .filter(Input.Submit.class::isInstance)
+                    .map(Input.Submit.class::cast)
+                    .toList();
+            assertThat(logged).zipSatisfy(keys, (submit, key) -> {
+                assertThat(submit.keyText()).isEqualTo(recordsText ? key : "");
+                assertThat(submit.key()).isEqualTo(key.isEmpty() ? null : RequestKey.of("", key));
+                assertThat(submit.length()).isEqualTo(3);
+            });
+        }
+    }
+
+    @Test
     void aRequestReachesTheEntryWithAllItsFields() {
         InputPath path = path();
         Owner owner = new Owner(5, 6);
