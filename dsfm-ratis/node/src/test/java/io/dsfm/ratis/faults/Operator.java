@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -62,6 +63,16 @@ final class Operator implements AutoCloseable {
     /** A deposed leader may not know it yet, so the latest term counts. */
     Optional<Status> leader() {
         return statuses().stream().filter(Status::getLeaderReady).max(Comparator.comparingLong(Status::getTerm));
+    }
+
+    /** Waits for an election in progress, which a busy machine can cause at any time. */
+    Status awaitLeader() {
+        AtomicReference<Status> found = new AtomicReference<>();
+        require("a leader", () -> {
+            leader().ifPresent(found::set);
+            return found.get() != null;
+        });
+        return found.get();
     }
 
     void transferTo(String node) {

@@ -156,7 +156,7 @@ enum Protocol {
         Runnable prepare(Stage stage) {
             stage.subject = stage.leader;
             String removed = stage.followers().get(0);
-            long lastIndex = stage.operator.leader().orElseThrow().getLastLogIndex();
+            long lastIndex = stage.operator.awaitLeader().getLastLogIndex();
             stage.followers().forEach(node -> stage.cluster.links().cut(stage.subject, node, Cut.CLOSED));
             CompletableFuture<?> write = stage.write();
             Operator.require(
@@ -164,7 +164,7 @@ enum Protocol {
                     () -> stage.operator.statuses().stream().anyMatch(node -> node.getLastLogIndex() > lastIndex));
             stage.isolate(stage.subject, Cut.CLOSED);
             Operator.require("a write", write);
-            stage.leader = stage.operator.leader().orElseThrow().getNode();
+            stage.leader = stage.operator.awaitLeader().getNode();
             String leaving = stage.voters().size() > 4 ? removed : NEW;
             if (leaving.equals(NEW)) { // a quorum cannot spare a voter
                 addLearnerAside(stage);
@@ -173,7 +173,7 @@ enum Protocol {
                 stage.operator.remove(leaving);
                 stage.configurations.remove(0);
             }
-            stage.leader = stage.operator.leader().orElseThrow().getNode();
+            stage.leader = stage.operator.awaitLeader().getNode();
             return () -> {
                 stage.reconnect(stage.subject);
                 stage.operator.transferTo(stage.subject);
