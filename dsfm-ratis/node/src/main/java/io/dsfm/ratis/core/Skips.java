@@ -129,6 +129,17 @@ public final class Skips {
         return new Skips(next);
     }
 
+    /** Adds the final skips of {@code others}. */
+    public Skips withFinalOf(Skips others) {
+        Skips merged = this;
+        for (Skip skip : others.all) {
+            if (skip.isFinal()) {
+                merged = merged.with(skip);
+            }
+        }
+        return merged;
+    }
+
     /** Removes the hold on an input. A final skip stays. */
     public Skips withoutHold(Skip input) {
         return new Skips(all.stream()

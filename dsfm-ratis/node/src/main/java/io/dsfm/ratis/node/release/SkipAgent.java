@@ -42,6 +42,8 @@ public final class SkipAgent {
     private final ResultTraces traces;
     private final SlowCallStore slowCalls;
     private final Executor executor;
+    /** Guards changes to the feed's skips. Unlike this object's monitor, it is never held during an fsync. */
+    private final Object effectLock = new Object();
 
     private volatile Skips stored;
     private boolean isClosed;
@@ -85,11 +87,25 @@ public final class SkipAgent {
         return CompletableFuture.supplyAsync(() -> handle(request), executor);
     }
 
-    /** Takes over the final skips of another node. */
+    /**
+     * Takes over the final skips of another node. They take effect before they are stored, because a node that was away
+     * gets the skipped entries right behind this notice, and might finish a call that the others could not.
+     */
     public CompletableFuture<Void> adopt(Skips others) {
-        return others.all().stream().allMatch(skip -> stored.isFinal(skip.term(), skip.position()))
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.runAsync(() -> others.all().forEach(this::skip), executor);
+        if (others.all().stream().allMatch(skip -> stored.isFinal(skip.term(), skip.position()))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        synchronized (effectLock) {
+            feed.skips(feed.skips().withFinalOf(others));
+        }
+        return CompletableFuture.runAsync(() -> others.all().forEach(this::skip), executor);
+    }
+
+    /** Keeps the adopted skips that have yet to be stored. */
+    private void putIntoEffect(Skips own) {
+        synchronized (effectLock) {
+            feed.skips(own.withFinalOf(feed.skips()));
+        }
     }
 
     private synchronized String handle(SkipRequest request) {
@@ -124,7 +140,7 @@ public final class SkipAgent {
     }
 
     private String hold(Skip held) {
-        feed.skips(stored.with(held)); // first, so that no outcome is accepted after the check
+        putIntoEffect(stored.with(held)); // first, so that no outcome is accepted after the check
         try {
             String objection = objection(held);
             if (objection.isEmpty()) {
@@ -132,7 +148,7 @@ public final class SkipAgent {
             }
             return objection;
         } finally {
-            feed.skips(stored);
+            putIntoEffect(stored);
         }
     }
 
@@ -173,7 +189,7 @@ public final class SkipAgent {
             throw new UncheckedIOException("cannot store the skipped inputs: " + e, e);
         }
         stored = next;
-        feed.skips(next);
+        putIntoEffect(next);
     }
 
     private String objection(Skip input) {
