@@ -267,7 +267,7 @@ final class MirrorIT {
         mirror.fill(0, 10, 2);
         mirror.assertCountsEqual(second);
         assertThat(lines(second, "holds a lock"))
-                .as("warnings; the idle timeout would cause six")
+                .as("warnings; the idle timeout would cause five")
                 .isLessThan(3);
         assertThat(mirror.rows("SELECT DISTINCT secret, (TABLE \"user\"), tables FROM counts, dsfm_mirror"))
                 .containsExactly("null|a|{counts,user}");
