@@ -292,6 +292,19 @@ final class TracingTest {
                 .isFalse();
     }
 
+    /** A platform sets these for all its processes. */
+    @Test
+    void settingsOfWhatThePortDoesNotUseLeaveTracingOn() {
+        System.setProperty("otel.propagators", "tracecontext,baggage,b3");
+        System.setProperty("otel.metrics.exporter", "prometheus");
+        System.setProperty("otel.logs.exporter", "console");
+
+        try (Tracing tracing =
+                TracingSetup.start(LedgerNodes.configs(directory, 1).get(0))) {
+            assertThat(tracing).isNotSameAs(Tracing.OFF);
+        }
+    }
+
     private static void assertStages(Map<String, Span> spans) {
         assertThat(spans).containsKeys(SUBMIT, "queued", "replicating", "executing");
         Span server = spans.get(SUBMIT);

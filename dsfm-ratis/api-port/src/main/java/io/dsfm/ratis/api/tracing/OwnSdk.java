@@ -28,6 +28,8 @@ final class OwnSdk {
                 .disableShutdownHook() // it would drop the spans of the calls that a graceful shutdown still answers
                 .addPropertiesCustomizer(given -> Map.of(
                         "otel.exporter.otlp.traces.protocol", PROTOCOL,
+                        // The port reads the W3C headers itself, and the SDK would fail on a format that it lacks.
+                        "otel.propagators", "none",
                         "otel.metrics.exporter", "none",
                         "otel.logs.exporter", "none"))
                 .addResourceCustomizer((resource, given) -> named(resource, config.group()))

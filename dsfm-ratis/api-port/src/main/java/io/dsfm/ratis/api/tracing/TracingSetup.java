@@ -60,8 +60,10 @@ public final class TracingSetup {
         String forTraces = setting("otel.exporter.otlp.traces.protocol");
         String protocol = forTraces.isEmpty() ? setting("otel.exporter.otlp.protocol") : forTraces;
         if (!protocol.isEmpty() && !protocol.equals(OwnSdk.PROTOCOL)) {
-            throw new IllegalArgumentException("unsupported protocol: OTEL_EXPORTER_OTLP_PROTOCOL=" + protocol
-                    + ", accepted: " + OwnSdk.PROTOCOL + ", usually on the collector's port 4318");
+            String variable =
+                    forTraces.isEmpty() ? "OTEL_EXPORTER_OTLP_PROTOCOL" : "OTEL_EXPORTER_OTLP_TRACES_PROTOCOL";
+            throw new IllegalArgumentException("unsupported protocol: " + variable + "=" + protocol + ", accepted: "
+                    + OwnSdk.PROTOCOL + ", usually on the collector's port 4318");
         }
         Tracing own = OwnSdk.start(config);
         LOG.info("tracing is on, with the OTLP exporter"); // an endpoint may contain a password
