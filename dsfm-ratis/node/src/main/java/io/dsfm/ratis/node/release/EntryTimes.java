@@ -52,12 +52,18 @@ final class EntryTimes implements EntryTimer {
         }
     }
 
-    /** {@code appendedNanos} gives the append time of an index, or {@link HopTimes#FORGOTTEN}. */
-    EntryTimes(LongUnaryOperator appendedNanos, LongSupplier nanoClock) {
+    /**
+     * Starts remembering.
+     *
+     * @param appendedNanos gives the append time of an index, or {@link HopTimes#FORGOTTEN}
+     * @param executedIndex the last entry that is executed already, for which the first timed entry does not wait
+     */
+    EntryTimes(LongUnaryOperator appendedNanos, long executedIndex, LongSupplier nanoClock) {
         this.appendedNanos = appendedNanos;
         this.nanoClock = nanoClock;
         this.executed = new Stage();
         this.committed = new Stage();
+        executed.onReached(executedIndex);
     }
 
     void onTurn(long executedIndex, long committedIndex) {

@@ -444,7 +444,11 @@ public final class ReleaseAgent {
     public synchronized EntryTimer entryTimer() {
         EntryTimes timed = entryTimes;
         if (timed == null) {
-            timed = new EntryTimes(hops::appendedNanos, System::nanoTime);
+            long executedIndex = instances.stream()
+                    .mapToLong(instance -> instance.progress().index())
+                    .max()
+                    .orElse(0);
+            timed = new EntryTimes(hops::appendedNanos, executedIndex, System::nanoTime);
             entryTimes = timed;
         }
         return timed;

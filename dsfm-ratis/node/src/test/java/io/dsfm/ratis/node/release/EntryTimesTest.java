@@ -13,8 +13,21 @@ final class EntryTimesTest {
 
     private final Map<Long, Long> appended = new HashMap<>();
     private long nowNanos;
-    private final EntryTimes times =
-            new EntryTimes(index -> appended.getOrDefault(index, HopTimes.FORGOTTEN), () -> nowNanos);
+    private EntryTimes times = startAfter(0);
+
+    private EntryTimes startAfter(long executedIndex) {
+        return new EntryTimes(index -> appended.getOrDefault(index, HopTimes.FORGOTTEN), executedIndex, () -> nowNanos);
+    }
+
+    @Test
+    void theFirstTimedEntryDoesNotWaitForEntriesThatWereExecutedBefore() {
+        times = startAfter(7);
+        appended.put(8L, 10L);
+        turnAt(25, 7, 8);
+        nowNanos = 90;
+
+        assertThat(stages(8)).containsExactly(10L, 25L, 10L, 90L);
+    }
 
     @Test
     void aSlowQuorumShowsAsReplication() {
