@@ -38,7 +38,9 @@ final class OfferTracker {
     /** When this node last began a transfer to each node. */
     private final Map<String, Long> transferNanos = new HashMap<>();
 
+    /** Empty until this node has seen one. */
     private String leader = "";
+
     private long leaderSinceNanos;
     /** The target of a transfer, whose try is already counted. */
     private @Nullable String target;
@@ -59,7 +61,8 @@ final class OfferTracker {
     /** Called periodically while there is a leader. */
     synchronized void onLeader(String node, long nowNanos) {
         if (!node.equals(leader)) {
-            if (!node.equals(target)) {
+            // The leader that this node finds at its start may have led for any time.
+            if (!leader.isEmpty() && !node.equals(target)) {
                 countTry(node);
             }
             target = null;

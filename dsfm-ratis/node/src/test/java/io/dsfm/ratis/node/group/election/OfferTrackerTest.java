@@ -80,11 +80,20 @@ final class OfferTrackerTest {
 
     @Test
     void aFollowerCountsTriesTooAndAnHourOfLeadingClearsThem() {
+        tracker.onLeader("n1", nowNanos);
         leadAndCrash(5);
         leadAndCrash(3_599);
         assertThat(secondsUntilStable()).isEqualTo(120);
 
         leadAndCrash(3_600);
+        assertThat(secondsUntilStable()).isEqualTo(30);
+    }
+
+    /** In a rolling restart, the followers restart first, and cannot know for how long the leader has led. */
+    @Test
+    void theLeaderThatAVoterFindsAtItsStartHasNotFailed() {
+        leadAndCrash(60);
+
         assertThat(secondsUntilStable()).isEqualTo(30);
     }
 
