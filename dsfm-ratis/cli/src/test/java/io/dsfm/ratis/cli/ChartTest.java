@@ -85,7 +85,7 @@ final class ChartTest {
 
         NodeConfig config = config(manifests, "node.yaml", "orders-1");
         assertThat(config.self().clientAddress()).hasToString("orders-1.orders.trading:8000");
-        assertThat(config.leaderPriorities().byNode()).isEqualTo(Map.of("orders-1", 2));
+        assertThat(config.network().priorities().byNode()).isEqualTo(Map.of("orders-1", 2));
         assertThat(config.snapshots().everyEntries()).isEqualTo(5_000_000);
         assertThat(config.tls()).asString().contains("/etc/dsfm-tls/orders-1.key", "/etc/dsfm-tls/orders-1-ca.pem");
         assertThat(ofKind("StatefulSet", manifests).get(0).toString())

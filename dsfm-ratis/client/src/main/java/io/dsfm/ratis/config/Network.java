@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param deploy whether the node accepts and runs jars from {@code dsfm deploy}
  * @param callers whether state machines learn their callers, even without tokens or permissions that name methods
  * @param tokens the bearer tokens that the API port requires; null (default) for none
- * @param priorities which members should lead
+ * @param priorities which members should lead. They are not part of a member, since the log does not record them
  */
 public record Network(
         @Nullable HostPort raft,

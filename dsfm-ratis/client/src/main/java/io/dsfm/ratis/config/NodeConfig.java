@@ -48,8 +48,7 @@ public record NodeConfig(
         List<InstanceProfile> instances,
         Threads threads,
         Network network,
-        Bootstrap bootstrap)
-        implements NodeConfigChanges {
+        Bootstrap bootstrap) {
 
     /** Copies the lists and checks that {@code instances} matches {@code variants}. */
     public NodeConfig {
@@ -202,14 +201,64 @@ public record NodeConfig(
                 null);
     }
 
+    /** Returns a copy with the given stream retention. */
+    public NodeConfig with(Stream span) {
+        return NodeConfigCopy.of(this, copy -> copy.stream = span);
+    }
+
+    /** Returns a copy with the given release level. */
+    public NodeConfig with(Release level) {
+        return NodeConfigCopy.of(this, copy -> copy.release = level);
+    }
+
+    /** Returns a copy with the given TLS settings; null disables TLS. */
+    public NodeConfig with(@Nullable Tls files) {
+        return NodeConfigCopy.of(this, copy -> copy.tls = files);
+    }
+
+    /** Returns a copy with the given limits. */
+    public NodeConfig with(Limits bounds) {
+        return NodeConfigCopy.of(this, copy -> copy.limits = bounds);
+    }
+
+    /** Returns a copy with the given arbitration rules. */
+    public NodeConfig with(Arbitration rules) {
+        return NodeConfigCopy.of(this, copy -> copy.arbiter = rules);
+    }
+
+    /** Returns a copy with the given idle strategy. */
+    public NodeConfig with(Threads waiting) {
+        return NodeConfigCopy.of(this, copy -> copy.threads = waiting);
+    }
+
+    /** Returns a copy with the given bootstrap mode. */
+    public NodeConfig with(Bootstrap mode) {
+        return NodeConfigCopy.of(this, copy -> copy.bootstrap = mode);
+    }
+
+    /** Returns a copy with the given instances. */
+    public NodeConfig withInstances(List<InstanceProfile> others) {
+        return NodeConfigCopy.of(this, copy -> copy.instances = others);
+    }
+
+    /** Returns a copy with the given members, which must include this node. */
+    public NodeConfig withMembers(List<Member> others) {
+        return NodeConfigCopy.of(this, copy -> copy.members = others);
+    }
+
+    /** Returns a copy with the given network settings. */
+    public NodeConfig with(Network addresses) {
+        return NodeConfigCopy.of(this, copy -> copy.network = addresses);
+    }
+
+    /** Returns a copy with the given API port; null for none. */
+    public NodeConfig withApi(@Nullable Api port) {
+        return with(network.withApi(port));
+    }
+
     /** Returns the settings of the API port, or null if it is off. */
     public @Nullable Api api() {
         return network.api();
-    }
-
-    /** Returns the leader priorities. They are not part of {@link Member}, since the log does not record them. */
-    public LeaderPriorities leaderPriorities() {
-        return network.priorities();
     }
 
     /** Returns the instances whose outputs can be released: all except the shadows. */

@@ -50,7 +50,7 @@ public final class NodeConfigWriter {
         if (config.bootstrap() != Bootstrap.AUTO) {
             lines.add("bootstrap", name(config.bootstrap()));
         }
-        Duration returnDelay = config.leaderPriorities().returnDelay();
+        Duration returnDelay = config.network().priorities().returnDelay();
         if (!returnDelay.equals(LeaderPriorities.NONE.returnDelay())) {
             lines.add("leader-return-delay", DurationText.format(returnDelay));
         }
@@ -133,7 +133,7 @@ public final class NodeConfigWriter {
             if (member.role() != Role.VOTER) {
                 lines.add("    role", name(member.role()));
             }
-            int priority = config.leaderPriorities().of(member.node());
+            int priority = config.network().priorities().of(member.node());
             if (priority > 0) { // older nodes reject the key
                 lines.add("    leader-priority", priority);
             }

@@ -126,7 +126,7 @@ final class ConfigurationPageTest {
         defaults.put(
                 "listen.tunnels", config.network().tunnels() ? "on" : "off"); // written only with other listen settings
         defaults.put("arbiter.digest-interval", "" + config.arbiter().digestInterval()); // written only if changed
-        LeaderPriorities priorities = config.leaderPriorities(); // written only if changed
+        LeaderPriorities priorities = config.network().priorities(); // written only if changed
         defaults.put("members.leader-priority", "" + priorities.of(config.node()));
         defaults.put("leader-return-delay", DurationText.format(priorities.returnDelay()));
         defaults.put("bootstrap", NodeConfigWriter.name(config.bootstrap())); // written only if changed

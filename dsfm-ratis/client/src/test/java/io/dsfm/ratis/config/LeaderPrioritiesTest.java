@@ -33,7 +33,8 @@ final class LeaderPrioritiesTest {
         NodeConfig config = NodeConfigReader.parse(file("leader-priority: 100") + "leader-return-delay: 2m\n", FILE);
         NodeConfig plain = NodeConfigReader.parse(file("leader-priority: 0"), FILE);
 
-        assertThat(config.leaderPriorities()).isEqualTo(new LeaderPriorities(Map.of("n2", 100), Duration.ofMinutes(2)));
+        assertThat(config.network().priorities())
+                .isEqualTo(new LeaderPriorities(Map.of("n2", 100), Duration.ofMinutes(2)));
         assertThat(NodeConfigReader.parse(NodeConfigWriter.format(config), FILE))
                 .isEqualTo(config);
         assertThat(config.members()).isEqualTo(plain.members());
@@ -47,7 +48,8 @@ final class LeaderPrioritiesTest {
         Overrides set = new Overrides(Map.of(), Map.of("members[0].leader-priority", "3"), true);
 
         assertThat(NodeConfigReader.parse(file("role: voter"), FILE, set)
-                        .leaderPriorities()
+                        .network()
+                        .priorities()
                         .of("n1"))
                 .isEqualTo(3);
     }

@@ -227,7 +227,7 @@ final class NodeParts {
         metrics.ofInputPath(requests.inputPath());
         metrics.ofStorage(stored.directory(), storage.store(), storage.snapshotProblems());
         metrics.ofGroup(group.members(), storage.log(), group.catchUp());
-        metrics.ofPriority(config.leaderPriorities().of(config.node()));
+        metrics.ofPriority(config.network().priorities().of(config.node()));
         metrics.ofReadiness(monitoring.readiness());
         metrics.ofHeaps(group.peers().heaps, group.peers().heapNotices);
         metrics.ofTls(surroundings.tls());

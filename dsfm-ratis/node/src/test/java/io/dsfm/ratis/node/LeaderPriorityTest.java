@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.config.LeaderPriorities;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.node.group.coordination.Ticker;
 import io.dsfm.ratis.node.group.election.PriorityMessage;
 import io.dsfm.ratis.peer.PeerException;
@@ -38,9 +39,13 @@ final class LeaderPriorityTest {
     @TempDir
     private Path directory;
 
+    private static NodeConfig withPriorities(NodeConfig config, Map<String, Integer> byNode) {
+        return config.with(config.network().withPriorities(new LeaderPriorities(byNode, DELAY)));
+    }
+
     private TestGroup group(Function<String, Map<String, Integer>> inFileOf) {
         return new TestGroup(directory, "plain", "plain", "plain")
-                .configure(config -> config.with(new LeaderPriorities(inFileOf.apply(config.node()), DELAY)));
+                .configure(config -> withPriorities(config, inFileOf.apply(config.node())));
     }
 
     /** Starts a group in which n1 leads, and the preferred n3 is down. */
@@ -49,7 +54,7 @@ final class LeaderPriorityTest {
         group.awaitCaughtUp();
         group.lead("n1");
         group.stop("n3");
-        return group.configure(config -> config.with(new LeaderPriorities(Map.of("n3", 1), DELAY)));
+        return group.configure(config -> withPriorities(config, Map.of("n3", 1)));
     }
 
     private static void awaitLeader(TestGroup group, String node) {
@@ -198,8 +203,8 @@ final class LeaderPriorityTest {
 
     @Test
     void aNewMemberSendsNothingUntilItVotesAndThenLeads() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain")
-                .configure(config -> config.with(new LeaderPriorities(Map.of("n2", 1), DELAY)))) {
+        try (TestGroup group =
+                new TestGroup(directory, "plain").configure(config -> withPriorities(config, Map.of("n2", 1)))) {
             List<String> senders = new CopyOnWriteArrayList<>();
             group.partition().failRequests((from, to, message, body) -> {
                 if (isOffer(message, body)) {

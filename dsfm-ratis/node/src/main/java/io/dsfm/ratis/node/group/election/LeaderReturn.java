@@ -69,8 +69,8 @@ public final class LeaderReturn {
     /** {@code isChanging} tells whether this node is changing the members or activating a version. */
     public LeaderReturn(NodeConfig config, PeerNetwork network, Leadership leadership, BooleanSupplier isChanging) {
         this.self = config.node();
-        this.priority = config.leaderPriorities().of(self);
-        this.delay = config.leaderPriorities().returnDelay();
+        this.priority = config.network().priorities().of(self);
+        this.delay = config.network().priorities().returnDelay();
         this.silentMillisMax = Math.max(
                 config.timeouts().electionMin().toMillis(), TimeUnit.NANOSECONDS.toMillis(OfferTracker.FRESH_NANOS));
         this.network = network;
