@@ -23,7 +23,7 @@ public interface FrozenQueries {
         /** As {@link io.dsfm.statemachine.StateMachine#query(String, ByteBuffer)}. */
         byte[] query(String caller, ByteBuffer query);
 
-        /** As {@link io.dsfm.statemachine.StateMachine#watchCall}. */
+        /** As {@link io.dsfm.statemachine.StateMachine#watchCall}, but false if other calls may be to blame. */
         boolean watch();
 
         /** Asks the query to end soon, with an error as its answer. Repeat it, since the handler may not have begun yet. */

@@ -243,8 +243,8 @@ public final class Attempt {
     }
 
     /**
-     * Stops the attempt if it keeps too much memory, or has used up its budget. Returns whether it is stopped for any reason
-     * but the budget.
+     * Stops the attempt if it keeps too much memory, or has used up its budget. Returns whether it is stopped through its
+     * own fault, which excludes the budget, and memory that other threads may keep.
      */
     boolean watch(long memoryBytes, KeptMemory.Rule rule) {
         Thread running = thread;
@@ -263,7 +263,7 @@ public final class Attempt {
         } else if (budget != null && !budget.trySpendTick()) {
             stop(BUDGET);
         }
-        return reason != null;
+        return reason != null && (kept == null || !kept.isInDoubt());
     }
 
     /** The number of table operations so far, once any in progress has ended. Only for an attempt that may be abandoned. */

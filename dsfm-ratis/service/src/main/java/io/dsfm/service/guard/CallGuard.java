@@ -40,7 +40,7 @@ public final class CallGuard {
 
     /** Returns what {@code query} does, or null if the call that it {@linkplain #run runs} exceeds a small budget. */
     public <T> @Nullable T withinBudget(Supplier<T> query) {
-        budget = new QueryBudget();
+        budget = new QueryBudget(System::nanoTime);
         try {
             return query.get();
         } catch (OverBudget e) {

@@ -53,6 +53,11 @@ final class Heap {
         return HAS_EXTENSIONS ? Extensions.allocatedBytes(thread) : UNKNOWN;
     }
 
+    /** Returns what all threads, even those that have ended, have ever allocated, or {@link #UNKNOWN}. */
+    static long allocatedBytes() {
+        return HAS_EXTENSIONS ? Extensions.allocatedBytes() : UNKNOWN;
+    }
+
     /** Changes with each collection that {@link #survivingBytes} reports. */
     static long collections() {
         long count = 0;
@@ -95,6 +100,17 @@ final class Heap {
         @SuppressWarnings("deprecation") // threadId() needs Java 19
         static long allocatedBytes(Thread thread) {
             return THREADS.getThreadAllocatedBytes(thread.getId());
+        }
+
+        /** The method is part of Java 21, and of the updates of Java 17 since 17.0.9. */
+        static long allocatedBytes() {
+            try {
+                return (Long) com.sun.management.ThreadMXBean.class
+                        .getMethod("getTotalThreadAllocatedBytes")
+                        .invoke(THREADS);
+            } catch (ReflectiveOperationException e) {
+                return UNKNOWN;
+            }
         }
 
         static long survivingBytes() {

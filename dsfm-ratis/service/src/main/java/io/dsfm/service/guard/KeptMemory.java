@@ -37,6 +37,10 @@ final class KeptMemory {
     private final long limitBytes;
     private final Rule rule;
     private final long firstAllocatedBytes;
+    /** Of all threads. Unknown unless inputs run beside this one. */
+    private final long firstTotalBytes;
+
+    private boolean isInDoubt;
     private long leastUsedBytes;
     private long collections;
     /** Only of a collection that has happened since this object was created. */
@@ -47,12 +51,18 @@ final class KeptMemory {
         this.limitBytes = limitBytes;
         this.rule = rule;
         this.firstAllocatedBytes = Heap.allocatedBytes(thread);
+        this.firstTotalBytes = rule == Rule.BESIDE_INPUTS ? Heap.allocatedBytes() : Heap.UNKNOWN;
         this.leastUsedBytes = Heap.usedBytes();
         this.collections = Heap.collections();
     }
 
     boolean isOf(Thread other) {
         return thread.equals(other);
+    }
+
+    /** Whether the limit was exceeded by a growth of the heap that other threads may have caused. */
+    boolean isInDoubt() {
+        return isInDoubt;
     }
 
     /** Returns the reason to stop the thread, if any. While the heap is tight and growing, this takes up to 0.2 s. */
@@ -67,6 +77,7 @@ final class KeptMemory {
             leastUsedBytes = Math.min(leastUsedBytes, usedBytes);
             long keptBytes = keptBytes(usedBytes);
             if (isTooMuch(usedBytes) && confirm(usedBytes)) {
+                isInDoubt = othersExplain(usedBytes - leastUsedBytes);
                 return describe(keptBytes, usedBytes);
             }
             boolean keepsLittle = keptBytes <= limitBytes / SHARE_DIVISOR;
@@ -79,13 +90,26 @@ final class KeptMemory {
         return null;
     }
 
+    /** The heap cannot have grown through other threads by more than they have allocated. */
+    private boolean othersExplain(long grownBytes) {
+        if (firstTotalBytes == Heap.UNKNOWN) {
+            return false;
+        }
+        long ownBytes = Heap.allocatedBytes(thread) - firstAllocatedBytes;
+        long othersBytes = Heap.allocatedBytes() - firstTotalBytes - ownBytes;
+        return grownBytes - othersBytes <= limitBytes / SHARE_DIVISOR;
+    }
+
     /** Avoids the operator {@code +}, whose first use takes long enough for the call to fill the heap. */
     private Attempt.Limit describe(long keptBytes, long usedBytes) {
         StringBuilder advice = new StringBuilder();
         advice.append("keptBytes=").append(keptBytes);
         advice.append(", memoryBytes=").append(limitBytes);
         advice.append(", heapPercent=").append(100 * usedBytes / Heap.MAX_BYTES);
-        advice.append("; fix the handler, split the work, or raise @Service(memoryBytes) and the heap size");
+        advice.append(
+                isInDoubt
+                        ? "; this may be the work of other calls, or old rows in its view; retry, or raise the heap size"
+                        : "; fix the handler, split the work, or raise @Service(memoryBytes) and the heap size");
         return new Attempt.Limit("keeps too much memory", advice.toString());
     }
 

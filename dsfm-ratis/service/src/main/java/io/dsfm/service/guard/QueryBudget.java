@@ -1,8 +1,10 @@
 package io.dsfm.service.guard;
 
+import java.util.function.LongSupplier;
+
 /**
- * Decides when a query has kept inputs waiting for long enough. A query with a few reads never looks at the clock, so a
- * pause of the JVM does not make it long.
+ * Decides when a query has kept inputs waiting for long enough. The longest interval between two looks at the clock
+ * does not count, so one pause of the JVM or of its thread does not put a short query behind the long ones.
  *
  * <p>Threading: the query's thread calls {@link #trySpendOperation}, and the watching thread {@link #trySpendTick}.
  */
@@ -17,20 +19,27 @@ final class QueryBudget {
     /** For a query that computes or waits instead of reading. A node watches every 20 ms. */
     private static final int TICKS_MAX = 2;
 
+    private final LongSupplier nanoClock;
     private int operations;
-    private long startNanos;
+    private long lastNanos;
+    private long spentNanos;
+    private long longestNanos;
     private int ticks;
+
+    QueryBudget(LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
+    }
 
     boolean trySpendOperation() {
         operations++;
-        if (operations % OPERATIONS_PER_CLOCK_READ != 0) {
-            return operations <= OPERATIONS_MAX;
+        if (operations % OPERATIONS_PER_CLOCK_READ == 0) {
+            long nowNanos = nanoClock.getAsLong();
+            long intervalNanos = operations == OPERATIONS_PER_CLOCK_READ ? 0 : nowNanos - lastNanos;
+            lastNanos = nowNanos;
+            spentNanos += intervalNanos;
+            longestNanos = Math.max(longestNanos, intervalNanos);
         }
-        long nowNanos = System.nanoTime();
-        if (operations == OPERATIONS_PER_CLOCK_READ) {
-            startNanos = nowNanos;
-        }
-        return operations <= OPERATIONS_MAX && nowNanos - startNanos <= NANOS_MAX;
+        return operations <= OPERATIONS_MAX && spentNanos - longestNanos <= NANOS_MAX;
     }
 
     boolean trySpendTick() {

@@ -354,7 +354,8 @@ final class PoisonCallTest {
                         "garbage 1048576",
                         "large-arrays",
                         "links",
-                        "on a view large-arrays")
+                        "on a view large-arrays",
+                        "on a view beside writes garbage 100")
                 .redirectErrorStream(true)
                 .start();
         try {
@@ -364,7 +365,8 @@ final class PoisonCallTest {
                             "garbage 1048576: ok",
                             "large-arrays: the call keeps too much memory",
                             "links: the call keeps too much memory",
-                            "on a view large-arrays: INTERNAL");
+                            "on a view large-arrays: INTERNAL, isBlamed=true",
+                            "on a view beside writes garbage 100: INTERNAL, isBlamed=false");
         } finally {
             child.destroyForcibly();
         }

@@ -58,7 +58,7 @@ class QueryBudgetTest {
     void soDoFewReadsThatTakeLong() {
         try (Driver probed = Driver.of(Probe.class, "heap")) {
             Probe.ask(probed, probe -> {
-                for (long key = 0; key < 32; key++) {
+                for (long key = 0; key < 64; key++) {
                     probe.longs.get(key);
                     Thread.sleep(1);
                 }

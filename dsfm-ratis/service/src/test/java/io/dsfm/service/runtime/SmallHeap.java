@@ -9,6 +9,10 @@ import io.dsfm.statemachine.internal.FrozenQueries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Runs calls in a JVM of its own, and watches their memory. The calls pace the watch themselves, because a thread with a clock
@@ -18,18 +22,36 @@ final class SmallHeap {
 
     private static final String ON_VIEW = "on a view ";
 
+    private static final String BESIDE_WRITES = "beside writes ";
+
     private SmallHeap() {}
 
-    /** Returns the code of the answer, which is null if the query succeeded. */
-    private static Code queryOnView(Driver driver, String request) {
+    /** Returns the code of the answer, which is null if the query succeeded, and whether a node would ban the query. */
+    private static String queryOnView(Driver driver, String request) {
         FrozenQueries.View view = driver.machine
                 .internalCapability(FrozenQueries.class)
                 .orElseThrow()
                 .freeze();
-        Runnable watch = view::watch;
+        List<byte[]> written = new ArrayList<>();
+        AtomicBoolean isBlamed = new AtomicBoolean();
+        Runnable watch = () -> {
+            if (request.startsWith(BESIDE_WRITES)) {
+                CompletableFuture.runAsync(() -> keepTwoMegabytes(written)).join();
+            }
+            isBlamed.set(view.watch());
+        };
         System.getProperties().put(Bugs.HOOK, watch);
-        return Reply.decode(ByteBuffer.wrap(view.query("", ByteBuffer.wrap(Driver.encode("Read", note(request))))))
+        System.gc(); // the garbage of earlier requests would hide growth
+        byte[] query = Driver.encode("Read", note(request.replace(BESIDE_WRITES, "")));
+        Code code = Reply.decode(ByteBuffer.wrap(view.query("", ByteBuffer.wrap(query))))
                 .code();
+        return code + ", isBlamed=" + isBlamed;
+    }
+
+    private static void keepTwoMegabytes(List<byte[]> kept) {
+        for (int i = 0; i < 128; i++) {
+            kept.add(new byte[16 << 10]);
+        }
     }
 
     public static void main(String[] args) throws IOException {
