@@ -15,6 +15,7 @@ import io.dsfm.ratis.node.monitoring.live.LivePage;
 import io.dsfm.ratis.node.preflight.ExposureCheck;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.server.RatisReplica;
+import io.dsfm.ratis.support.memory.HeapUsage;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,10 +33,11 @@ record MonitoringParts(
     private static final long LEADER_FREE_BYTES_MIN = 256L << 20;
 
     /** Whether this node is in a good enough state for leadership to return to it. */
-    boolean shouldLead(Path dataDirectory) {
+    boolean shouldLead(Path dataDirectory, HeapUsage heap) {
         File disk = dataDirectory.toFile();
         boolean isLowOnDisk = disk.getUsableSpace() < LEADER_FREE_BYTES_MIN && disk.getTotalSpace() > 0;
-        return readiness.ready().isHealthy() && !stopNotices.isAnnounced(System.nanoTime()) && !isLowOnDisk;
+        boolean hasRoom = !isLowOnDisk && !heap.pressure().isAtLeast(HeapUsage.Pressure.FULL);
+        return readiness.ready().isHealthy() && !stopNotices.isAnnounced(System.nanoTime()) && hasRoom;
     }
 
     /** Builds the HTTP port's pages: the metrics, the health checks and the live page. */

@@ -216,7 +216,9 @@ final class NodeParts {
             maintenance.run();
         }
         access.methods().run();
-        group.leaderReturn().tick(() -> monitoring.shouldLead(stored.directory()));
+        group.leaderReturn()
+                .tick(() -> monitoring.shouldLead(
+                        stored.directory(), group.peers().heaps.decisive()));
     }
 
     private void registerMetrics() {

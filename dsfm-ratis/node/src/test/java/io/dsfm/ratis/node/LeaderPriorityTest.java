@@ -16,6 +16,8 @@ import io.dsfm.ratis.proto.DeployAction;
 import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.StopNotice;
+import io.dsfm.ratis.support.memory.HeapUsage;
+import io.dsfm.ratis.support.memory.HeapUsage.Pressure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,6 +162,29 @@ final class LeaderPriorityTest {
             assertStays(group, "n1");
 
             links.stopWithholding();
+            awaitLeader(group, "n3");
+        }
+    }
+
+    @Test
+    void leadershipDoesNotReturnToAFullHeap() throws Exception {
+        try (TestGroup group = startWithoutPreferred()) {
+            // Until its heap is full, the leader must not hear that n3 is healthy.
+            AtomicBoolean isFull = new AtomicBoolean();
+            group.partition()
+                    .failRequests(
+                            (from, to, message, body) -> isOffer(message, body) && !isFull.get() ? "cut off" : null);
+            group.start("n3");
+            group.node("n3").watchHeap(() -> new HeapUsage(Pressure.FULL, 86, 512));
+            Ticker ticker = group.node("n3").parts().group().peers().ticker;
+            int start = ticker.ticks();
+            eventually("n3 has noticed", () -> ticker.ticks() - start > 2 * Ticker.SLOW_TICKS);
+            isFull.set(true);
+            awaitWarning(group, "n1", "low on disk space or heap");
+            assertStays(group, "n1");
+
+            group.node("n3").watchHeap(() -> new HeapUsage(Pressure.HIGH, 76, 512));
+
             awaitLeader(group, "n3");
         }
     }

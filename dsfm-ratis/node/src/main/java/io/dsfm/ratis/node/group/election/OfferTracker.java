@@ -116,7 +116,7 @@ final class OfferTracker {
         Heard heard = offers.get(node);
         Offer offer = heard.offer();
         if (!offer.isHealthy()) {
-            return "it is not ready, low on disk space, or about to be stopped";
+            return "it is not ready, low on disk space or heap, or about to be stopped";
         }
         if (!active.contains(node)) {
             return "it does not reply to the leader";
