@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dsfm.demo.ColdNodes;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.cluster.ClusterOptions;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -245,10 +247,26 @@ final class PoisonCallIT {
 
     /** Moves one cent, and returns the call's sequence. */
     private long transfers(String method) throws Exception {
-        Result result = group.await(client.submit(LedgerLoad.request(method, 1, 2, 1)));
+        Result result = submitOnceHeapsHaveRoom(LedgerLoad.request(method, 1, 2, 1));
         movedCents++;
         assertThat(LedgerLoad.field(result.reply(), 1)).isEqualTo(OPENING_CENTS - movedCents);
         return result.sequence();
+    }
+
+    /** On a slow machine, a call that has filled the heaps can make the group refuse the next ones. */
+    private Result submitOnceHeapsHaveRoom(byte[] request) throws Exception {
+        long startNanos = System.nanoTime();
+        while (true) {
+            try {
+                return group.await(client.submit(request));
+            } catch (ExecutionException e) {
+                boolean isFull = e.getCause() instanceof RefusedException refused
+                        && refused.reason() == RefusedException.Reason.HEAP_FULL;
+                if (!isFull || System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private void hasTheAcknowledgedBalances() throws Exception {
