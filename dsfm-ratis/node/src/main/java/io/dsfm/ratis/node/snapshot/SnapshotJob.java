@@ -109,7 +109,7 @@ final class SnapshotJob {
     Draft pause() throws IOException {
         try {
             Instance instance = steps.awaitExecuted(execution::leastAdvanced);
-            Frozen frozen = steps.call(instance, replica -> freeze(instance, replica, COPY_BYTES_MAX_IN_TURN));
+            Frozen frozen = steps.call(instance, replica -> freeze(instance, replica, copyBytesInTurn()));
             if (frozen != null || instance.progress().keys().bytes() <= JobSteps.COPY_BYTES_MAX) {
                 return writeInTurn(instance, frozen);
             }
@@ -120,6 +120,20 @@ final class SnapshotJob {
         } finally {
             isPausing = false;
         }
+    }
+
+    private static int copyBytesInTurn() {
+        Runtime jvm = Runtime.getRuntime();
+        return copyBytesInTurn(jvm.maxMemory(), jvm.totalMemory() - jvm.freeMemory());
+    }
+
+    /**
+     * A copy briefly needs up to three times its size while it grows, which a nearly full heap does not have. A small
+     * share of the heap is always allowed, because {@code usedBytes} includes garbage.
+     */
+    static int copyBytesInTurn(long heapBytes, long usedBytes) {
+        long roomBytes = Math.max((heapBytes - usedBytes) / 4, heapBytes / 64);
+        return (int) Math.min(COPY_BYTES_MAX_IN_TURN, Math.max(JobSteps.COPY_BYTES_MAX, roomBytes));
     }
 
     private Draft writeInTurn(Instance instance, @Nullable Frozen frozen) throws IOException {
@@ -133,7 +147,7 @@ final class SnapshotJob {
     /** Writes only the state machine's part, so that the pause does not grow with the idempotency keys. */
     private @Nullable Frozen spool(Instance instance, Replica replica, FileChannel spool) throws IOException {
         Origin origin = steps.origin(instance, replica);
-        FrozenReplica state = FrozenReplica.of(replica, COPY_BYTES_MAX_IN_TURN, () -> {
+        FrozenReplica state = FrozenReplica.of(replica, copyBytesInTurn(), () -> {
             var out = new BufferedOutputStream(control.to(spool));
             replica.machine().writeSnapshot(out);
             out.flush();

@@ -102,7 +102,7 @@ public final class InputPath {
         this.inputsPerEntry = registry.histogram("input.inputsPerEntry");
         this.versions = new VersionBarrier(execution, nanoClock);
         this.timers = leaderInputs.timers();
-        this.waiting = new InputQueue(limits);
+        this.waiting = new InputQueue(limits, Runtime.getRuntime().maxMemory());
         this.duty = new DutyThread(
                 "input-path",
                 this::doWork,

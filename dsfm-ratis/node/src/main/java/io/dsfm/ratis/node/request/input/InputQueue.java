@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class InputQueue {
 
-    static final long PAYLOAD_BYTES_MAX = 64L << 20;
+    private static final long PAYLOAD_BYTES_MAX = 64L << 20;
+
+    /** Waiting inputs are still executed once a heap is full, so they must fit into the room that its limit leaves. */
+    private static final int HEAP_SHARE_DIVISOR = 32;
 
     /** Enough for the entry's header and one of each of the leader's own inputs. */
     static final int LEADER_BYTES = 128;
@@ -34,6 +37,7 @@ final class InputQueue {
     private static final int SPARE_BYTES_MAX = 1 << 20;
 
     private final int inputsMax;
+    private final long payloadBytesMax;
     private final int entryInputsMax;
     private final int entryBytesMax;
     private final ArrayDeque<WaitingEntry> entries = new ArrayDeque<>();
@@ -42,8 +46,9 @@ final class InputQueue {
     /** The number of waiting inputs. Written under the lock. */
     private volatile int size;
 
-    InputQueue(NodeConfig.Limits limits) {
+    InputQueue(NodeConfig.Limits limits, long heapBytes) {
         inputsMax = limits.pendingInputs();
+        payloadBytesMax = Math.max(limits.inputBytes(), Math.min(PAYLOAD_BYTES_MAX, heapBytes / HEAP_SHARE_DIVISOR));
         entryInputsMax = limits.entryInputs();
         entryBytesMax = limits.entryBytes() - LEADER_BYTES;
     }
@@ -55,7 +60,7 @@ final class InputQueue {
         int taken = 0;
         SubmitReader request = requests.rewind();
         try {
-            while (taken < wanted && request.next() && payloadBytes + request.inputBytes() <= PAYLOAD_BYTES_MAX) {
+            while (taken < wanted && request.next() && payloadBytes + request.inputBytes() <= payloadBytesMax) {
                 String keyText = request.hasKey() ? request.idempotencyKey() : "";
                 RequestKey key = request.hasKey() ? InputPath.key(keyText, request, sink.caller()) : null;
                 String caller = request.skip() ? "" : CallerPolicy.callerOf(request.voucher(), sink.caller());

@@ -29,6 +29,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -442,12 +443,29 @@ final class InputPathTest implements LogWriter {
         Arrays.fill(read, input(1));
         Requests requests = Submits.requests(read);
         while (path.offer(requests, read.length, Owner.NONE, sink) > 0) {
-            assertThat((long) path.waiting() * INPUT_BYTES).isLessThanOrEqualTo(InputQueue.PAYLOAD_BYTES_MAX);
+            assertThat((long) path.waiting() * INPUT_BYTES).isLessThanOrEqualTo(64L << 20);
         }
 
         path.doWork();
 
         assertThat(path.offer(requests, 1, Owner.NONE, sink)).isEqualTo(1);
+    }
+
+    @Test
+    void theWaitingBytesAreASmallShareOfTheHeapButFitAnyInput() {
+        NodeConfig.Limits limits = NodeConfig.Limits.DEFAULT;
+        Submit[] read = new Submit[16];
+        Arrays.fill(read, input(1));
+        Requests requests = Submits.requests(read);
+        Map<Long, Long> bytesByHeap = Map.of(64L << 20, 2L << 20, 1L, (long) limits.inputBytes());
+
+        bytesByHeap.forEach((heapBytes, bytes) -> {
+            InputQueue queue = new InputQueue(limits, heapBytes);
+            while (queue.offer(requests, read.length, Owner.NONE, sink) > 0) {
+                assertThat(queue.payloadBytes()).isLessThanOrEqualTo(bytes);
+            }
+            assertThat(queue.payloadBytes()).isGreaterThan(bytes - INPUT_BYTES);
+        });
     }
 
     @Test
