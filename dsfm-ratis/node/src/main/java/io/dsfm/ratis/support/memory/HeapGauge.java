@@ -194,6 +194,11 @@ public final class HeapGauge implements Supplier<HeapUsage> {
             }
             usage = new HeapUsage(Pressure.FULL, percent, heap.maxMebibytes());
             heap.sleep(DRAIN_MILLIS);
+            percent = heap.occupiedPercent();
+            if (percent < limitPercent) { // the collector has caught up, which spares the node a pause
+                onMeasured(heap, percent);
+                return;
+            }
         }
         long startNanos = heap.nanoTime();
         if (heap.tryCollectFully()) {

@@ -49,6 +49,16 @@ final class HeapGaugeTest {
     }
 
     @Test
+    void garbageThatIsFreedOnceCommandsWaitCostsNoFullCollection() throws InterruptedException {
+        heap.live = 65;
+        heap.scattered = 25;
+        heap.catchesUp = true;
+
+        assertThat(after(1)).isEqualTo(new HeapUsage(Pressure.NORMAL, 65, 1_024));
+        assertThat(heap.fullCollections).isZero();
+    }
+
+    @Test
     void aWarningCostsNoFullCollection() throws InterruptedException {
         heap.live = 76;
 
@@ -138,6 +148,9 @@ final class HeapGaugeTest {
         int scattered;
         long collectionSeconds;
         boolean declines;
+        /** Whether the collector frees the scattered garbage by itself once commands are refused. */
+        boolean catchesUp;
+
         long collections;
         long fullCollections;
         long nanos;
@@ -190,6 +203,9 @@ final class HeapGaugeTest {
         @Override
         public void sleep(long millis) {
             nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+            if (catchesUp && gauge.get().pressure() == Pressure.FULL) {
+                scattered = 0;
+            }
         }
     }
 }
