@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Takes and renews the exporter's lease. It has its own thread and connection, because a copy is one long transaction.
  *
  * <pre>
- * CONNECTING -> ACTIVE   once the group has answered: a new exporter takes the lease from any other
+ * CONNECTING -> ACTIVE   once both sides have answered: a new exporter takes the lease from any other
  * ACTIVE     -> STANDBY  another exporter has taken the lease, or this one has lost the group
  * STANDBY    -> ACTIVE   the lease was given up, or has not been renewed
  * </pre>
@@ -137,7 +137,7 @@ final class LeaseKeeper implements Runnable {
                 role == Role.CONNECTING || (role == Role.ACTIVE && read.owner().equals(id));
         boolean isFree = lease.isFree(read.owner(), MirrorProgress.nowMillis());
         // An exporter that could not mirror, as with a misspelled table, must not displace one that can.
-        if ((isOwn || isFree) && progress.hasGroup()) {
+        if ((isOwn || isFree) && progress.canMirror()) {
             write(sink.fence(), id);
             if (role != Role.ACTIVE) {
                 role = Role.ACTIVE;

@@ -185,6 +185,7 @@ public final class Mirror {
         views.release();
         progress.onWorks(Part.GROUP);
         database.begin();
+        row.hasLeaseTable(); // throws before this exporter can take another schema's lease
         progress.onPosition(row.sequence());
         database.commit();
         progress.onWorks(Part.TABLES);

@@ -39,6 +39,7 @@ final class MirrorProgress {
     private long loggedMillis = nowMillis();
     private long loggedRows;
     private boolean hasSeenGroup;
+    private boolean hasSeenDatabase;
 
     static long nowMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
@@ -59,6 +60,7 @@ final class MirrorProgress {
 
     /** The database has confirmed its position. */
     synchronized void onPosition(long position) {
+        hasSeenDatabase = true;
         sequence = position;
         lag.onPosition(position);
     }
@@ -101,8 +103,8 @@ final class MirrorProgress {
         return outage == null ? 0 : nowMillis() - outage.sinceMillis();
     }
 
-    /** Whether the group has answered, and has not failed since. */
-    synchronized boolean hasGroup() {
-        return hasSeenGroup && !outages.containsKey(Part.GROUP);
+    /** Whether both sides have fit the options, and the group has not failed since. */
+    synchronized boolean canMirror() {
+        return hasSeenDatabase && hasSeenGroup && !outages.containsKey(Part.GROUP);
     }
 }

@@ -83,14 +83,33 @@ final class MirrorRow {
 
     /** A former holder may have other options, such as fewer excluded fields, so it must not write once more. */
     private void requireLease() throws SinkException {
-        boolean hasTable = !database.query("SELECT to_regclass(?)", LeaseKeeper.TABLE)
-                .get(0)
-                .get(0)
-                .isEmpty();
         String sql = "SELECT FROM " + LeaseKeeper.TABLE + " WHERE name = ? AND owner = ?";
-        if (!hasTable || database.query(sql, name, owner).isEmpty()) {
+        if (!hasLeaseTable() || database.query(sql, name, owner).isEmpty()) {
             throw new SinkException(Kind.FENCED, "another exporter has the lease");
         }
+    }
+
+    /**
+     * Returns whether the lease's table exists. Unlike the other tables, it is found through the whole search path. Throws
+     * if that leads to another schema, whose mirror would become this one's standby, and so stop.
+     */
+    boolean hasLeaseTable() throws SinkException {
+        List<List<String>> found = database.query(
+                "SELECT nspname, current_schema() FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace"
+                        + " WHERE pg_class.oid = to_regclass(?)",
+                LeaseKeeper.TABLE);
+        if (found.isEmpty()) {
+            return false;
+        }
+        String leaseSchema = found.get(0).get(0);
+        String ownSchema = found.get(0).get(1);
+        if (!leaseSchema.equals(ownSchema)) {
+            throw new SinkException(
+                    Kind.PERMANENT,
+                    "the search path leads to the lease of a mirror in another schema: schema=" + leaseSchema
+                            + "; name only this mirror's schema in the URL, with currentSchema=" + ownSchema);
+        }
+        return true;
     }
 
     /** Makes the next transaction copy all rows. */

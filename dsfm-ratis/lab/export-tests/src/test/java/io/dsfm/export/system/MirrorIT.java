@@ -298,6 +298,21 @@ final class MirrorIT {
         assertThat(mirror.rows("TABLE counts")).containsExactly("7|7");
     }
 
+    @Test
+    void doesNotTakeTheLeaseOfAMirrorThatIsLaterInItsSearchPath() throws Exception {
+        mirror.fill(0, 1, 1);
+        Child first = mirror.export("--tables=counts");
+        mirror.assertCountsEqual(first);
+        mirror.execute("CREATE SCHEMA reports");
+        String path = mirror.url().replace("currentSchema=", "currentSchema=reports,");
+
+        Child second = mirror.exportAs(Postgres.USER, path, "--tables=counts");
+        assertThat(failure(second, 1)).contains("another schema", "currentSchema=reports");
+        assertThat(lines(second, "this exporter is active")).isZero();
+        mirror.fill(1, 2, 2);
+        mirror.assertCountsEqual(first);
+    }
+
     private void put(String name, Item.Builder item) {
         mirror.submit("Put", PutRequest.newBuilder().setName(name).setItem(item).build());
     }
