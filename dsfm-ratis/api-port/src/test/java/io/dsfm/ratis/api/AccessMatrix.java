@@ -46,13 +46,13 @@ final class AccessMatrix {
         query         | query: @Store                         | query   |
         query         | query: @Audit                         |         |
         query         | tables {table: 'rows'}                | inspect | row
-        inputs        | from_index: @INDEX                    | inspect | request diverged_request caller
+        inputs        | from_index: @INDEX                    | inspect | request diverged_request caller idempotency_key
         subscribe     | subscription_id: 1 from_sequence: 1 credit_bytes: 999999 | follow | reply event rejection
         differences   |                                       | administer deploy |
         try_version   | version: 1                            | administer deploy |
         activate      | version: 1                            | administer deploy |
         deploy        |                                       | deploy     |
-        backup        | from_oldest: true through_index: @LAST | administer | request diverged_request caller
+        backup        | from_oldest: true through_index: @LAST | administer | request diverged_request caller idempotency_key
         transfer      | node: 'none'                          | administer |
         member        | node: 'none'                          | administer |
         skip          | step: CHECK_INPUT                     | administer |
@@ -115,9 +115,9 @@ final class AccessMatrix {
             case SUBMIT -> secrets("");
             case QUERY -> secrets("row");
             case FOLLOW -> secrets("reply event rejection");
-            case INSPECT -> secrets("row request diverged_request diverged_reply caller exception");
+            case INSPECT -> secrets("row request diverged_request diverged_reply caller exception idempotency_key");
             // A backup has all data, and a jar can read it.
-            case ADMINISTER, DEPLOY -> EnumSet.complementOf(EnumSet.of(Secret.IDEMPOTENCY_KEY));
+            case ADMINISTER, DEPLOY -> EnumSet.allOf(Secret.class);
         };
     }
 
