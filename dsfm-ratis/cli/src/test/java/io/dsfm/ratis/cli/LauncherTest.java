@@ -125,6 +125,8 @@ final class LauncherTest {
 
         assertThat(dsfm(cached, "node").err).isEmpty();
         assertThat(dsfm(cached, "new").err).contains("creating the CDS archive");
+        assertThat(dsfm(cached, "new").err).as("after the renewal").isEmpty();
+        age(archive);
         assertThat(dsfm(cached, "demo").err).contains("creating the CDS archive");
     }
 
