@@ -22,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An instance that fails stops no other instance, and is rebuilt from a healthy one's snapshot. */
 @Tag("slow")
@@ -80,6 +82,41 @@ final class QuarantineTest {
                 assertThat(quarantines(group, node)).isEqualTo(1);
                 assertThat(group.node(node).parts().execution().alarm().count()).isPositive();
                 awaitAllTrusted(group, node);
+            }
+        }
+    }
+
+    /** A checkpoint of the wrong result would quarantine the two correct instances of every node. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theGroupSurvivesAWrongResultThatIsOutvotedAfterItsRelease(boolean isNextInputBeforeTheVote) throws Exception {
+        String variants = "deviant+plain+other";
+        try (TestGroup group = new TestGroup(directory, variants, variants, variants).start();
+                GroupClient client = group.client()) {
+            String leader = group.awaitLeader();
+            List<Instance> slower =
+                    group.node(leader).parts().execution().instances().subList(1, 3);
+            submit(client, "before", 5);
+            group.digestsAt(5);
+            slower.forEach(Instance::pause);
+
+            client.submit(input("differ")).get(30, TimeUnit.SECONDS);
+            if (!isNextInputBeforeTheVote) {
+                slower.forEach(Instance::resume);
+                eventually("it is outvoted", () -> quarantines(group, leader) > 0);
+            }
+            TimeUnit.MILLISECONDS.sleep(100); // makes a checkpoint due
+            submit(client, "next", 1);
+            slower.forEach(Instance::resume);
+            submit(client, "after", 5);
+
+            for (String node : NODES) {
+                awaitAllTrusted(group, node);
+            }
+            List<Long> digests = group.digestsAt(12);
+            assertThat(digests).hasSize(9).containsOnly(digests.get(0));
+            for (String node : NODES) {
+                assertThat(quarantines(group, node)).isEqualTo(1);
             }
         }
     }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.release;
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.core.CoverTracker;
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Input.Checkpoint;
 import io.dsfm.ratis.core.InstanceScore;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.QuarantineReason;
@@ -23,7 +24,6 @@ import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.ReleaseTimes;
 import io.dsfm.ratis.support.thread.DutyThread;
 import io.dsfm.ratis.support.thread.Fatal;
-import io.dsfm.statemachine.Digest64;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +52,7 @@ public final class ReleaseAgent {
     private final EntryFeed feed;
     private final Arbitration arbitration;
     private final ResultPublisher publisher;
+    private final CheckpointTracker checkpoints;
     private final ReleaseTimer times;
     private final ReleaseGate gate;
     private final ReleaseLevel level;
@@ -72,7 +73,7 @@ public final class ReleaseAgent {
     private final Queries queries;
 
     private volatile Runnable afterwards = () -> {};
-    private volatile Released released = new Released(0, 0, Digest64.EMPTY, Watermark.NONE, 0, 0);
+    private volatile Released released = new Released(0, 0, CheckpointTracker.NONE, Watermark.NONE, 0, 0);
     /** Null until a client asks for the timing of a request. */
     private volatile @Nullable EntryTimes entryTimes;
 
@@ -132,6 +133,7 @@ public final class ReleaseAgent {
                 this::drain,
                 () -> IDLE_NANOS,
                 e -> fatal.onFatal("the release thread failed: " + e.getMessage(), e));
+        this.checkpoints = new CheckpointTracker(arbitration.arbiter, this.instances.size());
         this.queryBans = new QueryBans(nanoClock);
         this.queryPool = new QueryPool(rules.arbiter().stall());
         this.queries = new Queries(
@@ -217,16 +219,19 @@ public final class ReleaseAgent {
         }
         coveredIndex = cover.coveredIndex();
         waiting = gate.waiting();
+        Checkpoint checkpoint =
+                checkpoints.update(publisher.finalPosition(), publisher.finalSequence(), publisher.finalChainDigest());
         Released before = released;
         boolean isSame = before.index() == gate.releasedIndex()
                 && before.sequence() == publisher.finalSequence()
+                && before.checkpoint().equals(checkpoint)
                 && before.watermark().equals(gate.watermark())
                 && before.revoked() == publisher.revoked();
         if (!isSame) {
             released = new Released(
                     gate.releasedIndex(),
                     publisher.finalSequence(),
-                    publisher.finalChainDigest(),
+                    checkpoint,
                     gate.watermark(),
                     publisher.provisional(),
                     publisher.revoked());

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.release;
 
+import io.dsfm.ratis.core.Input.Checkpoint;
 import io.dsfm.ratis.core.Watermark;
 
 /**
@@ -7,10 +8,10 @@ import io.dsfm.ratis.core.Watermark;
  *
  * @param index the entry of the last released outcome
  * @param sequence the sequence of the last final result
- * @param chainDigest the digest of all outputs up to {@code sequence}
+ * @param checkpoint a final result against which all instances may be checked; see {@link CheckpointTracker}
  * @param watermark the last result that a new leader must have executed
  * @param provisional the number of results released as provisional
  * @param revoked the number of results revoked
  */
 public record Released(
-        long index, long sequence, long chainDigest, Watermark watermark, long provisional, long revoked) {}
+        long index, long sequence, Checkpoint checkpoint, Watermark watermark, long provisional, long revoked) {}

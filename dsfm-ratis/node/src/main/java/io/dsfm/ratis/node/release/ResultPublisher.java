@@ -45,6 +45,7 @@ public final class ResultPublisher implements ReleaseEffects {
     private final Counter keyRefusals = new Counter();
     private final Settings settings;
     private long releasedPosition;
+    private long finalPosition;
     private long finalSequence;
     private long finalChainDigest = Digest64.EMPTY;
     private long provisional;
@@ -189,6 +190,7 @@ public final class ResultPublisher implements ReleaseEffects {
 
     private void onFinal(OutcomeRun run) {
         if (run.isNewResult()) {
+            finalPosition = run.lastPosition();
             finalSequence = run.sequenceAt(run.lastPosition());
             finalChainDigest = run.chainDigestAt(run.lastPosition());
         }
@@ -248,6 +250,7 @@ public final class ResultPublisher implements ReleaseEffects {
 
     /** Skips to {@code sequence} after a snapshot was restored. */
     void restart(long sequence, long chainDigest) {
+        finalPosition = 0;
         finalSequence = sequence;
         finalChainDigest = chainDigest;
         stream.onRestored(sequence, chainDigest);
@@ -274,6 +277,11 @@ public final class ResultPublisher implements ReleaseEffects {
     /** The sequence of the last result that was released as final, or confirmed. */
     long finalSequence() {
         return finalSequence;
+    }
+
+    /** The position of the result at {@link #finalSequence}, or 0 if that result is in a restored snapshot. */
+    long finalPosition() {
+        return finalPosition;
     }
 
     /** The digest of all outputs up to {@link #finalSequence}. */

@@ -4,7 +4,6 @@ import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.node.instance.Progress;
-import io.dsfm.ratis.node.release.Released;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -70,7 +69,7 @@ public final class LeaderInputs {
         }
         timers.addIfDue(own, reached);
         if (!own.isEmpty() || hasClientInputs) { // a checkpoint never gets an entry of its own
-            addCheckpoint(own, execution.released());
+            addCheckpoint(own, execution.released().checkpoint());
         }
     }
 
@@ -93,12 +92,12 @@ public final class LeaderInputs {
     }
 
     /** A checkpoint carries the digest of the released results, against which every instance checks its outputs. */
-    private void addCheckpoint(List<Input> own, Released released) {
+    private void addCheckpoint(List<Input> own, Input.Checkpoint checkpoint) {
         long nowNanos = nanoClock.getAsLong();
-        if (released.sequence() != checkpointSequence && nowNanos - checkpointNanos >= CHECKPOINT_NANOS) {
+        if (checkpoint.sequence() != checkpointSequence && nowNanos - checkpointNanos >= CHECKPOINT_NANOS) {
             checkpointNanos = nowNanos;
-            checkpointSequence = released.sequence();
-            own.add(new Input.Checkpoint(released.sequence(), released.chainDigest()));
+            checkpointSequence = checkpoint.sequence();
+            own.add(checkpoint);
         }
     }
 

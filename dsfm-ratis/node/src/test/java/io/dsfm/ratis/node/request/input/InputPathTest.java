@@ -55,7 +55,7 @@ final class InputPathTest implements LogWriter {
     private long logTime = 1;
     private long nanos;
     private KeyLimits keyLimits = KeyLimits.INITIAL;
-    private Released released = new Released(0, 0, 0, Watermark.NONE, 0, 0);
+    private Released released = new Released(0, 0, new Input.Checkpoint(0, 0), Watermark.NONE, 0, 0);
     private byte[] lastEntry = {};
     private Progress mostAdvanced = progress(1, Versions.ANY);
     private @Nullable Progress level = progress(0, Versions.ANY);
@@ -259,7 +259,7 @@ final class InputPathTest implements LogWriter {
 
     /** How many the entry has that an input goes into when {@code sequence} is released. */
     private int checkpoints(InputPath path, long sequence) {
-        released = new Released(0, sequence, 0, Watermark.NONE, 0, 0);
+        released = new Released(0, sequence, new Input.Checkpoint(sequence, 0), Watermark.NONE, 0, 0);
         offer(path, input(sequence));
         path.doWork();
         underWay.remove().complete(new Appended(Fate.COMMITTED, sequence));

@@ -59,7 +59,13 @@ final class LeaderInputsTest {
 
         @Override
         public Released released() {
-            return new Released(executedIndex, releasedSequence, digestAt(releasedSequence), Watermark.NONE, 0, 0);
+            return new Released(
+                    executedIndex,
+                    releasedSequence,
+                    new Input.Checkpoint(releasedSequence, digestAt(releasedSequence)),
+                    Watermark.NONE,
+                    0,
+                    0);
         }
 
         @Override
