@@ -65,6 +65,7 @@ final class MemoryWatchdog {
     // Halting must neither allocate nor load a class.
     private static final Runtime RUNTIME = Runtime.getRuntime();
     private static final Class<OutOfMemoryError> OUT_OF_MEMORY = OutOfMemoryError.class;
+    private static final Class<Error> ERROR = Error.class;
     private static final FileOutputStream STANDARD_ERROR = new FileOutputStream(FileDescriptor.err);
     private static final byte[] MESSAGE = ("dsfm node: out of memory (java.lang.OutOfMemoryError); restart the node,"
                     + " and if this repeats, raise its limit, such as -Xmx in DSFM_JAVA_OPTS: maxHeapMiB="
@@ -101,6 +102,7 @@ final class MemoryWatchdog {
         } catch (ClassNotFoundException e) {
             // This JDK halts in another way.
         }
+        Runaways.exist(); // loads and links its code while there is memory
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
             haltIfOutOfMemory(failure);
             System.err.print("Exception in thread \"" + thread.getName() + "\" ");
@@ -109,9 +111,13 @@ final class MemoryWatchdog {
         Daemons.shared("memory-watchdog").newThread(new MemoryWatchdog()::run).start();
     }
 
-    /** Halts the process if the failure that has ended a thread is an {@link OutOfMemoryError}. */
+    /**
+     * Halts the process if the failure that has ended a thread is an {@link OutOfMemoryError}. The JVM wraps that in another
+     * error if it runs out of memory while it links a lambda.
+     */
     static void haltIfOutOfMemory(Throwable failure) {
-        if (OUT_OF_MEMORY.isInstance(failure)) {
+        Throwable cause = ERROR.isInstance(failure) ? failure.getCause() : null;
+        if (OUT_OF_MEMORY.isInstance(failure) || OUT_OF_MEMORY.isInstance(cause)) {
             try {
                 failure.printStackTrace(System.err);
             } finally {

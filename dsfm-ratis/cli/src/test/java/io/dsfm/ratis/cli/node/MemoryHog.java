@@ -40,6 +40,11 @@ final class MemoryHog {
                 fill(() -> Proxy.newProxyInstance(
                         new URLClassLoader(new URL[0]), new Class<?>[] {Runnable.class}, (proxy, method, with) -> 0));
             case "uncaught" -> new Thread(() -> keep(new long[1 << 30])).start();
+            case "uncaught-in-linkage" ->
+                new Thread(() -> {
+                            throw new InternalError(new OutOfMemoryError("Metaspace")); // as a lambda's first use does
+                        })
+                        .start();
             default -> throw new IllegalArgumentException(arguments[0]);
         }
         Thread.sleep(PATIENCE_MILLIS);

@@ -31,6 +31,7 @@ class MemoryWatchdogTest {
         "dropped, -XX:+UseG1GC",
         "huge-then-small, -XX:+UseG1GC",
         "uncaught, -XX:+UseG1GC",
+        "uncaught-in-linkage, -XX:+UseG1GC",
         "arrays, -XX:+UseSerialGC",
         "classes, -XX:MaxMetaspaceSize=8m"
     })
