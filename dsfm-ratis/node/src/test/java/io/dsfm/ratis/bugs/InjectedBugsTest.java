@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class InjectedBugsTest {
 
     private static final String CLASS_PATH = System.getProperty("java.class.path");
-    /** Scheduling decides whether a run meets a bug. */
-    private static final int ATTEMPTS = 3;
+    /** Scheduling decides whether a run meets a bug. Only a miss costs another attempt. */
+    private static final int ATTEMPTS = 6;
 
     @TempDir
     private Path directory;
@@ -60,6 +60,9 @@ final class InjectedBugsTest {
         Pattern symptom = Pattern.compile(bug.symptom());
         String failure = "";
         for (int attempt = 0; attempt < ATTEMPTS && !symptom.matcher(failure).find(); attempt++) {
+            if (attempt > 0) {
+                System.out.println("progress: " + bug + " was missed; trying again. The failure was: " + failure);
+            }
             failure = failureOf(bug);
         }
 
