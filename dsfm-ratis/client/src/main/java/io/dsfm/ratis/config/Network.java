@@ -1,6 +1,9 @@
 package io.dsfm.ratis.config;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param callers whether state machines learn their callers, even without tokens or permissions that name methods
  * @param tokens the bearer tokens that the API port requires; null (default) for none
  * @param priorities which members should lead. They are not part of a member, since the log does not record them
+ * @param shards the shards of the service, which include this group; null (default) if it is not sharded
+ * @param calls the groups, other than shards, that the service calls or is called by
  */
 public record Network(
         @Nullable HostPort raft,
@@ -29,14 +34,32 @@ public record Network(
         boolean deploy,
         boolean callers,
         @Nullable Tokens tokens,
-        LeaderPriorities priorities) {
+        LeaderPriorities priorities,
+        @Nullable ShardMap shards,
+        List<NamedGroup> calls) {
 
     /** Listens at the advertised addresses. */
     public static final Network DEFAULT = new Network(null, null, null, true, Map.of());
 
-    /** Copies the map. */
+    /** Copies the collections. */
     public Network {
         external = Map.copyOf(external);
+        calls = List.copyOf(calls);
+    }
+
+    /** Creates settings without other groups. */
+    public Network(
+            @Nullable HostPort raft,
+            @Nullable HostPort client,
+            @Nullable HostPort http,
+            boolean tunnels,
+            Map<String, HostPort> external,
+            @Nullable Api api,
+            boolean deploy,
+            boolean callers,
+            @Nullable Tokens tokens,
+            LeaderPriorities priorities) {
+        this(raft, client, http, tunnels, external, api, deploy, callers, tokens, priorities, null, List.of());
     }
 
     /** Creates settings without leader priorities. */
@@ -76,22 +99,43 @@ public record Network(
 
     /** Returns a copy with the given API port; null for none. */
     public Network withApi(@Nullable Api port) {
-        return new Network(raft, client, http, tunnels, external, port, deploy, callers, tokens, priorities);
+        return new Network(
+                raft, client, http, tunnels, external, port, deploy, callers, tokens, priorities, shards, calls);
     }
 
     /** Returns a copy that accepts or refuses deploys. */
     public Network withDeploy(boolean isEnabled) {
-        return new Network(raft, client, http, tunnels, external, api, isEnabled, callers, tokens, priorities);
+        return new Network(
+                raft, client, http, tunnels, external, api, isEnabled, callers, tokens, priorities, shards, calls);
     }
 
     /** Returns a copy with the given {@link #callers} and {@link #tokens}. */
     public Network withCallers(boolean isOn, @Nullable Tokens accepted) {
-        return new Network(raft, client, http, tunnels, external, api, deploy, isOn, accepted, priorities);
+        return new Network(
+                raft, client, http, tunnels, external, api, deploy, isOn, accepted, priorities, shards, calls);
     }
 
     /** Returns a copy with the given leader priorities. */
     public Network withPriorities(LeaderPriorities others) {
-        return new Network(raft, client, http, tunnels, external, api, deploy, callers, tokens, others);
+        return new Network(raft, client, http, tunnels, external, api, deploy, callers, tokens, others, shards, calls);
+    }
+
+    /** Returns a copy with the given shard map; null for none. */
+    public Network withShards(@Nullable ShardMap map) {
+        return new Network(raft, client, http, tunnels, external, api, deploy, callers, tokens, priorities, map, calls);
+    }
+
+    /** Returns a copy with the given {@link #calls}. */
+    public Network withCalls(List<NamedGroup> groups) {
+        return new Network(
+                raft, client, http, tunnels, external, api, deploy, callers, tokens, priorities, shards, groups);
+    }
+
+    /** Returns the shard, or the entry of {@link #calls}, with this name. */
+    public Optional<NamedGroup> group(String name) {
+        return Stream.concat(shards == null ? Stream.empty() : shards.shards().stream(), calls.stream())
+                .filter(group -> group.name().equals(name))
+                .findFirst();
     }
 
     /** Returns the node's entry with its listen addresses in place of the advertised ones. */

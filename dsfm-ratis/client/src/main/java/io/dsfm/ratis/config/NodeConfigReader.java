@@ -38,7 +38,7 @@ public final class NodeConfigReader {
     /** The syntax of group names and node ids. */
     public static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,64}");
 
-    private static final String NAME_RULE = "1 to 64 characters of a-z, A-Z, 0-9, '.', '_' and '-'";
+    static final String NAME_RULE = "1 to 64 characters of a-z, A-Z, 0-9, '.', '_' and '-'";
 
     /** Internal: the valid names of applications and variants. */
     public static final Pattern LABEL = Pattern.compile("[a-z0-9-]{1,64}");
@@ -172,6 +172,7 @@ public final class NodeConfigReader {
         List<Permission> permissions = PermissionReader.read(root);
         Tls tls = tls(root.sectionIfGiven("tls"), PermissionReader.select(permissions, false), paths);
         network = PermissionReader.readCallers(root, network, permissions, paths);
+        network = GroupsReader.read(root, network, group, paths, outside);
         root.end();
         outside.end();
 

@@ -67,6 +67,27 @@ public final class NodeConfigWriter {
         stream(lines, config.stream());
         tls(lines, config.tls());
         callers(lines, config.network(), config.tls());
+        ShardMap shards = config.network().shards();
+        return lines.text
+                + (shards == null ? "" : shards.toYaml())
+                + groups(GroupsReader.CALLS, config.network().calls());
+    }
+
+    /** Returns a key with a list of groups; nothing if the list is empty. */
+    static String groups(String key, List<NamedGroup> groups) {
+        Lines lines = new Lines();
+        if (!groups.isEmpty()) {
+            lines.section(key);
+        }
+        for (NamedGroup group : groups) {
+            lines.add("  - name", quoted(group.name()));
+            if (!group.group().equals(group.name())) {
+                lines.add("    group", quoted(group.group()));
+            }
+            if (!group.addresses().isEmpty()) {
+                lines.add("    addresses", list(group.addresses(), address -> quoted(address.toString())));
+            }
+        }
         return lines.text.toString();
     }
 

@@ -34,15 +34,20 @@ final class YamlFile {
 
     private YamlFile() {}
 
-    /** Reads a file in UTF-8 or UTF-16. */
+    /** Reads a node's configuration in UTF-8 or UTF-16. */
     static String read(Path file) throws ConfigException {
+        return read(file, "a node's configuration in YAML");
+    }
+
+    /** Reads a file in UTF-8 or UTF-16. {@code accepted} says what the file should hold. */
+    static String read(Path file, String accepted) throws ConfigException {
         byte[] bytes;
         try {
             bytes = Files.readAllBytes(file);
         } catch (IOException e) {
             String reason = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
             String found = Files.exists(file) ? "the file cannot be read (" + reason + ")" : "no such file";
-            throw new ConfigException(new Problem(file.toString(), "", found, "a node's configuration in YAML"));
+            throw new ConfigException(new Problem(file.toString(), "", found, accepted));
         }
         Charset charset = EncodedText.charset(bytes, UTF_8);
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -60,8 +65,13 @@ final class YamlFile {
         }
     }
 
-    /** Parses one document; returns null if it is empty. */
+    /** Parses a node's configuration; returns null if it is empty. */
     static @Nullable Node compose(String yaml, Path file) throws ConfigException {
+        return compose(yaml, file, ACCEPTED);
+    }
+
+    /** Parses one document; returns null if it is empty. */
+    static @Nullable Node compose(String yaml, Path file, String accepted) throws ConfigException {
         LoadSettings settings = LoadSettings.builder()
                 .setLabel(file.toString())
                 .setUseMarks(true)
@@ -81,9 +91,9 @@ final class YamlFile {
                     : yaml.lines().skip(mark.getLine()).findFirst().orElse("");
             String hint =
                     BARE_VARIABLE.matcher(line).find() ? "; inside { } or [ ], quote a value that contains ${" : "";
-            problem = new Problem(where, "", "not YAML: " + e.getProblem(), ACCEPTED + hint);
+            problem = new Problem(where, "", "not YAML: " + e.getProblem(), accepted + hint);
         } catch (YamlEngineException e) {
-            problem = new Problem(file.toString(), "", "not YAML: " + e.getMessage(), ACCEPTED);
+            problem = new Problem(file.toString(), "", "not YAML: " + e.getMessage(), accepted);
         }
         List<Problem> problems = oddCharacters(yaml, file.toString());
         problems.add(problem);

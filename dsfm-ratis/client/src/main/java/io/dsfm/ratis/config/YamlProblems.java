@@ -54,6 +54,11 @@ final class YamlProblems {
         this.found.add(new Located(line, new Problem(source(node), key, found, accepted)));
     }
 
+    /** Adds the problems of another file, which this one names. */
+    void addAll(List<Problem> others) {
+        others.forEach(problem -> found.add(new Located(Integer.MAX_VALUE, problem)));
+    }
+
     /** Throws the collected problems, sorted by line, after any odd characters that may have caused them. */
     void throwIfAny() throws ConfigException {
         if (!found.isEmpty()) {

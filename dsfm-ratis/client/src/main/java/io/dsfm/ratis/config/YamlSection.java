@@ -29,6 +29,9 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  */
 final class YamlSection {
 
+    private static final String ADDRESS_RULE =
+            "host:port or [ipv6]:port with a port from 1 to 65535, such as db1.example.org:7001";
+
     private final String path;
     private final YamlProblems problems;
     private final @Nullable Node origin;
@@ -171,8 +174,30 @@ final class YamlSection {
     /** Reads a required address. */
     @Nullable
     HostPort address(String key) {
-        String accepted = "host:port or [ipv6]:port with a port from 1 to 65535, such as db1.example.org:7001";
-        return parsed(required(key, accepted), key, accepted, text -> {
+        return address(required(key, ADDRESS_RULE), key);
+    }
+
+    /** Reads a required list of addresses, omitting invalid items. Commas may separate addresses in one string, as in {@code --nodes}. */
+    List<HostPort> addresses(String key, int most) {
+        if (optional(key) instanceof ScalarNode scalar) {
+            List<Node> parts = Arrays.stream(scalar.getValue().split(",", -1))
+                    .map(part -> outside.literal(part.strip(), problems.source(scalar)))
+                    .toList();
+            values.put(
+                    key,
+                    new SequenceNode(Tag.SEQ, true, parts, FlowStyle.FLOW, scalar.getStartMark(), scalar.getEndMark()));
+        }
+        List<Node> nodes =
+                requireNonNullElse(nodes(key, most, "a list of 1 to " + most + ", each " + ADDRESS_RULE), List.of());
+        List<HostPort> addresses = new ArrayList<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            add(addresses, address(nodes.get(i), key + "[" + i + "]"));
+        }
+        return addresses;
+    }
+
+    private @Nullable HostPort address(@Nullable Node node, String key) {
+        return parsed(node, key, ADDRESS_RULE, text -> {
             try {
                 // The JDK would report a host with an odd character as unknown, and only once another node dials it.
                 return OddCharacters.indexIn(text) < 0 ? HostPort.parse(text) : null;
@@ -246,6 +271,11 @@ final class YamlSection {
             T value = parser.apply(text);
             return value == null || value.compareTo(least) < 0 || value.compareTo(most) > 0 ? null : value;
         });
+    }
+
+    /** Whether the key's value is a string, rather than a list or a mapping. */
+    boolean isScalar(String key) {
+        return optional(key) instanceof ScalarNode;
     }
 
     boolean isText(String key, String text) {

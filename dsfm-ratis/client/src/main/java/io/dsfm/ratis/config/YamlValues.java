@@ -22,7 +22,7 @@ final class YamlValues {
 
     static final String COMMAND_LINE = "command line";
 
-    private final Map<String, String> environment;
+    final Map<String, String> environment;
     final YamlProblems problems;
     /** The replacements that no section has taken yet, by full key. */
     private final Map<String, Node> pending = new TreeMap<>();

@@ -28,7 +28,7 @@ final class ConfigurationPageTest {
     private static final String OFF = "none";
     private static final String UNKNOWN = "no-such-key";
     /** Keys whose values are lists of sections. */
-    private static final Set<String> LISTS = Set.of("members", "permissions");
+    private static final Set<String> LISTS = Set.of("members", "permissions", "shards", "calls");
 
     /** Defines a term that the tables use for a recurring range. */
     private static final Pattern TERM = Pattern.compile("(?m)^- An? (\\*[a-z ]+\\*) is (.+)\\.$");

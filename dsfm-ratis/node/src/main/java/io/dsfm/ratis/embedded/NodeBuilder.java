@@ -2,8 +2,10 @@ package io.dsfm.ratis.embedded;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.NamedGroup;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.config.ShardMap;
 import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -77,6 +79,29 @@ public final class NodeBuilder {
     /** Like {@link #variants(List)}. */
     public NodeBuilder variants(StateMachineProvider... variants) {
         return variants(List.of(variants));
+    }
+
+    /** Makes the group one of these shards. {@code set("shards", FILE)} reads the map from a file instead. */
+    public NodeBuilder shards(ShardMap map) {
+        return setGroups("shards", map.shards());
+    }
+
+    /** Sets the groups, other than shards, that the service calls or is called by. */
+    public NodeBuilder calls(List<NamedGroup> groups) {
+        return setGroups("calls", groups);
+    }
+
+    private NodeBuilder setGroups(String key, List<NamedGroup> groups) {
+        values.keySet().removeIf(earlier -> earlier.equals(key) || earlier.startsWith(key + "."));
+        for (int i = 0; i < groups.size(); i++) {
+            NamedGroup group = groups.get(i);
+            String entry = key + "." + i + ".";
+            set(entry + "name", group.name()).set(entry + "group", group.group());
+            for (int j = 0; j < group.addresses().size(); j++) {
+                set(entry + "addresses." + j, group.addresses().get(j).toString());
+            }
+        }
+        return this;
     }
 
     /**
