@@ -9,7 +9,9 @@ import io.dsfm.ratis.client.NodeConnector;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.NamedGroup;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.ShardMap;
 import io.dsfm.ratis.tls.ClientTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,9 +29,10 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * The options that select the group to connect to, its TLS files, the token and the timeout.
+ * The options that select the group to connect to, its TLS files, the token and the timeout. With a shard map, {@link #shards}
+ * derives the options of each shard.
  *
- * <p>Threading: the main thread.
+ * <p>Threading: one thread at a time. Each shard's options may have a thread of their own.
  */
 public final class GroupOptions {
 
@@ -57,6 +60,15 @@ public final class GroupOptions {
             description = "Connect to these client addresses, separated by commas (default: the " + NODES_VARIABLE
                     + " environment variable).")
     private @Nullable List<HostPort> nodes;
+
+    @Option(
+            names = "--shards",
+            paramLabel = "FILE",
+            description = "Connect to the shards in this shard map. --config then only supplies the TLS files.")
+    private @Nullable Path shardsFile;
+
+    @Option(names = "--shard", paramLabel = "NAME", description = "Connect only to this shard of --shards.")
+    private @Nullable String shardName;
 
     @Option(
             names = "--group-id",
@@ -108,6 +120,10 @@ public final class GroupOptions {
     private Duration deadline;
 
     private @Nullable NodeConfig config;
+    private @Nullable ShardMap shardMap;
+    /** A group that is not named by --config or --nodes. */
+    private @Nullable NamedGroup target;
+
     private @Nullable ClientTls tls;
     private @Nullable ClientToken token;
     private @Nullable NodeConnector connector;
@@ -118,8 +134,12 @@ public final class GroupOptions {
 
     private boolean isStarted;
 
-    /** Returns the configuration given with --config, or null. */
+    /** Returns the group's configuration, which --config gives unless there is a shard map; or null. */
     public @Nullable NodeConfig config() throws ConfigException {
+        return hasShardMap() || target != null ? null : givenConfig();
+    }
+
+    private @Nullable NodeConfig givenConfig() throws ConfigException {
         if (configFile == null) {
             overrides.requireNone();
         } else if (config == null) {
@@ -131,9 +151,89 @@ public final class GroupOptions {
         return config;
     }
 
+    /** Whether --shards is given, with or without --shard. */
+    public boolean hasShardMap() {
+        if (shardsFile == null && shardName != null) {
+            throw new ParameterException(spec.commandLine(), "--shard requires --shards FILE");
+        }
+        return shardsFile != null;
+    }
+
+    /** Whether the options name all shards. They then give no addresses: use {@link #shards}. */
+    public boolean coversAllShards() {
+        return hasShardMap() && shardName == null && target == null;
+    }
+
+    /** Returns the name of the chosen shard, or an empty string. */
+    public String shardName() {
+        return shardName == null ? "" : shardName;
+    }
+
+    /** Returns new options for each shard, in the map's order; empty without a map. */
+    public List<GroupOptions> shards() throws ConfigException {
+        if (groupId != null && coversAllShards()) {
+            throw new ParameterException(spec.commandLine(), "--group-id names one group, so it requires --shard NAME");
+        }
+        List<GroupOptions> shards = new ArrayList<>();
+        for (NamedGroup shard : mappedShards()) {
+            GroupOptions options = forGroup(shard.group(), shard.addresses());
+            options.shardsFile = shardsFile;
+            options.shardMap = shardMap;
+            options.shardName = shard.name();
+            shards.add(options);
+        }
+        return shards;
+    }
+
+    /** Returns options for another group, with the same TLS settings, token and timeout. */
+    public GroupOptions forGroup(String group, List<HostPort> addresses) throws ConfigException {
+        GroupOptions other = new GroupOptions();
+        other.spec = spec;
+        other.overrides = new ConfigOverrides();
+        other.deadline = deadline;
+        other.tls = tls();
+        other.token = token();
+        other.target = new NamedGroup(group, addresses);
+        return other;
+    }
+
+    private List<NamedGroup> mappedShards() throws ConfigException {
+        if (!hasShardMap()) {
+            return List.of();
+        }
+        if (nodes != null) {
+            throw new ParameterException(spec.commandLine(), "--shards and --nodes are mutually exclusive");
+        }
+        if (shardMap == null) {
+            shardMap = ShardMap.read(shardsFile);
+        }
+        return shardMap.shards();
+    }
+
+    /** Returns null if the group comes from --config, --nodes or the environment. */
+    private @Nullable NamedGroup target() throws ConfigException {
+        if (target != null || !hasShardMap()) {
+            return target;
+        }
+        List<String> names = mappedShards().stream().map(NamedGroup::name).toList();
+        if (!names.contains(shardName())) {
+            String problem = shardName == null
+                    ? "this command acts on one group, so --shards requires --shard NAME"
+                    : "no such shard in " + shardsFile + ": found '" + shardName + "'";
+            throw new ParameterException(spec.commandLine(), problem + "; accepted: " + String.join(", ", names));
+        }
+        target = mappedShards().get(names.indexOf(shardName));
+        return target;
+    }
+
+    /** With a shard map, the node in --config may belong to any shard, so it stands for none. */
+    private @Nullable NodeConfig ownConfig() throws ConfigException {
+        return hasShardMap() ? null : overrides.readIfGiven(configFile);
+    }
+
     /** Returns the node that --config describes, which is dialed at its listen address from now on; null without --config. */
     public @Nullable NodeAddress self() throws ConfigException {
-        NodeConfig own = overrides.readIfGiven(configFile);
+        NodeConfig own = ownConfig();
         if (own == null) {
             return null;
         }
@@ -143,7 +243,7 @@ public final class GroupOptions {
 
     /** Like {@link #self}, but keeps the node's other routes, because the command may run on another machine. */
     public @Nullable String nodeName() throws ConfigException {
-        NodeConfig own = overrides.readIfGiven(configFile);
+        NodeConfig own = ownConfig();
         if (own == null) {
             return null;
         }
@@ -164,12 +264,20 @@ public final class GroupOptions {
 
     /** Returns the group name, or an empty string if it is unknown. */
     public String group() throws ConfigException {
+        NamedGroup chosen = target();
+        if (chosen != null) {
+            return chosen.group();
+        }
         NodeConfig known = config();
         return known == null ? "" : known.group();
     }
 
     /** Returns the nodes given by the options or the environment; never empty. */
     public List<NodeAddress> nodes() throws ConfigException {
+        NamedGroup chosen = target();
+        if (chosen != null) {
+            return chosen.addresses().stream().map(NodeAddress::unnamed).toList();
+        }
         NodeConfig known = config();
         if (known != null) {
             return known.members().stream()
@@ -227,7 +335,7 @@ public final class GroupOptions {
     /** The TLS settings for connections to the nodes; null without TLS. */
     public @Nullable ClientTls tls() throws ConfigException {
         if (tls == null) {
-            NodeConfig known = config();
+            NodeConfig known = givenConfig();
             NodeConfig.Tls own = known == null ? null : known.tls();
             boolean isCertificateGiven = tlsCertificate != null || tlsKey != null;
             if (tlsTrust == null && !isCertificateGiven && serverNames.isEmpty()) {
