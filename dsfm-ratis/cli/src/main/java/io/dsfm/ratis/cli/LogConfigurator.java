@@ -3,16 +3,19 @@ package io.dsfm.ratis.cli;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.joran.JoranConfigurator;
+import ch.qos.logback.classic.pattern.ClassicConverter;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.status.StatusUtil;
 import io.dsfm.ratis.application.jar.ApplicationClassPath;
+import io.dsfm.ratis.support.thread.NodeThreads;
 import java.net.URL;
 import java.util.List;
 import java.util.Map;
@@ -110,10 +113,23 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
         }
     }
 
+    /** Names the group and node where a process has several. The appender formats on the thread that logs. */
+    private static final class LabelledThread extends ClassicConverter {
+        @Override
+        public String convert(ILoggingEvent event) {
+            return NodeThreads.nameOfCurrent();
+        }
+    }
+
     private static void useDefaults(LoggerContext context) {
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        PatternLayout layout = new PatternLayout();
+        layout.setContext(context);
+        layout.getInstanceConverterMap().put("thread", LabelledThread::new);
+        layout.setPattern(PATTERN);
+        layout.start();
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(context);
-        encoder.setPattern(PATTERN);
+        encoder.setLayout(layout);
         encoder.start();
         ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
         appender.setContext(context);

@@ -68,6 +68,38 @@ final class NodeProcessIT {
     }
 
     @Test
+    void runsANodeOfTwoGroupsAndNamesTheGroupInEachLogLine() throws Exception {
+        List<Integer> ports = FreePorts.find(2);
+        Path other = Files.writeString(
+                folder.resolve("h.yaml"),
+                config("other-data")
+                        .replace("group: g", "group: h")
+                        .replace(raftAddress, "127.0.0.1:" + ports.get(0))
+                        .replace(clientAddress, "127.0.0.1:" + ports.get(1)));
+        Process node = start("node", "--no-warm-up", "--config", config.toString(), "--config", other.toString());
+        assertThat(node.inputReader().lines().limit(2))
+                .containsExactlyInAnyOrder(
+                        "node n1 of group g serves clients at " + clientAddress,
+                        "node n1 of group h serves clients at 127.0.0.1:" + ports.get(1));
+
+        assertThat(submitFromThisJvm("hello", "60s").exitCode()).isZero();
+        assertThat(CommandRun.of("query", "--config", other.toString(), "--deadline", "60s", "--hex", "00")
+                        .out()
+                        .strip())
+                .as("the other group's count, the digit 0")
+                .isEqualTo("30");
+
+        node.destroy();
+        assertThat(exitCode(node)).as(errors(node)).isZero();
+        assertThat(errors(node))
+                .containsPattern("@g/n1].* node started: node=n1, group=g")
+                .containsPattern("@h/n1].* node stopped: node=n1, group=h")
+                .containsPattern("@g/n1].* node stopped: node=n1, group=g")
+                .doesNotContainPattern("@g/n1].*group=h")
+                .doesNotContainPattern("@h/n1].*group=g\\b");
+    }
+
+    @Test
     void endsInOrderWhenItIsToldToWhileItOpensItsData() throws Exception {
         Process stopped = startNode();
         while (stopped.isAlive() && !Files.exists(folder.resolve("data"))) {

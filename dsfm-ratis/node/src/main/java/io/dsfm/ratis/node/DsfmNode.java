@@ -259,7 +259,7 @@ public final class DsfmNode implements AutoCloseable {
         fatal.onFatal(what, cause);
     }
 
-    /** Internal: makes the node heed its JVM's heap. Only for {@code dsfm node}, whose node has the JVM to itself. */
+    /** Internal: makes the node heed its JVM's heap. Only for {@code dsfm node}, whose nodes have the JVM to themselves. */
     public void watchHeap(Supplier<HeapUsage> gauge) {
         parts.watchHeap(gauge);
     }

@@ -38,7 +38,12 @@ final class WriteJournal {
     private long[] chunk = {};
 
     WriteJournal() {
-        this(Math.min(SIZE_MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_FRACTION));
+        this(Math.min(SIZE_MAX_BYTES, heapShareBytes() / HEAP_FRACTION));
+    }
+
+    /** {@code dsfm node} sets the property if several nodes share the heap. */
+    private static long heapShareBytes() {
+        return Runtime.getRuntime().maxMemory() / Math.max(1, Integer.getInteger("dsfm.hosted-nodes", 1));
     }
 
     WriteJournal(long sizeBytes) {

@@ -8,6 +8,7 @@ import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.json.JsonApi;
 import io.dsfm.ratis.api.token.TokenAuthenticator;
+import io.dsfm.ratis.support.thread.NodeThreads;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.wire.SocketTransport;
@@ -75,7 +76,7 @@ public final class Listener implements AutoCloseable {
             throws IOException {
         GrpcLogs.restrict();
 
-        eventLoops = SocketTransport.INSTANCE.eventLoops(1, "dsfm-api");
+        eventLoops = SocketTransport.INSTANCE.eventLoops(1, NodeThreads.name("dsfm-api"));
         // The permits of the calls bound its queue.
         worker = Executors.newSingleThreadExecutor(new DefaultThreadFactory("dsfm-api-json", true));
         connections = new Connections(limits);

@@ -12,7 +12,6 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.network.api.ApiPorts;
 import io.dsfm.ratis.node.DsfmNode;
-import io.dsfm.ratis.node.NodeFailedException;
 import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.Surroundings;
@@ -21,10 +20,15 @@ import io.dsfm.ratis.node.preflight.ProcessorCheck;
 import io.dsfm.ratis.node.preflight.VariantCheck;
 import io.dsfm.ratis.stored.directory.DataDirectory;
 import io.dsfm.ratis.support.memory.HeapGauge;
+import io.dsfm.ratis.support.memory.HeapShare;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.tls.NodeTls;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,7 +36,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code dsfm node}: runs a node until it is stopped.
+ * {@code dsfm node}: runs a node, or one of each of several groups, until it is stopped.
  *
  * <p>Threading: the main thread; {@link NodeShutdown} handles signals.
  */
@@ -44,18 +48,13 @@ import picocli.CommandLine.Option;
         })
 public final class NodeCommand extends DsfmCommand {
 
-    /**
-     * How long to wait for a failed node to close. It has nothing left to save, its supervisor should restart it
-     * quickly, and Ratis can take a second to stop its threads.
-     */
-    private static final long FAILED_MILLIS = 100;
-
     @Option(
             names = {"-c", "--config"},
             required = true,
             paramLabel = "FILE",
-            description = "The node's configuration file.")
-    private Path configFile;
+            description =
+                    "The node's configuration file. Repeat it to run a node of several groups or shards in this process; all other options then apply to each.")
+    private List<Path> configFiles;
 
     @Mixin
     private ConfigOverrides overrides;
@@ -102,12 +101,20 @@ public final class NodeCommand extends DsfmCommand {
         if (bootstrap != null) {
             overrides.set("bootstrap", bootstrap);
         }
-        NodeConfig config = overrides.read(configFile);
-        HeapGauge heap = heapGauge();
+        List<NodeConfig> configs = new ArrayList<>();
+        for (Path file : configFiles) {
+            configs.add(overrides.read(file));
+        }
+        ConfigClashes.requireNone(configFiles, configs);
+        run(configs, heapGauge());
+        return ExitCode.OK.code();
+    }
+
+    private void run(List<NodeConfig> configs, HeapGauge heap) throws Exception {
         MemoryWatchdog.start();
+        HeapShare.divideAmong(configs.size());
         StoppableStart start = new StoppableStart();
-        DsfmNode node = null;
-        long timeoutMillis = 0; // no limit
+        HostedNodes nodes = null;
         BackgroundPreparation background = new BackgroundPreparation();
         AutoCloseable stop = () -> {
             background.cancel();
@@ -115,30 +122,31 @@ public final class NodeCommand extends DsfmCommand {
                 start.stop();
             }
         };
-        try (NodeShutdown shutdown = new NodeShutdown(stop, config.timeouts().shutdown(), err())) {
-            node = start.run(() -> prepare(config));
+        Duration timeout = Collections.max(
+                configs.stream().map(config -> config.timeouts().shutdown()).toList());
+        try (NodeShutdown shutdown = new NodeShutdown(stop, timeout, err())) {
+            nodes = start.run(() -> prepare(configs, start));
             shutdown.exitOnUncaught();
-            if (node.awaitRestored()) {
-                heap.start(); // only now, so that its collections do not slow the restore
+            boolean isRunning = nodes.awaitRestored(node -> {
                 node.watchHeap(heap);
-                announce(config);
+                announce(node.config());
+            });
+            if (isRunning) {
+                heap.start(); // only now, so that its collections do not slow a restore
                 HeapPacer.start(); // only now, because a state that is being restored is not garbage
                 if (!startsCold) {
-                    NodePreparation.start(background, node, overrides.arguments(configFile), warmsUpFirst);
+                    NodePreparation.start(
+                            background, nodes.nodes(), overrides.arguments(configFiles.get(0)), warmsUpFirst);
                 }
             }
-            node.awaitTermination();
-        } catch (NodeFailedException e) {
-            timeoutMillis = FAILED_MILLIS;
-            throw e;
+            nodes.awaitTermination();
         } finally {
             background.cancel();
-            if (node != null) {
-                close(node, timeoutMillis);
+            if (nodes != null) {
+                nodes.close();
             }
             background.close();
         }
-        return ExitCode.OK.code();
     }
 
     private static HeapGauge heapGauge() throws CommandException {
@@ -149,31 +157,35 @@ public final class NodeCommand extends DsfmCommand {
         }
     }
 
-    /** Runs the startup checks and an early warm-up, and returns the action that starts the node. */
-    private Callable<DsfmNode> prepare(NodeConfig config)
+    /** Runs the startup checks and an early warm-up, and returns the action that starts the nodes. */
+    private Callable<HostedNodes> prepare(List<NodeConfig> configs, StoppableStart start)
             throws ConfigException, DamagedDataException, NodeStartException, InterruptedException {
-        StateMachineCatalog catalog = StateMachineCatalog.load();
-        VariantCheck.Chosen chosen = VariantCheck.choose(config, configFile.toString(), catalog.providers());
-        NodeTls.load(config, configFile.toString());
+        List<HostedNodes.Launch> launches = new ArrayList<>();
+        for (int i = 0; i < configs.size(); i++) {
+            launches.add(check(configs.get(i), configFiles.get(i)));
+        }
+        if (warmsUpFirst && !startsCold) {
+            NodePreparation.warmUpFirst(configs.get(0));
+        }
+        return () -> HostedNodes.launch(launches, start::isStopped);
+    }
+
+    private HostedNodes.Launch check(NodeConfig config, Path file)
+            throws ConfigException, DamagedDataException, NodeStartException {
+        StateMachineCatalog catalog = StateMachineCatalog.load(); // for each node, so that they share no provider
+        VariantCheck.Chosen chosen = VariantCheck.choose(config, file.toString(), catalog.providers());
+        NodeTls.load(config, file.toString());
         // Checked here, so that mistakes are reported before anything is created.
-        ProcessorCheck.check(config);
+        ProcessorCheck.check(config, Runtime.getRuntime().availableProcessors() / configFiles.size());
         ApiPorts.check(config);
         ListenCheck.check(config);
         DataDirectory.check(config, chosen.version(config));
-        if (warmsUpFirst && !startsCold) {
-            NodePreparation.warmUpFirst(config);
-        }
-        return () -> DsfmNode.launch(config, joins, catalog, Surroundings.ofSockets(config));
+        return new HostedNodes.Launch(
+                config, () -> DsfmNode.launch(config, joins, catalog, Surroundings.ofSockets(config)));
     }
 
-    /** Closes the node, waiting at most the timeout. The process exits afterwards in any case. */
-    private static void close(DsfmNode node, long timeoutMillis) throws InterruptedException {
-        Thread closing = Daemons.named("close").newThread(node::close);
-        closing.start();
-        closing.join(timeoutMillis);
-    }
-
-    private void announce(NodeConfig config) {
+    /** Synchronized, so that the lines of one node stay together. */
+    private synchronized void announce(NodeConfig config) {
         announce("node " + config.node() + " of group " + config.group() + " serves clients at "
                 + config.self().clientAddress());
         Api api = config.api();

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,17 +51,24 @@ final class NodePreparation {
     }
 
     /**
-     * Runs both steps beside a node that has started.
+     * Runs both steps beside the nodes that have started. They share the code, so the steps run once for all.
      *
-     * @param arguments the options with which a training run finds the node's configuration
+     * @param arguments the options with which a training run finds the first node's configuration
      * @param isWarm whether {@link #warmUpFirst} has run
      */
-    static void start(BackgroundPreparation background, DsfmNode node, List<String> arguments, boolean isWarm) {
-        NodeConfig config = node.config();
+    static void start(BackgroundPreparation background, List<DsfmNode> nodes, List<String> arguments, boolean isWarm) {
+        NodeConfig config = nodes.get(0).config();
         background.start(
-                new BackgroundPreparation.Node(node::isLeaderReady, node::isReady, node::isWaitingForLeader),
+                new BackgroundPreparation.Node(
+                        () -> running(nodes).anyMatch(DsfmNode::isLeaderReady),
+                        () -> running(nodes).allMatch(DsfmNode::isReady),
+                        () -> running(nodes).allMatch(node -> node.isReady() || node.isWaitingForLeader())),
                 isWarm ? null : () -> warmUp(config, Duration.ZERO),
                 () -> createArchive(arguments, config.tls() != null));
+    }
+
+    private static Stream<DsfmNode> running(List<DsfmNode> nodes) {
+        return nodes.stream().filter(node -> !node.termination().isDone());
     }
 
     /** Creates the CDS archive if one is enabled and is missing or outdated. */

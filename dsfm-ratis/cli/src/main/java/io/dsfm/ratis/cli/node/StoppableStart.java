@@ -70,6 +70,10 @@ final class StoppableStart {
         }
     }
 
+    synchronized boolean isStopped() {
+        return isStopped;
+    }
+
     private synchronized void endPreparation() throws InterruptedException {
         requireNotStopped();
         isPrepared = true;

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.network.gateway;
 
+import io.dsfm.ratis.support.memory.HeapShare;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 
@@ -35,7 +36,7 @@ final class SendBudget {
     }
 
     static SendBudget ofMemory(IntSupplier connections) {
-        return new SendBudget(Runtime.getRuntime().maxMemory() / MEMORY_DIVISOR, connections);
+        return new SendBudget(HeapShare.bytes() / MEMORY_DIVISOR, connections);
     }
 
     void add(long bytes) {

@@ -22,7 +22,8 @@ public final class ProcessorCheck {
         check(config, Runtime.getRuntime().availableProcessors());
     }
 
-    static void check(NodeConfig config, int processors) throws ConfigException {
+    /** Like {@link #check(NodeConfig)}, for a node that has only these cores. */
+    public static void check(NodeConfig config, int processors) throws ConfigException {
         int needed = needed(config);
         if (config.threads().idle() == Idle.SPIN && processors < needed) {
             throw new ConfigException(new Problem(

@@ -10,7 +10,12 @@ public final class Daemons {
 
     /** A factory of daemon threads with this name, which belong to the caller's {@linkplain NodeThreads node}. */
     public static ThreadFactory named(String name) {
-        return in(NodeThreads.current(), NodeThreads.name(name));
+        return of(NodeThreads.current(), name);
+    }
+
+    /** A factory of daemon threads that belong to the given node, if any. */
+    public static ThreadFactory of(@Nullable NodeThreads node, String name) {
+        return in(node, node == null ? name : node.labelled(name));
     }
 
     /** A factory of daemon threads that belong to no node. */

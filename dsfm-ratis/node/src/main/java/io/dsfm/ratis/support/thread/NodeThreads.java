@@ -4,9 +4,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads of one embedded node. A thread inherits the group of the thread that creates it, so a node that is started
- * in this group runs in it. {@link Daemons} appends the node's label to thread names, which lets a log tell the nodes of
- * a process apart.
+ * The threads of one node that shares its process. A thread inherits the group of the thread that creates it, so a node
+ * that is started in this group runs in it. {@link Daemons} appends the node's label to thread names, which lets a log
+ * tell the nodes of a process apart.
  *
  * <p>Threading: thread-safe.
  *
@@ -30,10 +30,22 @@ public final class NodeThreads extends ThreadGroup {
         this.isOwn = isOwn;
     }
 
-    /** Returns the name for a thread of the calling thread's node; unchanged if that is not an embedded node. */
+    /** Returns the name for a thread of the calling thread's node; unchanged if that has its process to itself. */
     public static String name(String name) {
         NodeThreads node = current();
-        return node == null ? name : name + node.suffix;
+        return node == null ? name : node.labelled(name);
+    }
+
+    /** Returns the calling thread's name, with its node's label also if a library has chosen the name. */
+    public static String nameOfCurrent() {
+        Thread thread = Thread.currentThread();
+        NodeThreads node = current();
+        boolean lacksLabel = node != null && !thread.getName().contains(node.suffix) && node.isOwn.test(thread);
+        return lacksLabel ? name(thread.getName()) : thread.getName();
+    }
+
+    String labelled(String name) {
+        return name + suffix;
     }
 
     /** Returns the calling thread's group, or the group around its node. */
@@ -42,7 +54,7 @@ public final class NodeThreads extends ThreadGroup {
         return node == null ? Thread.currentThread().getThreadGroup() : node.getParent();
     }
 
-    /** Returns the calling thread's node, or null if it is not a thread of an embedded node. */
+    /** Returns the calling thread's node, or null if it has none or the node has its process to itself. */
     static @Nullable NodeThreads current() {
         for (ThreadGroup group = Thread.currentThread().getThreadGroup(); group != null; group = group.getParent()) {
             if (group instanceof NodeThreads node) {

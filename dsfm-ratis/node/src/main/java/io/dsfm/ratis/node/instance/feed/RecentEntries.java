@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.instance.feed;
 
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.support.memory.HeapShare;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +16,7 @@ final class RecentEntries {
 
     private static final int CAPACITY = 1 << 12;
     /** Smaller in a small heap; evicted entries are read from the log. */
-    private static final long BYTES_MAX =
-            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
+    private static final long BYTES_MAX = Math.min(64L << 20, HeapShare.bytes() / 8);
 
     private final @Nullable InputBatch[] entries = new @Nullable InputBatch[CAPACITY];
     private long first;

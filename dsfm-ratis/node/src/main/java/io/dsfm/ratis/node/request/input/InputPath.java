@@ -16,6 +16,7 @@ import io.dsfm.ratis.network.gateway.SubmitReader;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.raft.LogWriter;
+import io.dsfm.ratis.support.memory.HeapShare;
 import io.dsfm.ratis.support.thread.DutyThread;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.tls.Caller;
@@ -102,7 +103,7 @@ public final class InputPath {
         this.inputsPerEntry = registry.histogram("input.inputsPerEntry");
         this.versions = new VersionBarrier(execution, nanoClock);
         this.timers = leaderInputs.timers();
-        this.waiting = new InputQueue(limits, Runtime.getRuntime().maxMemory());
+        this.waiting = new InputQueue(limits, HeapShare.bytes());
         this.duty = new DutyThread(
                 "input-path",
                 this::doWork,
