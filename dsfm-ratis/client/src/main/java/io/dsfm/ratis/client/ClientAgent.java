@@ -53,6 +53,14 @@ final class ClientAgent implements NodeLink.Listener {
     /** Why this client can never reach its group, such as a wrong group name; empty if there is no such error. */
     private String fatalError = "";
 
+    private RefusedException.Reason fatalReason = RefusedException.Reason.OTHER;
+
+    /** Why only probes may be sent; null if everything may. */
+    private @Nullable String hold;
+
+    /** See {@link #silentSinceNanos()}. Callers set it, and the event loop clears it. */
+    private volatile long silentSinceNanos = ClientClock.NEVER;
+
     private boolean closed;
     private @Nullable SessionCloser closer;
 
@@ -81,6 +89,52 @@ final class ClientAgent implements NodeLink.Listener {
         onTimer();
     }
 
+    /** Sends only probes until {@link #release}. Other requests wait in order, and no session is opened. */
+    void hold(String why) {
+        hold = why;
+    }
+
+    void release() {
+        hold = null;
+        queries.restart();
+        afterEvent();
+    }
+
+    /** Stops connecting for good, and refuses all requests. */
+    void abandon(RefusedException.Reason reason, String why) {
+        if (!isUsable()) {
+            return;
+        }
+        fatalError = why;
+        fatalReason = reason;
+        leader = null;
+        session.onUnusable(reason, why);
+        queries.close(reason, why);
+        openings.complete(session, ClientClock.nanos(), state());
+        search.close();
+        alarm.cancel();
+    }
+
+    boolean isUsable() {
+        return !closed && fatalError.isEmpty();
+    }
+
+    /** Returns when this method was first called after the group's last response. Any thread. */
+    long silentSinceNanos() {
+        long since = silentSinceNanos;
+        if (since == ClientClock.NEVER) {
+            since = ClientClock.nanos();
+            silentSinceNanos = since;
+        }
+        return since;
+    }
+
+    private void endSilence() {
+        if (silentSinceNanos != ClientClock.NEVER) {
+            silentSinceNanos = ClientClock.NEVER;
+        }
+    }
+
     void onQueued() {
         if (!closed) {
             queue.drain(session::add);
@@ -89,8 +143,9 @@ final class ClientAgent implements NodeLink.Listener {
     }
 
     void ask(PendingQuery question) {
-        if (closed || !fatalError.isEmpty()) {
-            question.completeExceptionally(closed ? RefusedException.closed() : new RefusedException(fatalError));
+        if (!isUsable()) {
+            question.completeExceptionally(
+                    closed ? RefusedException.closed() : new RefusedException(fatalReason, fatalError));
             return;
         }
         queries.add(question);
@@ -199,7 +254,7 @@ final class ClientAgent implements NodeLink.Listener {
         if (closer != null) {
             closer.onClosed(link);
         }
-        if (closed) {
+        if (!isUsable()) {
             return;
         }
         long now = ClientClock.nanos();
@@ -209,12 +264,7 @@ final class ClientAgent implements NodeLink.Listener {
         }
         search.onClosed(link, reason, now);
         if (search.areAllIncompatible()) {
-            fatalError = "no node is compatible with this client: " + search.lastFailure();
-            session.onIncompatible(fatalError);
-            queries.close(RefusedException.Reason.OTHER, fatalError);
-            openings.complete(session, now, state());
-            search.close();
-            alarm.cancel();
+            abandon(RefusedException.Reason.OTHER, "no node is compatible with this client: " + search.lastFailure());
             return;
         }
         if (link.isTokenRefused() && search.haveAllRefusedToken()) {
@@ -253,6 +303,7 @@ final class ClientAgent implements NodeLink.Listener {
             source = link;
             pause.reset(); // refusals from before the election are irrelevant now
             pausedUntilNanos = 0;
+            endSilence();
             restart();
             search.stop(link);
             if (before != null && before != link) {
@@ -338,6 +389,7 @@ final class ClientAgent implements NodeLink.Listener {
         pause.reset();
         lastRefusal = "";
         search.onProgress();
+        endSilence();
     }
 
     /** Resends all unanswered requests, because they may have been lost. */
@@ -400,7 +452,7 @@ final class ClientAgent implements NodeLink.Listener {
             return;
         }
         boolean written = false;
-        if (session.isToBeOpened(!openings.isEmpty()) && !openingSent) {
+        if (hold == null && session.isToBeOpened(!openings.isEmpty()) && !openingSent) {
             openingSent = true;
             link.send(ClientFrame.newBuilder().setOpenSession(session.opening()));
             written = true;
@@ -415,7 +467,7 @@ final class ClientAgent implements NodeLink.Listener {
             written = true;
         }
         while (link.isWritable()) {
-            Query query = queries.next(link.welcome());
+            Query query = queries.next(link.welcome(), hold != null);
             if (query == null) {
                 break;
             }
@@ -428,9 +480,10 @@ final class ClientAgent implements NodeLink.Listener {
     }
 
     /** Describes the connection, for timeout messages. */
-    private String state() {
+    String state() {
         return "leader=" + (leader == null ? "none" : leader.address()) + ", lastFailure=" + search.lastFailure()
-                + (lastRefusal.isEmpty() ? "" : ", lastRefusal=" + lastRefusal);
+                + (lastRefusal.isEmpty() ? "" : ", lastRefusal=" + lastRefusal)
+                + (hold == null ? "" : ", " + hold);
     }
 
     private long dueNanos(long nowNanos) {

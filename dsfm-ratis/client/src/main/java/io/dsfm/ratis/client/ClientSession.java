@@ -392,9 +392,9 @@ final class ClientSession {
         lose(SessionLoss.of(what, null));
     }
 
-    /** Fails all requests because no node is compatible with this client. Nothing was ever sent. */
-    void onIncompatible(String why) {
-        lose(new SessionLoss(why, RefusedException::new));
+    /** Fails all requests because this client can never use the group. */
+    void onUnusable(RefusedException.Reason reason, String why) {
+        lose(new SessionLoss(why, message -> new RefusedException(reason, message)));
     }
 
     /** Fails the waiting requests because no node has accepted the token yet. Later ones may succeed. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A query and the future of its answer.
  *
- * <p>Threading: immutable apart from the future's state, {@link #page} and {@link #backoff}.
+ * <p>Threading: immutable apart from the future's state, {@link #isProbe}, {@link #page} and {@link #backoff}.
  */
 final class PendingQuery extends CompletableFuture<byte[]> {
 
@@ -27,6 +27,9 @@ final class PendingQuery extends CompletableFuture<byte[]> {
     /** Spaces the retries; null until the first refusal. */
     @Nullable
     Backoff backoff;
+
+    /** Whether it is sent even while the client holds its requests. Set before the query is queued. */
+    boolean isProbe;
 
     PendingQuery(byte[] query, String voucher, @Nullable TableRequest tables, long deadlineNanos) {
         this.voucher = voucher;

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class PipelinedClient implements GroupClient {
 
     private static final long CLOSE_MILLIS = 1_000;
+    /** How long a silent shard may block a thread that has calls for other shards. Covers an ordinary failover. */
+    private static final long SILENCE_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private static final SecureRandom IDS = new SecureRandom();
 
     private final ClientOptions options;
@@ -57,6 +60,23 @@ final class PipelinedClient implements GroupClient {
         PipelinedClient client = new PipelinedClient(options, transport);
         client.eventLoop.execute(client.agent::start);
         return client;
+    }
+
+    /** Starts a client that sends only probes until its agent is released. */
+    static PipelinedClient startHeld(ClientOptions options, Transport transport, String why) {
+        PipelinedClient client = new PipelinedClient(options, transport);
+        client.agent.hold(why);
+        client.eventLoop.execute(client.agent::start);
+        return client;
+    }
+
+    EventLoop eventLoop() {
+        return eventLoop;
+    }
+
+    /** Only for use on {@link #eventLoop}. */
+    ClientAgent agent() {
+        return agent;
     }
 
     @Override
@@ -103,26 +123,45 @@ final class PipelinedClient implements GroupClient {
     }
 
     private Request submit(Request request) {
-        boolean hasPermit = queue.tryReserve() || awaitPermit(request);
+        boolean hasPermit = queue.tryReserve() || awaitPermit(request, false);
         if (hasPermit) {
             enqueue(request);
         }
         return request;
     }
 
+    /** Takes room in the window, but does not wait long for a silent group. Returns false after failing the request. */
+    boolean reserveUnlessSilent(Request request) {
+        return queue.tryReserve() || awaitPermit(request, true);
+    }
+
+    /** Takes room in the window even if there is none, for a thread that must not wait. */
+    void overdraw() {
+        queue.reduce(1);
+    }
+
     /** Waits for room in the window. Returns false after failing the request. */
-    private boolean awaitPermit(Request request) {
+    private boolean awaitPermit(Request request, boolean endsOnSilence) {
         if (eventLoop.inEventLoop()) {
             throw new IllegalStateException(
                     "window is full, and the client's own thread must not wait: window=" + options.window());
         }
         try {
-            if (queue.tryReserve(request.deadlineNanos - ClientClock.nanos())) {
-                return true;
-            }
+            long leftNanos;
+            do {
+                long endNanos = endsOnSilence
+                        ? Math.min(request.deadlineNanos, agent.silentSinceNanos() + SILENCE_MAX_NANOS)
+                        : request.deadlineNanos;
+                leftNanos = endNanos - ClientClock.nanos();
+                if (queue.tryReserve(leftNanos)) {
+                    return true;
+                }
+            } while (leftNanos > 0);
+            String what = request.deadlineNanos <= ClientClock.nanos()
+                    ? "window was full until the deadline: "
+                    : "window is full, and the shard does not respond: group=" + options.group() + ", ";
             request.fail(new RefusedException(
-                    RefusedException.Reason.OVERLOADED,
-                    "window was full until the deadline: window=" + options.window() + ", executed=no"));
+                    RefusedException.Reason.OVERLOADED, what + "window=" + options.window() + ", executed=no"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             request.fail(new RefusedException("interrupted while the window was full: executed=no"));
@@ -193,7 +232,7 @@ final class PipelinedClient implements GroupClient {
         });
     }
 
-    private PendingQuery ask(PendingQuery question) {
+    PendingQuery ask(PendingQuery question) {
         if (!tryExecute(() -> agent.ask(question))) {
             question.completeExceptionally(RefusedException.closed());
         }
@@ -210,6 +249,12 @@ final class PipelinedClient implements GroupClient {
     /** Starts closing without waiting. Returns false if the event loop has already stopped. */
     boolean beginToClose() {
         return tryExecute(() -> agent.close(() -> ended.complete(transport.giveBack(eventLoops, CLOSE_MILLIS))));
+    }
+
+    /** Starts closing, and completes when the client has stopped. */
+    CompletableFuture<?> closeLater() {
+        beginToClose();
+        return ended;
     }
 
     void onEnded(Runnable callback) {
@@ -231,7 +276,8 @@ final class PipelinedClient implements GroupClient {
         }
     }
 
-    private void enqueue(Request request) {
+    /** Queues a request that has room in the window. */
+    void enqueue(Request request) {
         if (queue.add(request)) {
             // If the event loop has stopped, the queue is closed and has already failed the request.
             tryExecute(drain);

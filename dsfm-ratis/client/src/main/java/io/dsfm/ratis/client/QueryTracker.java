@@ -69,12 +69,19 @@ final class QueryTracker {
         }
     }
 
-    /** Returns the next query and marks it as sent; null if there is nothing to send. */
+    /**
+     * Returns the next query and marks it as sent; null if there is nothing to send.
+     *
+     * @param isHeld whether to skip all but probes, until the next {@link #restart}
+     */
     @Nullable
-    Query next(Welcome leader) {
+    Query next(Welcome leader, boolean isHeld) {
         while (!toSend.isEmpty()) {
             long id = toSend.remove();
             PendingQuery pending = unanswered.get(id);
+            if (pending != null && isHeld && !pending.isProbe) {
+                continue;
+            }
             if (pending != null && pending.query.length > leader.getMaxInputBytes()) {
                 unanswered.remove(id); // an oversized frame would close the connection each time it is resent
                 pending.completeExceptionally(new RefusedException(

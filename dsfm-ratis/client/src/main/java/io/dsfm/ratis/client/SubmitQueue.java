@@ -54,7 +54,7 @@ final class SubmitQueue {
         permits.release();
     }
 
-    /** Shrinks the window when the group grants less than requested. */
+    /** Takes permits without waiting. They may go negative. */
     void reduce(int by) {
         permits.reduce(by);
     }

@@ -26,15 +26,15 @@ final class QueryTrackerTest {
         long dueNanos = queries.nextRetryNanos();
         queries.queueRetries(dueNanos - 1);
         assertThat(send()).isNotEqualTo(refused);
-        assertThat(queries.next(LEADER)).isNull();
+        assertThat(queries.next(LEADER, false)).isNull();
 
         queries.queueRetries(dueNanos);
-        assertThat(queries.next(LEADER).getCorrelationId()).isEqualTo(refused);
+        assertThat(queries.next(LEADER, false).getCorrelationId()).isEqualTo(refused);
         assertThat(queries.nextRetryNanos()).isEqualTo(ClientClock.NEVER);
     }
 
     private long send() {
         queries.add(new PendingQuery(new byte[0], "", null, ClientClock.NEVER));
-        return queries.next(LEADER).getCorrelationId();
+        return queries.next(LEADER, false).getCorrelationId();
     }
 }

@@ -3,6 +3,7 @@ package io.dsfm.service.client;
 import com.google.protobuf.Message;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.ShardedClient;
 import io.dsfm.ratis.client.SubmitOptions;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -25,7 +26,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements an interface of yours by calling a service through a {@link GroupClient}.
+ * Implements an interface of yours by calling a service through a {@link GroupClient} or a {@link ShardedClient}.
  *
  * <pre>{@code
  * interface LedgerApi {
@@ -54,12 +55,12 @@ public final class ServiceClient {
     /** True while a thread runs the callbacks of a future from this class. */
     private static final ThreadLocal<Boolean> IS_COMPLETING = ThreadLocal.withInitial(() -> false);
 
-    private final GroupClient client;
+    private final Target target;
     private final ServiceCodec codec;
     private final Map<Method, InvocationHandler> handlers = new HashMap<>();
 
-    private ServiceClient(GroupClient client, ServiceCodec codec) {
-        this.client = Objects.requireNonNull(client, "client");
+    private ServiceClient(Target target, ServiceCodec codec) {
+        this.target = target;
         this.codec = codec;
     }
 
@@ -75,10 +76,27 @@ public final class ServiceClient {
 
     /** Like {@link #create(GroupClient, Class, Class)}, for the service of a codec. */
     public static <T> T create(GroupClient client, ServiceCodec codec, Class<T> api) {
+        return create(new Target.Group(Objects.requireNonNull(client, "client")), codec, api);
+    }
+
+    /**
+     * Like {@link #create(GroupClient, Class, Class)}, but sends each call to the shard that owns its key. For a method
+     * without a shard key, pass {@link ShardedClient#shard} instead.
+     */
+    public static <T> T create(ShardedClient client, Class<?> proto, Class<T> api) {
+        return create(client, ServiceCodec.of(proto), api);
+    }
+
+    /** Like {@link #create(ShardedClient, Class, Class)}, for the service of a codec. */
+    public static <T> T create(ShardedClient client, ServiceCodec codec, Class<T> api) {
+        return create(new Target.Shards(Objects.requireNonNull(client, "client")), codec, api);
+    }
+
+    private static <T> T create(Target target, ServiceCodec codec, Class<T> api) {
         if (!api.isInterface()) {
             throw new IllegalArgumentException("not an interface: api=" + api.getName());
         }
-        ServiceClient service = new ServiceClient(client, codec);
+        ServiceClient service = new ServiceClient(target, codec);
         List<String> problems = new ArrayList<>();
         for (Method method : api.getMethods()) {
             try {
@@ -126,7 +144,7 @@ public final class ServiceClient {
             case "equals" -> proxy == arguments[0];
             case "hashCode" -> System.identityHashCode(proxy);
             default ->
-                "client " + client.clientId() + " of "
+                "client " + target.clientId() + " of "
                         + codec.schema().service().getFullName();
         };
     }
@@ -140,22 +158,16 @@ public final class ServiceClient {
         if (arguments.length > 1 && arguments[1] instanceof SubmitOptions options) {
             return finish(
                     rpc,
-                    client.submit(codec.encodeCanonical(rpc.name(), request), options),
+                    target.submit(codec.encodeCanonical(rpc.name(), request), options),
                     result -> decode(rpc, result));
         }
         byte[] bytes = codec.encode(rpc.name(), request);
         Duration deadline =
                 arguments.length > 1 ? (Duration) Objects.requireNonNull(arguments[1], "deadline or options") : null;
         if (rpc.isQuery()) {
-            return finish(
-                    rpc,
-                    deadline == null ? client.query(bytes) : client.query(bytes, deadline),
-                    answer -> codec.reply(answer, rpc.response(), null));
+            return finish(rpc, target.query(bytes, deadline), answer -> codec.reply(answer, rpc.response(), null));
         }
-        return finish(
-                rpc,
-                deadline == null ? client.submit(bytes) : client.submit(bytes, deadline),
-                result -> decode(rpc, result));
+        return finish(rpc, target.submit(bytes, deadline), result -> decode(rpc, result));
     }
 
     private Object decode(ClientMethod rpc, Result result) {
