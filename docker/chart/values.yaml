@@ -25,6 +25,10 @@ config:
   # deploy: on
   # permissions: [{name: ci.example.org, may: [deploy]}]
 
+# For a service with shards, which has one release per shard: the shard map, which must include config.group. A map's file is also
+# a values file, so pass it to each release with `--values shards.yaml`. Pods have it as /etc/dsfm/shards.yaml.
+shards: []
+
 # Appended to the host names, such as dsfm-0.dsfm. For clients in other namespaces, use .NAMESPACE
 hostSuffix: ''
 # For clients outside the cluster: the host:port at which you expose each node's client port, in the order of the pods.

@@ -8,6 +8,14 @@
 {{- fail (printf "config.%s is set by the chart; remove it, and see values.yaml for the values that control it" .) }}
 {{- end }}
 {{- end }}
+{{- if hasKey .Values.config "shards" }}
+{{- fail "config.shards is set by the chart; move the map to the value shards" }}
+{{- end }}
+{{- $groups := list }}
+{{- range .Values.shards }}{{ $groups = append $groups (default .name .group) }}{{ end }}
+{{- if and $groups (not (has .Values.config.group $groups)) }}
+{{- fail (printf "config.group is '%s'; accepted: one of the groups in shards, %v" .Values.config.group $groups) }}
+{{- end }}
 {{- if (.Values.config.api).address }}
 {{- fail "config.api.address is set by the chart; remove it, and set api.enabled" }}
 {{- end }}
@@ -47,6 +55,10 @@
 data-directory: /var/lib/dsfm/data
 bootstrap: never
 listen: 0.0.0.0
+{{- /* Inline, so that the checksum of the configuration covers the map. */}}
+{{- with $root.Values.shards }}
+shards: {{- toYaml . | nindent 2 }}
+{{- end }}
 {{- if ($root.Values.api).enabled }}
 api: {{- toYaml (merge (dict "address" "0.0.0.0:6100") (default dict $root.Values.config.api)) | nindent 2 }}
 {{- end }}

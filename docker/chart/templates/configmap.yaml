@@ -10,6 +10,10 @@ data:
   {{ $pod }}.join.yaml: |
     {{- include "dsfm.config" (list $ (without $.Values.join $pod)) | nindent 4 }}
   {{- end }}
+  {{- with .Values.shards }}
+  shards.yaml: |
+    {{- toYaml (dict "shards" .) | nindent 4 }}
+  {{- end }}
   {{- with .Values.tokenKeys }}
   token-keys: {{ . | quote }}
   {{- end }}

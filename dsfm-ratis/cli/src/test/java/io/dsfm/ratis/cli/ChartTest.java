@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import io.dsfm.ratis.config.Api;
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.NamedGroup;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.config.ShardMap;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.snakeyaml.engine.v2.api.Load;
@@ -56,13 +60,16 @@ final class ChartTest {
                 .toList();
     }
 
-    private static NodeConfig config(List<JsonObject> manifests, String file, String node) throws Exception {
-        String text = ofKind("ConfigMap", manifests)
+    private static String file(List<JsonObject> manifests, String file) {
+        return ofKind("ConfigMap", manifests)
                 .get(0)
                 .getAsJsonObject("data")
                 .get(file)
                 .getAsString();
-        return NodeConfigReader.parse("node: " + node + "\n" + text, Path.of("/etc/dsfm", file));
+    }
+
+    private static NodeConfig config(List<JsonObject> manifests, String file, String node) throws Exception {
+        return NodeConfigReader.parse("node: " + node + "\n" + file(manifests, file), Path.of("/etc/dsfm", file));
     }
 
     @Test
@@ -91,6 +98,24 @@ final class ChartTest {
         assertThat(ofKind("StatefulSet", manifests).get(0).toString())
                 .contains("certificates-1", "orders-1.key", "orders-1-ca.pem", "\"scheme\":\"HTTPS\"");
         assertThat(ofKind("Job", manifests)).hasSize(2);
+    }
+
+    @Test
+    void aShardMapIsAValuesFileAndAChangeOutdatesThePods(@TempDir Path folder) throws Exception {
+        ShardMap map = ShardMap.of(
+                new NamedGroup("orders", List.of(HostPort.parse("orders-0.orders:8000"))),
+                new NamedGroup("other", "restored", List.of(HostPort.parse("other-0.other:8000"))));
+        Path file = Files.writeString(folder.resolve("shards.yaml"), map.toYaml());
+        List<JsonObject> manifests = render("--values=" + file, "config.group=orders");
+
+        assertThat(config(manifests, "node.yaml", "orders-0").network().shards())
+                .isEqualTo(map);
+        Path mounted = Files.writeString(folder.resolve("mounted.yaml"), file(manifests, "shards.yaml"));
+        assertThat(ShardMap.read(mounted)).isEqualTo(map);
+
+        Files.writeString(file, map.toYaml().replace("other-0", "other-1"));
+        assertThat(ofKind("StatefulSet", render("--values=" + file, "config.group=orders")))
+                .isNotEqualTo(ofKind("StatefulSet", manifests));
     }
 
     private static String spread(String values) throws Exception {
@@ -166,6 +191,8 @@ final class ChartTest {
                 "config.members={a} | config.members is set by the chart",
                 "config.api.address=a:1 | config.api.address is set by the chart",
                 "config.api.max-calls=1 | set api.enabled",
+                "config.shards=map.yaml | move the map to the value shards",
+                "shards[0].name=a,shards[0].addresses={a:1} | config.group is 'sample'",
                 "join={dsfm-3} | raise replicas",
                 "leaderPriorities.dsfm-3=1 | leaderPriorities has 'dsfm-3'",
                 "leaderPriorities.dsfm-0=101 | leaderPriorities",
