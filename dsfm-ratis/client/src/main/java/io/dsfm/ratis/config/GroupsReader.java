@@ -39,15 +39,22 @@ final class GroupsReader {
 
     /** Returns {@code network} with the node's shard map and call targets. {@code group} is null if it is invalid. */
     static Network read(
-            YamlSection root, Network network, @Nullable String group, ConfigPaths paths, YamlValues outside) {
+            YamlSection root,
+            Network network,
+            @Nullable String group,
+            boolean seesCertificates,
+            ConfigPaths paths,
+            YamlValues outside) {
         GroupsReader reader = new GroupsReader();
         ShardMap shards = reader.shardsOfNode(root, paths, outside);
         if (shards != null) {
             checkOwnGroup(root, shards, group);
             boolean knowsCallers = network.callers() || root.isGiven("tokens");
-            if (knowsCallers && !root.isGiven("tls")) {
+            if (knowsCallers && !seesCertificates) {
                 root.reportMissing(
-                        "tls", "a tls section, because a shard proves a forwarded caller with its certificate");
+                        "tls",
+                        "a section with 'client-certificates: required', because a shard's certificate proves"
+                                + " the callers that it forwards");
             }
         }
         List<NamedGroup> calls =

@@ -172,7 +172,8 @@ public final class NodeConfigReader {
         List<Permission> permissions = PermissionReader.read(root);
         Tls tls = tls(root.sectionIfGiven("tls"), PermissionReader.select(permissions, false), paths);
         network = PermissionReader.readCallers(root, network, permissions, paths);
-        network = GroupsReader.read(root, network, group, paths, outside);
+        boolean seesCertificates = tls != null && tls.clientCertificates() == NodeConfig.ClientCertificates.REQUIRED;
+        network = GroupsReader.read(root, network, group, seesCertificates, paths, outside);
         root.end();
         outside.end();
 

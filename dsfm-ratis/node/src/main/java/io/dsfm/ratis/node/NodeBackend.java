@@ -4,6 +4,7 @@ import io.dsfm.ratis.client.DatedAnswer;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.network.access.CallerPolicy;
 import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.network.access.TokenVerifier;
 import io.dsfm.ratis.network.gateway.EntryTimer;
@@ -188,6 +189,11 @@ final class NodeBackend implements NodeService {
     @Override
     public Caller identify(Caller client) {
         return access.callers().ofConnection(client);
+    }
+
+    @Override
+    public CallerPolicy callers() {
+        return access.callers();
     }
 
     @Override

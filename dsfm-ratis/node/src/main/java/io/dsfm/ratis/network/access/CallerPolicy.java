@@ -1,12 +1,16 @@
 package io.dsfm.ratis.network.access;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.Permission;
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.config.Tokens;
 import io.dsfm.ratis.tls.Caller;
+import java.security.MessageDigest;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -14,8 +18,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives authenticated clients their identity and their methods. Also makes and checks vouchers, with which an API port tells
- * the leader whose call it forwards: a node's secret, a space, and the caller.
+ * Gives authenticated clients their identity and their methods. Also makes and checks vouchers, of which there are
+ * three kinds.
+ *
+ * <pre>
+ * SECRET CALLER   an API port tells its leader whose call it forwards, and has authorized
+ * shard CALLER    the same for another shard, which must not learn the secret; it checks the node's certificate instead
+ * SECRET!         the proof that an input is the node's own
+ * </pre>
  *
  * <p>Threading: immutable.
  */
@@ -24,6 +34,11 @@ public final class CallerPolicy {
     private static final List<Permission> UNRESTRICTED =
             List.of(new Permission("*", Set.of(Right.SUBMIT, Right.QUERY)));
 
+    private static final String SHARD = "shard ";
+    private static final String PROOF = "!";
+
+    private final GroupPolicy groups;
+    private final String proof;
     private final List<Permission> ofCertificates;
     private final List<Permission> ofTokens;
     private final Set<String> reserved;
@@ -42,6 +57,13 @@ public final class CallerPolicy {
         isOn = config.network().callers() || tokens != null || !reserved.isEmpty();
         this.secret = secret;
         this.isSecret = isSecret;
+        groups = new GroupPolicy(config);
+        // A custom network may have no secrets. The leader then still knows its own proof.
+        proof = (secret.isEmpty() ? UUID.randomUUID().toString() : secret) + PROOF;
+    }
+
+    public GroupPolicy groups() {
+        return groups;
     }
 
     public boolean isOn() {
@@ -59,6 +81,9 @@ public final class CallerPolicy {
         if (name.startsWith(Tokens.PREFIX)) {
             return new Caller("", Set.of(), "a certificate cannot have the name of a token: name=" + name);
         }
+        if (GroupPolicy.isNameOfGroup(client.keyOwner()) && (isOn || !ofCertificates.isEmpty())) {
+            return new Caller("", Set.of(), "a certificate cannot have the name of a group: name=" + client.keyOwner());
+        }
         boolean isNode = client.keyOwner().isEmpty() && !name.isEmpty();
         List<Permission> permissions = ofCertificates.isEmpty() ? UNRESTRICTED : ofCertificates;
         BiPredicate<Right, String> methods = isNode ? null : methods(name, permissions);
@@ -70,6 +95,26 @@ public final class CallerPolicy {
         List<Permission> permissions = ofTokens.isEmpty() && ofCertificates.isEmpty() ? UNRESTRICTED : ofTokens;
         return new Caller(
                 name, Permission.of(name, permissions), "name=" + name, name, name, methods(name, permissions));
+    }
+
+    /** Returns the caller of the calls from a group with this name. */
+    public Caller ofGroup(String name) {
+        return ofName(GroupPolicy.PREFIX + name);
+    }
+
+    private Caller ofName(String name) {
+        if (ofCertificates.isEmpty()) {
+            return new Caller("", Caller.ANYBODY.rights(), "", name, name, methods(name, UNRESTRICTED));
+        }
+        Set<Right> rights = name.isEmpty() ? Set.of() : Permission.of(name, ofCertificates);
+        return new Caller(name, rights, "name=" + name, name, name, methods(name, ofCertificates));
+    }
+
+    /** Whether a client is a node of another group that this node's files know, and so needs a session for its calls. */
+    public boolean isPeer(Caller client) {
+        String group = GroupPolicy.groupOf(client);
+        return !group.isEmpty()
+                && (groups.isListed(group) || !ofGroup(group).rights().isEmpty());
     }
 
     /** Returns which methods a caller may call with which right; null if no permission names a method. */
@@ -93,6 +138,42 @@ public final class CallerPolicy {
         return isOn ? secret + ' ' + caller.identity() : "";
     }
 
+    /** Returns the voucher for a call that this node forwards to another shard; empty if no client there has a name. */
+    public String shardVoucher(Caller caller) {
+        if (!groups.seesCertificates()) {
+            return "";
+        }
+        // With callers off, only permissions give a client a name.
+        return SHARD + (caller.identity().isEmpty() ? caller.name() : caller.identity());
+    }
+
+    /** Returns the caller for whom another shard's node vouches, with this node's permissions; null for any other client or voucher. */
+    public @Nullable Caller ofShardVoucher(Caller client, String voucher) {
+        if (!voucher.startsWith(SHARD) || !groups.isShard(client)) {
+            return null;
+        }
+        String name = voucher.substring(SHARD.length());
+        if (GroupPolicy.isNameOfGroup(name)) {
+            return new Caller(name, Set.of(), "a client cannot have the name of a group: name=" + name);
+        }
+        return name.startsWith(Tokens.PREFIX) ? ofToken(name.substring(Tokens.PREFIX.length())) : ofName(name);
+    }
+
+    /** Returns the voucher for this node's own inputs and queries. It must never be sent to another group. */
+    public String proof() {
+        return proof;
+    }
+
+    /** Whether a voucher is the {@link #proof} of a node of this group. */
+    public boolean isProof(String voucher) {
+        return MessageDigest.isEqual(voucher.getBytes(UTF_8), proof.getBytes(UTF_8))
+                || (looksLikeProof(voucher) && isSecret.test(voucher.substring(0, voucher.length() - PROOF.length())));
+    }
+
+    public static boolean looksLikeProof(String voucher) {
+        return voucher.endsWith(PROOF) && voucher.indexOf(' ') < 0;
+    }
+
     /** Whether a node made this voucher. */
     public boolean isGenuine(String voucher) {
         return isSecret.test(voucher.substring(0, Math.max(0, voucher.indexOf(' '))));
@@ -100,6 +181,13 @@ public final class CallerPolicy {
 
     /** Returns the caller of an authorized request, whose voucher may be empty. */
     public static String callerOf(String voucher, Caller client) {
-        return voucher.isEmpty() ? client.identity() : voucher.substring(voucher.indexOf(' ') + 1);
+        if (voucher.isEmpty()) {
+            return client.identity();
+        }
+        int space = voucher.indexOf(' ');
+        // A shard's node has no identity if callers are off here.
+        boolean isAnonymous =
+                space < 0 || (voucher.startsWith(SHARD) && client.identity().isEmpty());
+        return isAnonymous ? "" : voucher.substring(space + 1);
     }
 }

@@ -45,23 +45,39 @@ public final class MethodGuard {
         return pending.get();
     }
 
+    /** Whether the state machine is a service. The inputs of any other are arbitrary bytes, without reserved names. */
+    public boolean isService() {
+        return !known.get().names().isEmpty();
+    }
+
     /** Whether the method of an input can matter for a caller that may submit. */
     public boolean checksInputsOf(Caller caller) {
         if (caller.methods() != null) {
             return true;
         }
         // Without the right to query, the caller must not reach a service's query through an input.
-        return !caller.may(Right.QUERY) && !known.get().names().isEmpty();
+        return !caller.may(Right.QUERY) && isService();
     }
 
     /** Returns why a caller that has the route's right may not make this call, or null if it may. */
     public @Nullable Denial denial(Caller caller, Right right, ByteBuffer call) {
+        if (Envelopes.isReserved(call) && isService()) {
+            return reserved(right);
+        }
         if (caller.methods() == null && caller.may(Right.QUERY)) {
             return null;
         }
         String method = method(call);
         if (method == null) { // reaches no handler of a service
             return caller.methods() == null ? null : denial(caller, right, "the method is not permitted", "");
+        }
+        return denial(caller, right, method);
+    }
+
+    /** Returns why a caller may not call this method, or null if it may. */
+    public @Nullable Denial denial(Caller caller, Right right, String method) {
+        if (method.indexOf(Envelopes.RESERVED) == 0 && isService()) {
+            return reserved(right);
         }
         if (!permits(caller, right, method)) {
             return denial(caller, right, "the method is not permitted", method);
@@ -82,6 +98,10 @@ public final class MethodGuard {
         }
         Set<String> names = known.get().names();
         return names.isEmpty() || names.contains(method) ? null : method;
+    }
+
+    private static Denial reserved(Right right) {
+        return new Denial(right, "the method is not permitted: names that start with '$' are reserved");
     }
 
     private static boolean permits(Caller caller, Right right, String method) {

@@ -21,6 +21,8 @@ final class AccessGuard {
 
     private final Denials denials;
     private volatile Caller caller = Caller.ANYBODY;
+    /** Whether the client is another group's node. It submits and queries for others, so {@link CallGuard} checks the rights. */
+    private boolean isPeer;
 
     AccessGuard(Denials denials) {
         this.denials = denials;
@@ -28,7 +30,16 @@ final class AccessGuard {
 
     /** Sets the client's identity. Called before any request is checked. */
     void admit(Caller client) {
+        admit(client, false);
+    }
+
+    void admit(Caller client, boolean isNodeOfPeer) {
         caller = client;
+        isPeer = isNodeOfPeer;
+    }
+
+    boolean isPeer() {
+        return isPeer;
     }
 
     Caller caller() {
@@ -36,7 +47,15 @@ final class AccessGuard {
     }
 
     boolean maySubmit() {
-        return caller.may(Right.SUBMIT);
+        return isPeer || caller.may(Right.SUBMIT);
+    }
+
+    /** Records that the client lacks a right, and returns the refusal. */
+    Refusal.Builder lacks(Right right) {
+        return Refusal.newBuilder()
+                .setReason(RefusalReason.INVALID)
+                .setDetail(denials.add(caller, right))
+                .setMissingRight(Denials.missing(right));
     }
 
     /** Returns the right that a frame requires, or null for none. */
@@ -61,26 +80,21 @@ final class AccessGuard {
         Right needed = frame.getQuery().hasTables() ? Right.INSPECT : needed(frame.getKindCase());
         boolean isPartOfDeploy = frame.hasDifferences() || frame.hasTryVersion() || frame.hasActivate();
         boolean isAllowedAsDeploy = isPartOfDeploy && caller.may(Right.DEPLOY);
-        if (needed == null || isAllowedAsDeploy || caller.may(needed)) {
+        boolean isForOthers = isPeer && needed == Right.SUBMIT;
+        if (needed == null || isAllowedAsDeploy || isForOthers || caller.may(needed)) {
             return null;
         }
-        String detail = denials.add(caller, needed);
-        MissingRight missing = Denials.missing(needed);
+        Refusal refusal = lacks(needed).build();
         if (frame.hasSubscribe()) {
             StreamEnded ended = StreamEnded.newBuilder()
                     .setSubscriptionId(frame.getSubscribe().getSubscriptionId())
                     .setReason(StreamEndReason.STREAM_INVALID)
                     .setResumeSequence(frame.getSubscribe().getFromSequence())
-                    .setDetail(detail)
-                    .setMissingRight(missing)
+                    .setDetail(refusal.getDetail())
+                    .setMissingRight(refusal.getMissingRight())
                     .build();
             return List.of(NodeFrame.newBuilder().setStreamEnded(ended).build());
         }
-        Refusal refusal = Refusal.newBuilder()
-                .setReason(RefusalReason.INVALID)
-                .setDetail(detail)
-                .setMissingRight(missing)
-                .build();
         if (frame.hasSubmit()) {
             return frame.getSubmit().getRequestsList().stream()
                     .map(request -> refusal.toBuilder()

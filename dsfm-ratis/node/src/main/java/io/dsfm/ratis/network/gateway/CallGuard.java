@@ -1,31 +1,78 @@
 package io.dsfm.ratis.network.gateway;
 
+import static java.util.Objects.requireNonNull;
+
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.config.Tokens;
+import io.dsfm.ratis.network.access.CallerPolicy;
+import io.dsfm.ratis.network.access.Envelopes;
 import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.tls.Caller;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the voucher, the method and the idempotency key of each input and query on one connection. */
-record CallGuard(NodeService node, AccessGuard guard, Denials denials) implements SubmitGate.Guard {
+/**
+ * Checks the voucher, the method and the idempotency key of each input and query on one connection.
+ *
+ * <p>Threading: the connection's event loop.
+ */
+final class CallGuard implements SubmitGate.Guard {
+
+    private final NodeService node;
+    private final AccessGuard guard;
+    private final Denials denials;
+    private final @Nullable CallerPolicy callers;
+    private final @Nullable ReservedGuard reserved;
+
+    CallGuard(NodeService node, AccessGuard guard, Denials denials) {
+        this.node = node;
+        this.guard = guard;
+        this.denials = denials;
+        callers = node.callers();
+        reserved = callers == null ? null : new ReservedGuard(node, callers, guard, denials);
+    }
+
+    /** Sets the client's identity. Called before any request is checked. */
+    void admit(Caller client) {
+        guard.admit(client, callers != null && callers.isPeer(client));
+    }
 
     @Override
     public @Nullable Refusal check(SubmitReader request) {
-        Refusal.Builder refusal = request.skip() ? null : checkCaller(request);
-        if (refusal == null && request.hasKey()) {
-            refusal = checkKey(request);
+        if (request.skip()) {
+            return null;
         }
-        if (refusal == null) {
-            refusal = node.refusalForHeap(request, guard.caller());
-        }
+        Refusal.Builder refusal = isReserved(request) ? checkReserved(request) : checkOrdinary(request);
         return refusal == null
                 ? null
                 : refusal.setClientId(request.clientId())
                         .setRequestNumber(request.requestNumber())
                         .build();
+    }
+
+    private boolean isReserved(SubmitReader request) {
+        return request.hasReservedName() && node.methodGuard().isService();
+    }
+
+    private Refusal.@Nullable Builder checkReserved(SubmitReader request) {
+        // The stored result of a key would be returned in place of the protocol's answer.
+        return request.hasKey()
+                ? refusal(RefusalReason.INVALID, "an input with a reserved name cannot have an idempotency key")
+                : requireNonNull(reserved).checkInput(request);
+    }
+
+    private Refusal.@Nullable Builder checkOrdinary(SubmitReader request) {
+        Refusal.Builder refusal = checkCaller(request);
+        if (refusal == null && request.hasKey()) {
+            refusal = checkKey(request);
+        }
+        if (refusal == null) {
+            refusal = node.refusalOfShard();
+        }
+        return refusal == null ? node.refusalForHeap(request, guard.caller()) : refusal;
     }
 
     /**
@@ -36,7 +83,8 @@ record CallGuard(NodeService node, AccessGuard guard, Denials denials) implement
     public Refusal explain(SubmitReader request, Refusal predecessorRefused) {
         // The refusal must not reveal whether another caller's key exists.
         boolean mayLookUp = !request.hasKey() || checkKey(request) == null;
-        Refusal.Builder full = mayLookUp ? node.refusalForHeap(request, guard.caller()) : null;
+        // Most reserved inputs are admitted while a heap is full.
+        Refusal.Builder full = mayLookUp && !isReserved(request) ? node.refusalForHeap(request, guard.caller()) : null;
         return full == null || !full.getHeapFull()
                 ? predecessorRefused
                 : full.mergeFrom(predecessorRefused).build();
@@ -44,39 +92,76 @@ record CallGuard(NodeService node, AccessGuard guard, Denials denials) implement
 
     @Nullable
     Refusal check(Query query) {
-        Refusal.Builder refusal = query.getVoucher().isEmpty()
-                ? checkMethod(Right.QUERY, query.getQuery().asReadOnlyByteBuffer())
-                : checkVoucher(query.getVoucher());
+        ByteBuffer call = query.getQuery().asReadOnlyByteBuffer();
+        Refusal.Builder refusal =
+                Envelopes.isReserved(call) && node.methodGuard().isService()
+                        ? requireNonNull(reserved).checkQuery(call, query.getVoucher())
+                        : checkOrdinary(call, query.getVoucher());
         return refusal == null
                 ? null
                 : refusal.setCorrelationId(query.getCorrelationId()).build();
     }
 
+    private Refusal.@Nullable Builder checkOrdinary(ByteBuffer query, String voucher) {
+        boolean isForOthers = guard.isPeer() && !voucher.isEmpty();
+        if (!isForOthers && !guard.caller().may(Right.QUERY)) {
+            return guard.lacks(Right.QUERY);
+        }
+        Refusal.Builder refusal = null;
+        if (voucher.isEmpty()) {
+            refusal = checkMethod(guard.caller(), Right.QUERY, query);
+        } else if (!isOwn(voucher)) {
+            refusal = checkShardVoucher(voucher, Right.QUERY, query);
+        }
+        return refusal == null ? node.refusalOfShard() : refusal;
+    }
+
     private Refusal.@Nullable Builder checkCaller(SubmitReader request) {
         Refusal.Builder refusal = null;
         if (request.hasVoucher()) {
-            refusal = checkVoucher(request.voucher());
+            String voucher = request.voucher();
+            refusal = isOwn(voucher) ? null : checkShardVoucher(voucher, Right.SUBMIT, request.input());
+        } else if (guard.isPeer() && !guard.caller().may(Right.SUBMIT)) {
+            refusal = guard.lacks(Right.SUBMIT);
         } else if (node.methodGuard().checksInputsOf(guard.caller())) {
-            refusal = checkMethod(Right.SUBMIT, request.input());
+            refusal = checkMethod(guard.caller(), Right.SUBMIT, request.input());
         }
         boolean hasCaller = request.hasVoucher() || !guard.caller().identity().isEmpty();
         return refusal == null && hasCaller ? node.refusalOfCallers() : refusal;
     }
 
-    /** The refusal is temporary, because a restarted node's first call can overtake its handshake. */
-    private Refusal.@Nullable Builder checkVoucher(String voucher) {
-        return guard.caller().keyOwner().isEmpty() && node.isGenuine(voucher)
-                ? null
-                : refusal(RefusalReason.BUSY, "only a node that is connected to this one may name a caller");
+    /** Whether a node of this group has made the voucher, and so has authorized the call. */
+    private boolean isOwn(String voucher) {
+        return guard.caller().keyOwner().isEmpty() && node.isGenuine(voucher);
     }
 
-    private Refusal.@Nullable Builder checkMethod(Right right, ByteBuffer call) {
-        MethodGuard.Denial denial = node.methodGuard().denial(guard.caller(), right, call);
+    /** The refusal of a voucher is temporary, because a restarted node's first call can overtake its handshake. */
+    private Refusal.@Nullable Builder checkShardVoucher(String voucher, Right right, ByteBuffer call) {
+        Caller original = callers == null ? null : callers.ofShardVoucher(guard.caller(), voucher);
+        if (original == null) {
+            return refusal(RefusalReason.BUSY, "only a node that is connected to this one may name a caller");
+        }
+        // A missing right would end the session that all callers of the forwarding node share.
+        return original.may(right)
+                ? checkMethod(original, right, call)
+                : Refusal.newBuilder()
+                        .setReason(RefusalReason.INVALID)
+                        .setDetail(denials.add(original, right))
+                        .setMethodDenied(true);
+    }
+
+    private Refusal.@Nullable Builder checkMethod(Caller caller, Right right, ByteBuffer call) {
+        return refusalOfMethod(node, denials, caller, node.methodGuard().denial(caller, right, call));
+    }
+
+    /** Records and returns a denial. Without one, a restricted caller still waits until the permissions are checked. */
+    static Refusal.@Nullable Builder refusalOfMethod(
+            NodeService node, Denials denials, Caller caller, MethodGuard.@Nullable Denial denial) {
         if (denial != null) {
-            return refusal(RefusalReason.INVALID, denials.add(guard.caller(), denial.right(), denial.message()))
+            return refusal(RefusalReason.INVALID, denials.add(caller, denial.right(), denial.message()))
                     .setMethodDenied(true);
         }
-        return guard.caller().methods() == null
+        return caller.methods() == null
                 ? null
                 : refusal(RefusalReason.BUSY, node.methodGuard().pending());
     }
@@ -89,13 +174,17 @@ record CallGuard(NodeService node, AccessGuard guard, Denials denials) implement
             return refusal(RefusalReason.INVALID, "the idempotency keys of a token can be used only with that token");
         }
         boolean namesAnotherOwner = !owner.isEmpty() && !owner.equals(own);
-        boolean mayUseAnyKey = own.isEmpty();
+        boolean mayUseAnyKey = own.isEmpty() || isFromShard(request);
         if (namesAnotherOwner && !mayUseAnyKey) {
             return refusal(
                     RefusalReason.INVALID,
                     "only a node's certificate may use the idempotency keys of another caller: name=" + own);
         }
         return refusal(RefusalReason.KEYS_UNSUPPORTED, node.whyNoKeys());
+    }
+
+    private boolean isFromShard(SubmitReader request) {
+        return request.hasVoucher() && callers != null && callers.groups().isShard(guard.caller());
     }
 
     /** Returns null if there is no {@code detail}, and so nothing to refuse. */

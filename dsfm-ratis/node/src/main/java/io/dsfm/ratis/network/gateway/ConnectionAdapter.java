@@ -128,9 +128,9 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     }
 
     private boolean isRefused(ClientFrame frame) {
-        List<NodeFrame> refusal = guard.refusal(frame);
         boolean isCall = frame.hasQuery() && !frame.getQuery().hasTables();
-        Refusal ofQuery = refusal == null && isCall ? calls.check(frame.getQuery()) : null;
+        List<NodeFrame> refusal = isCall ? null : guard.refusal(frame); // a call's right depends on its name
+        Refusal ofQuery = isCall ? calls.check(frame.getQuery()) : null;
         if (ofQuery != null) {
             refusal = List.of(NodeFrame.newBuilder().setRefusal(ofQuery).build());
         }
@@ -187,7 +187,7 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
             openTunnel(hello.getTunnelTo());
         } else {
             if (!handshakeDone) {
-                guard.admit(gateway.node().identify(gateway.callers().apply(channel)));
+                calls.admit(gateway.node().identify(gateway.callers().apply(channel)));
                 handshakeDone = true;
                 decoder.shortcut(this::trySubmit);
             }

@@ -72,6 +72,21 @@ public interface NodeService {
         return MethodGuard.NO_METHODS;
     }
 
+    /** Returns null if this node knows no other groups, and no reserved names. */
+    default @Nullable CallerPolicy callers() {
+        return null;
+    }
+
+    /** Returns the refusal of an input with a reserved name, or null if every member guards those names. */
+    default Refusal.@Nullable Builder refusalOfCalls() {
+        return null;
+    }
+
+    /** Returns the refusal of a client's input or query while this node does not know its shard to be open, or null. */
+    default Refusal.@Nullable Builder refusalOfShard() {
+        return null;
+    }
+
     /** Returns the token verifier, or null if this node accepts no tokens. */
     default @Nullable TokenVerifier tokens() {
         return null;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.UnknownFieldSet;
+import io.dsfm.ratis.network.access.Envelopes;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.SubmitBatch;
@@ -246,12 +247,17 @@ public final class SubmitReader {
         return keyOwnerBytes == 0 ? "" : in.toString(keyOwnerOffset, keyOwnerBytes, UTF_8);
     }
 
-    boolean hasVoucher() {
+    public boolean hasVoucher() {
         return voucherBytes > 0;
     }
 
     public String voucher() {
         return voucherBytes == 0 ? "" : in.toString(voucherOffset, voucherBytes, UTF_8);
+    }
+
+    /** Whether the input, if it is a service's, has a reserved name. */
+    boolean hasReservedName() {
+        return Envelopes.isReserved(in, inputOffset, inputOffset + inputBytes);
     }
 
     ByteBuffer input() {

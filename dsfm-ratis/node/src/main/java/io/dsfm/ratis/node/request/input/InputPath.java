@@ -164,7 +164,8 @@ public final class InputPath {
     /** Takes the key's text, so that it is not decoded twice. */
     static RequestKey key(String text, SubmitReader request, Caller caller) {
         String owner = request.keyOwner();
-        return RequestKey.of(owner.isEmpty() ? caller.keyOwner() : owner, text);
+        // A forwarded key must not belong to the forwarding node, since its retry may come through another.
+        return RequestKey.of(owner.isEmpty() && !request.hasVoucher() ? caller.keyOwner() : owner, text);
     }
 
     /** No timer fires while the condition holds. Call it before {@link #start}. */
