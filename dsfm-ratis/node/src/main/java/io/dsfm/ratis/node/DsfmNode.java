@@ -185,6 +185,7 @@ public final class DsfmNode implements AutoCloseable {
             StoredState stored = StoredState.load(full, directory.path(), isJoining, surroundings.network());
             parts = new NodeParts(lifecycle, stored, builds, archive, surroundings, removed, fatal);
             gateway = parts.start();
+            parts.startCalls(gateway);
             parts.openApi(gateway); // the node already votes and stores entries
             LOG.info(
                     "node started: node={}, group={}, application={}, variants={}, release={}, clients={}, ratisGroup={}",
@@ -202,6 +203,7 @@ public final class DsfmNode implements AutoCloseable {
             return new DsfmNode(config, directory, parts, gateway, lifecycle, fatal);
         } catch (ConfigException | DamagedDataException | NodeStartException | RuntimeException | Error e) {
             if (gateway != null) {
+                parts.closeCalls();
                 gateway.close();
             }
             if (parts != null) {
@@ -332,6 +334,7 @@ public final class DsfmNode implements AutoCloseable {
             transferLeadership(deadlineNanos);
         }
         parts.closeApi(Duration.ofNanos(hasFailed ? 0 : Math.max(0, deadlineNanos - System.nanoTime())));
+        parts.closeCalls();
         gateway.close();
         if (hasFailed) {
             parts.abort();

@@ -43,6 +43,7 @@ final class NodeEvents implements RaftListener, Execution.Listener {
     private final InputPath inputPath;
     private final VersionSpans spans;
     private final NodePorts ports;
+    private final CallParts calls;
     private final boolean isLocal;
     private final Counter leaderChanges;
     private final Counter electionsWon;
@@ -59,6 +60,7 @@ final class NodeEvents implements RaftListener, Execution.Listener {
             InputPath inputPath,
             VersionSpans spans,
             NodePorts ports,
+            CallParts calls,
             NodeMetrics metrics) {
         this.config = config;
         this.storage = storage;
@@ -68,6 +70,7 @@ final class NodeEvents implements RaftListener, Execution.Listener {
         this.inputPath = inputPath;
         this.spans = spans;
         this.ports = ports;
+        this.calls = calls;
         this.isLocal = ReleaseRules.level(config) == ReleaseLevel.LOCAL;
         this.leaderChanges = metrics.counter("election.changes");
         this.electionsWon = metrics.counter("election.takeovers");
@@ -82,6 +85,7 @@ final class NodeEvents implements RaftListener, Execution.Listener {
     @Override
     public void onReleased() {
         storage.replicationDelay().flush();
+        calls.onReleased();
         if (!inputPath.mayAppend()) {
             return;
         }
@@ -195,6 +199,7 @@ final class NodeEvents implements RaftListener, Execution.Listener {
 
     private void onLeader(long term, boolean leads) {
         group.events().onLeader(term, leads);
+        calls.onLeader(term, leads);
         long before = ledTerm.getAndSet(leads ? term : NOT_LEADING);
         if (leads) {
             electionsWon.inc();

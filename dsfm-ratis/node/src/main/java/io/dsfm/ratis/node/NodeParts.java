@@ -51,6 +51,7 @@ import org.slf4j.LoggerFactory;
  * GroupParts         membership, elections, and the protocols between the nodes
  * RequestParts       from a request to a log entry
  * MaintenanceParts   housekeeping and erasure
+ * CallParts          calls between groups
  * AccessParts        callers, tokens and restricted methods
  * MonitoringParts    metrics and readiness
  * UpgradeParts       deployed jars and shadows
@@ -80,6 +81,7 @@ final class NodeParts {
     private final GroupParts group;
     private final RequestParts requests;
     private final MaintenanceParts maintenance;
+    private final CallParts calls;
     private final AccessParts access;
     private final MonitoringParts monitoring;
     private final UpgradeParts upgrade;
@@ -124,6 +126,7 @@ final class NodeParts {
         group = new GroupParts(stored, network, storage, executing, snapshots, lifecycle, callbacks);
         requests = new RequestParts(stored, surroundings, storage, execution, group, builds, metrics, fatal);
         maintenance = new MaintenanceParts(storage, execution, snapshots, group, requests);
+        calls = new CallParts(config, surroundings, execution, group, requests.features());
 
         MethodWatch methods = new MethodWatch(config, callers, versions, execution, group, fatal);
         access = new AccessParts(callers, new NodeTokens(), methods);
@@ -191,6 +194,7 @@ final class NodeParts {
                 requests.inputPath(),
                 versions.archive().spans(),
                 ports,
+                calls,
                 metrics);
         RaftStarter.start(stored, storage.log(), events, wiring, surroundings.entryBytesMax());
     }
@@ -214,6 +218,7 @@ final class NodeParts {
             versions.change().run();
             Optional.ofNullable(surroundings.tls()).ifPresent(NodeTls::poll);
             maintenance.run();
+            calls.run();
         }
         access.methods().run();
         group.leaderReturn()
@@ -270,6 +275,16 @@ final class NodeParts {
     private BackupHeader.Origin backupOrigin() {
         return new BackupHeader.Origin(
                 config.group(), group.join().identity(), config.node(), config.application(), versions.active());
+    }
+
+    /** Starts delivering calls to other groups. {@code clients} is the port that {@link #start} has returned. */
+    void startCalls(Gateway clients) throws ConfigException {
+        calls.start(clients, access.callers().proof());
+    }
+
+    /** Stops delivering calls. Call it before the client port closes. */
+    void closeCalls() {
+        calls.close();
     }
 
     /** Opens the API port, if one is configured. {@code clients} is the port that {@link #start} has returned. */
@@ -375,6 +390,10 @@ final class NodeParts {
 
     GroupParts group() {
         return group;
+    }
+
+    CallParts calls() {
+        return calls;
     }
 
     UpgradeParts upgrade() {

@@ -24,6 +24,7 @@ import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.support.thread.Fatal;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The leader's way from a request to a log entry, and the checks of what the other members can read.
@@ -63,7 +64,8 @@ final class RequestParts {
                 () -> view.progress().keys(),
                 () -> builds.jars().lastIndex() > 0 || view.progress().hasSeenCaller(),
                 join::excludesLegacyNodes,
-                () -> view.progress().hasOwners());
+                () -> view.progress().hasOwners(),
+                new AtomicBoolean());
         features = new GroupFeatures(stored.directory(), network, group.changes()::othersAndNewcomer, usedFeatures);
         LeaderInputs leaderInputs = new LeaderInputs(
                 ExecutionParts.settings(config),

@@ -24,10 +24,12 @@ public enum FeatureLevel {
     /** Votes on calls that exceed a limit, and skips that cover a request's retries. */
     LIMIT_VOTES(5),
     /** The text of idempotency keys in the log. */
-    KEY_TEXT(6);
+    KEY_TEXT(6),
+    /** Calls between groups, and shards. */
+    CALLS(7);
 
     /** The feature level of this build. */
-    public static final FeatureLevel LATEST = KEY_TEXT;
+    public static final FeatureLevel LATEST = CALLS;
 
     private final int number;
 

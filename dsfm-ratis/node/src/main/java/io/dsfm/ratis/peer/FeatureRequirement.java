@@ -12,14 +12,17 @@ public enum FeatureRequirement {
     LOST_HISTORY(FeatureLevel.REPLY_EXPIRY, Harm.DIVERGES, "was restored or force-recovered"),
     SKIP_WITH_KEY(FeatureLevel.LIMIT_VOTES, Harm.DIVERGES, "has skipped an input and its retries"),
     FAILED_CALL(FeatureLevel.LIMIT_VOTES, Harm.DIVERGES, "has failed a call that exceeded a limit"),
-    KEY_TEXT(FeatureLevel.KEY_TEXT, Harm.STOPS, "records the text of idempotency keys");
+    KEY_TEXT(FeatureLevel.KEY_TEXT, Harm.STOPS, "records the text of idempotency keys"),
+    CALLS(FeatureLevel.CALLS, Harm.IGNORES, "is a shard, or has calls with other groups");
 
     /** What would happen to a node below the feature level if it received the data. */
     private enum Harm {
         /** It stops at an entry or a snapshot that it cannot read. */
         STOPS,
         /** It reads everything, but computes other results. */
-        DIVERGES
+        DIVERGES,
+        /** It executes everything, but as the leader it delivers no calls, and does not check who sends one. */
+        IGNORES
     }
 
     private final FeatureLevel level;
@@ -68,7 +71,11 @@ public enum FeatureRequirement {
     }
 
     private String consequence() {
-        return "the group " + cause + ", so a node below the required feature level "
-                + (preventsDivergence() ? "would diverge" : "cannot read its data");
+        String effect = switch (harm) {
+            case STOPS -> "cannot read its data";
+            case DIVERGES -> "would diverge";
+            case IGNORES -> "would neither deliver nor check calls";
+        };
+        return "the group " + cause + ", so a node below the required feature level " + effect;
     }
 }

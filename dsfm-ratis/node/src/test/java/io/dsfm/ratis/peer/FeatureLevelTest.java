@@ -21,7 +21,7 @@ final class FeatureLevelTest {
 
     @Test
     void numbersAreConsecutiveAndEndWithTheLatest() {
-        assertThat(FeatureLevel.values()).extracting(FeatureLevel::number).containsExactly(-1, 0, 1, 2, 3, 4, 5, 6);
+        assertThat(FeatureLevel.values()).extracting(FeatureLevel::number).containsExactly(-1, 0, 1, 2, 3, 4, 5, 6, 7);
         assertThat(FeatureLevel.values()).endsWith(FeatureLevel.LATEST);
     }
 
@@ -49,8 +49,11 @@ final class FeatureLevelTest {
         List<String> page = Files.readAllLines(PAGE);
 
         for (FeatureRequirement requirement : EnumSet.complementOf(EnumSet.of(FeatureRequirement.NONE))) {
-            String cause = requirement.refusal("n1", FeatureLevel.LEGACY).replaceAll(".*; the group (.*), so .*", "$1");
-            String harm = requirement.preventsDivergence() ? "diverge" : "stop";
+            String refusal = requirement.refusal("n1", FeatureLevel.LEGACY);
+            String cause = refusal.replaceAll(".*; the group (.*), so .*", "$1");
+            String harm = refusal.contains("cannot read")
+                    ? "stop"
+                    : refusal.replaceAll(".* level would (.*)\\. Upgrade.*", "$1");
             assertThat(page).contains("| " + cause + " | " + requirement.level().number() + " | " + harm + " |");
         }
     }

@@ -22,6 +22,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.UncheckedIOException;
@@ -114,6 +115,11 @@ public final class Gateway implements AutoCloseable {
             }
         };
         return new OwnNodeTransport(others, others.address(own.host(), own.port()), () -> new PipeChannel(accepting));
+    }
+
+    /** Returns an event loop that a client inside this node may share. It ends with the gateway, or later. */
+    public EventLoop eventLoop() {
+        return eventLoops.next();
     }
 
     public int connections() {

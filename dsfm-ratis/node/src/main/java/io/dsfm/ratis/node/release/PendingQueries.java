@@ -21,6 +21,7 @@ final class PendingQueries {
     static final class Held {
 
         private final CompletableFuture<byte[]> reply;
+        private final PriorityQueue<Held> queue;
         private byte[] answer = {};
         /** The index of the last entry that the answer reflects. */
         private long index;
@@ -29,21 +30,26 @@ final class PendingQueries {
         /** Whether the fallbacks that the answer reflects have become results. */
         private BooleanSupplier isDecided = () -> true;
 
-        private Held(CompletableFuture<byte[]> reply) {
+        private Held(CompletableFuture<byte[]> reply, PriorityQueue<Held> queue) {
             this.reply = reply;
+            this.queue = queue;
         }
     }
 
+    private static final Comparator<Held> RELEASE_ORDER =
+            Comparator.<Held>comparingLong(held -> held.index).thenComparingLong(held -> held.number);
+
     private final Set<Held> asked = new LinkedHashSet<>();
     /** Held answers in release order, so that each step inspects only the head of the queue. */
-    private final PriorityQueue<Held> answered = new PriorityQueue<>(
-            Comparator.<Held>comparingLong(held -> held.index).thenComparingLong(held -> held.number));
+    private final PriorityQueue<Held> answered = new PriorityQueue<>(RELEASE_ORDER);
+    /** The same for the answers that wait for the commit, which must not hold up the others. */
+    private final PriorityQueue<Held> uncommitted = new PriorityQueue<>(RELEASE_ORDER);
 
     private long answers;
 
     /** Registers a query whose answer or failure completes {@code reply}. */
-    Held begin(CompletableFuture<byte[]> reply) {
-        Held begun = new Held(reply);
+    Held begin(CompletableFuture<byte[]> reply, boolean needsCommit) {
+        Held begun = new Held(reply, needsCommit ? uncommitted : answered);
         asked.add(begun);
         return begun;
     }
@@ -55,7 +61,7 @@ final class PendingQueries {
             query.isDecided = isDecided;
             query.answer = answer;
             query.number = answers++;
-            answered.add(query);
+            query.queue.add(query);
         }
     }
 
@@ -64,8 +70,13 @@ final class PendingQueries {
         query.reply.completeExceptionally(failure);
     }
 
-    /** Sends the answers that reflect no entry after {@code releasableIndex}; returns whether there were any. */
-    boolean release(long releasableIndex) {
+    /** Sends the answers that reflect no entry after the index that applies to them; returns whether there were any. */
+    boolean release(long releasableIndex, long commitIndex) {
+        boolean isBusy = release(answered, releasableIndex);
+        return release(uncommitted, commitIndex) || isBusy;
+    }
+
+    private static boolean release(PriorityQueue<Held> answered, long releasableIndex) {
         boolean isBusy = false;
         for (Held next = answered.peek();
                 next != null && next.index <= releasableIndex && next.isDecided.getAsBoolean();
@@ -86,6 +97,8 @@ final class PendingQueries {
         asked.clear();
         answered.forEach(PendingQueries::fail);
         answered.clear();
+        uncommitted.forEach(PendingQueries::fail);
+        uncommitted.clear();
     }
 
     private static void fail(Held query) {

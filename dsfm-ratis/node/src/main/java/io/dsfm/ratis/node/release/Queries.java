@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.release;
 
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.network.access.Envelopes;
 import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
@@ -104,7 +105,17 @@ record Queries(
             reply.completeExceptionally(new RefusedException(RefusalReason.BUSY, "this node has no healthy instance"));
             return null;
         }
-        return new Asked(chosen, readIndex.getAsLong(), query, held.begin(reply), reply);
+        return new Asked(chosen, readIndex.getAsLong(), query, held.begin(reply, needsCommit(query)), reply);
+    }
+
+    /**
+     * Another group acts on these answers, and cannot roll back. If the bytes are another state machine's query, its answer is
+     * merely later.
+     */
+    private static boolean needsCommit(byte[] query) {
+        ByteBuffer call = ByteBuffer.wrap(query);
+        String method = Envelopes.isReserved(call) ? Envelopes.name(call) : "";
+        return "$Outbox".equals(method) || "$Describe".equals(method);
     }
 
     /** Runs {@code onLong} if the reader returns no answer. */

@@ -200,7 +200,7 @@ public final class ReleaseAgent {
         if (isLeader && level != ReleaseLevel.COMMITTED) {
             countOwnAcknowledgement();
         }
-        isBusy |= pendingQueries.release(gate.gateFor(level));
+        isBusy |= pendingQueries.release(gate.gateFor(level), gate.gateFor(ReleaseLevel.COMMITTED));
         publish();
         publisher.flush();
         times.record();

@@ -108,6 +108,9 @@ final class FeatureSupport {
     }
 
     private String feature() {
+        if (level == FeatureLevel.CALLS) {
+            return "calls between groups";
+        }
         return level.supportsCallers() ? "callers" : "idempotency keys";
     }
 

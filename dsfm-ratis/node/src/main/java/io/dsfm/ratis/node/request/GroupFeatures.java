@@ -24,6 +24,8 @@ public final class GroupFeatures {
     private final FeatureSupport jarsAndCallers;
     private final FeatureSupport replyExpiry;
     private final FeatureSupport keyText;
+    private final FeatureSupport calls;
+    private final UsedFeatures used;
 
     /**
      * Reads what the members supported when they last connected.
@@ -34,12 +36,14 @@ public final class GroupFeatures {
         this.directory = directory;
         this.network = network;
         this.others = others;
+        this.used = used;
         keys = support(FeatureLevel.KEYS, used::hasKeys);
         compactKeys = support(FeatureLevel.COMPACT_KEYS, used::hasCompactKeys);
         jarsAndCallers = support(FeatureLevel.JARS_AND_CALLERS, used::hasJarsOrCallers);
         // An expiry leaves no mark in the state, so the members are checked each time.
         replyExpiry = support(FeatureLevel.REPLY_EXPIRY, () -> false);
         keyText = support(FeatureLevel.KEY_TEXT, used::hasKeyText);
+        calls = support(FeatureLevel.CALLS, used.calls()::get);
     }
 
     private FeatureSupport support(FeatureLevel level, BooleanSupplier isUsed) {
@@ -76,6 +80,21 @@ public final class GroupFeatures {
         return jarsAndCallers.refusal();
     }
 
+    /** Whether the inputs of calls between groups, and of a shard's founding, may be written. */
+    public boolean supportsCalls() {
+        return calls.isSupported();
+    }
+
+    /** Like {@link #refusalOfKeys}, for calls between groups. */
+    public @Nullable String refusalOfCalls() {
+        return calls.refusal();
+    }
+
+    /** The service's committed state has a founded name. Only a query can tell, since the node does not look into inputs. */
+    public void onCallsUsed() {
+        used.calls().set(true);
+    }
+
     public boolean supportsReplyExpiry() {
         return replyExpiry.isSupported();
     }
@@ -90,6 +109,7 @@ public final class GroupFeatures {
         compactKeys.remember();
         jarsAndCallers.remember();
         keyText.remember();
+        calls.remember();
         if (expiresReplies) {
             replyExpiry.remember();
         }

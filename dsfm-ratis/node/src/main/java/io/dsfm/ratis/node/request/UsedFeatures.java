@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.SkipKind;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.peer.FeatureRequirement;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
  * @param jarsOrCallers whether a deployed jar was activated, or an input had a caller
  * @param excludesLegacyNodes whether the group was created without nodes of version 0.1
  * @param owners whether the log records the senders of inputs
+ * @param calls whether the service is founded, as a shard or for calls
  */
 public record UsedFeatures(
         LongSupplier term,
@@ -28,7 +30,8 @@ public record UsedFeatures(
         Supplier<KeyUsage> keys,
         BooleanSupplier jarsOrCallers,
         BooleanSupplier excludesLegacyNodes,
-        BooleanSupplier owners) {
+        BooleanSupplier owners,
+        AtomicBoolean calls) {
 
     boolean hasKeys() {
         return keys.get().isUsed();
@@ -48,6 +51,9 @@ public record UsedFeatures(
 
     /** Returns the requirement with the highest feature level. */
     public FeatureRequirement requirement() {
+        if (calls.get()) {
+            return FeatureRequirement.CALLS;
+        }
         if (hasKeyText()) {
             return FeatureRequirement.KEY_TEXT;
         }

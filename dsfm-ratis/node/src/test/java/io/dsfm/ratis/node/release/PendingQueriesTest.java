@@ -15,7 +15,7 @@ final class PendingQueriesTest {
 
     private CompletableFuture<byte[]> ask(int number, long index) {
         CompletableFuture<byte[]> shown = new CompletableFuture<>();
-        answers.onAnswer(answers.begin(shown), index, () -> true, new byte[] {(byte) number});
+        answers.onAnswer(answers.begin(shown, false), index, () -> true, new byte[] {(byte) number});
         shown.thenAccept(answer -> gone.add((int) answer[0]));
         return shown;
     }
@@ -27,13 +27,13 @@ final class PendingQueriesTest {
         ask(3, 7);
         ask(4, 0);
 
-        assertThat(answers.release(4)).isTrue();
+        assertThat(answers.release(4, 0)).isTrue();
         assertThat(gone).containsExactly(4);
-        assertThat(answers.release(4)).isFalse();
-        assertThat(answers.release(6)).isTrue();
+        assertThat(answers.release(4, 0)).isFalse();
+        assertThat(answers.release(6, 0)).isTrue();
         assertThat(gone).containsExactly(4, 2);
         ask(5, 3);
-        assertThat(answers.release(7)).isTrue();
+        assertThat(answers.release(7, 0)).isTrue();
         assertThat(gone).containsExactly(4, 2, 5, 1, 3);
     }
 
@@ -41,12 +41,12 @@ final class PendingQueriesTest {
     void whatMayNeverHaveBeenTrueIsNeverShown() {
         CompletableFuture<byte[]> answered = ask(1, 5);
         CompletableFuture<byte[]> asked = new CompletableFuture<>();
-        PendingQueries.Held late = answers.begin(asked);
+        PendingQueries.Held late = answers.begin(asked, false);
 
         answers.failAll();
         answers.onAnswer(late, 6, () -> true, new byte[] {2});
 
-        assertThat(answers.release(10)).isFalse();
+        assertThat(answers.release(10, 0)).isFalse();
         assertThat(answered).isCompletedExceptionally();
         assertThat(asked).isCompletedExceptionally();
         assertThat(gone).isEmpty();
@@ -55,11 +55,30 @@ final class PendingQueriesTest {
     @Test
     void aQueryThatFailsIsToldWhy() {
         CompletableFuture<byte[]> shown = new CompletableFuture<>();
-        PendingQueries.Held query = answers.begin(shown);
+        PendingQueries.Held query = answers.begin(shown, false);
 
         answers.onFailed(query, new IllegalStateException("no"));
 
         assertThat(shown).isCompletedExceptionally();
-        assertThat(answers.release(10)).isFalse();
+        assertThat(answers.release(10, 0)).isFalse();
+    }
+
+    @Test
+    void anAnswerThatNeedsTheCommitWaitsForItAndHoldsUpNoOther() {
+        CompletableFuture<byte[]> strict = new CompletableFuture<>();
+        CompletableFuture<byte[]> ordinary = new CompletableFuture<>();
+        CompletableFuture<byte[]> truncated = new CompletableFuture<>();
+        answers.onAnswer(answers.begin(strict, true), 5, () -> true, new byte[0]);
+        answers.onAnswer(answers.begin(ordinary, false), 6, () -> true, new byte[0]);
+        answers.onAnswer(answers.begin(truncated, true), 7, () -> true, new byte[0]);
+
+        answers.release(Long.MAX_VALUE, 4);
+        assertThat(ordinary).isCompleted();
+        assertThat(strict).isNotDone();
+
+        answers.release(Long.MAX_VALUE, 5);
+        answers.failAll();
+        assertThat(strict).isCompleted();
+        assertThat(truncated).isCompletedExceptionally();
     }
 }

@@ -8,6 +8,7 @@ import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.SkipKind;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.peer.FeatureRequirement;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Which feature level a node's data needs of its peers. */
@@ -23,7 +24,13 @@ final class UsedFeaturesTest {
     private boolean excludesLegacyNodes;
     private boolean hasOwners;
     private final UsedFeatures used = new UsedFeatures(
-            () -> term, () -> skips, () -> keys, () -> hasCallers, () -> excludesLegacyNodes, () -> hasOwners);
+            () -> term,
+            () -> skips,
+            () -> keys,
+            () -> hasCallers,
+            () -> excludesLegacyNodes,
+            () -> hasOwners,
+            new AtomicBoolean());
 
     @Test
     void anUpgradeAloneRequiresNothing() {
@@ -65,5 +72,7 @@ final class UsedFeaturesTest {
         assertThat(used.requirement()).isEqualTo(FeatureRequirement.FAILED_CALL);
         keys = new KeyUsage(true, keys.limits().recordingText(), 0, 0, 0, 0);
         assertThat(used.requirement()).isEqualTo(FeatureRequirement.KEY_TEXT);
+        used.calls().set(true);
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.CALLS);
     }
 }
