@@ -7,8 +7,8 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 
 /**
- * What a command or timer handler can use besides its tables. Every value is the same on every node. Events, timers and
- * ids are part of the call's transaction, and are undone with it.
+ * What a command, timer or reply handler can use besides its tables. Every value is the same on every node. Events, timers,
+ * sent calls and ids are part of the call's transaction, and are undone with it.
  *
  * <p>Threading: usable only during the call, and only on its thread. Any other use throws {@link IllegalStateException}.
  */
@@ -23,6 +23,7 @@ public interface Context {
     /**
      * Who made the call, as the node authenticated it: the name in a client's certificate, or {@code token:} and the subject of
      * a bearer token. Empty in a timer handler, for an anonymous client, and unless the nodes' {@code callers} setting is on.
+     * For a call from a group, and in the handler of its reply, it is always {@code dsfm:} and the other group's name.
      * A query can use only this method and {@link #requireCaller}.
      */
     default String caller() {
@@ -82,4 +83,27 @@ public interface Context {
 
     /** Cancels a timer. Returns false if it has already fired or been cancelled, or never existed. */
     boolean cancel(long timerId);
+
+    /**
+     * Calls a method of this service, on the shard that owns the request's key, or in this group if it is no shard. The call
+     * is executed later, as an input of its own: exactly once, and after this group's earlier calls to the same receiver.
+     * Its outcome goes to the {@link OnReply} handler for the request's type.
+     *
+     * @param method the name of the rpc, such as {@code Credit}
+     * @param request at most 30 KiB, like the response
+     * @throws Rejection {@link Code#RESOURCE_EXHAUSTED} if the request is too large, or if the {@linkplain Service#backlog
+     *     backlog} to the receiver is full
+     */
+    default void send(String method, Message request) {
+        throw new UnsupportedOperationException("this context does not implement send: " + getClass());
+    }
+
+    /**
+     * Like {@link #send(String, Message)}, for a method of any service.
+     *
+     * @param group the name of a shard, or of a group in the nodes' {@code calls} setting; calls wait until it is known
+     */
+    default void send(String group, String method, Message request) {
+        throw new UnsupportedOperationException("this context does not implement send: " + getClass());
+    }
 }

@@ -89,4 +89,11 @@ public @interface Service {
      * fails. Changing it needs no new {@link #version}.
      */
     long memoryBytes() default 128 << 20;
+
+    /**
+     * How many {@linkplain Context#send(String, com.google.protobuf.Message) calls} to one group may be pending or unresolved,
+     * at least 1. Beyond that, or beyond 64 MiB, {@code send} rejects, except in a reply handler. Changing it requires a new
+     * {@link #version}.
+     */
+    int backlog() default 100_000;
 }

@@ -20,6 +20,7 @@ import org.slf4j.helpers.NOPLogger;
 final class CallContext implements Context {
 
     private static final Duration LAST_DEADLINE = Duration.ofNanos(Long.MAX_VALUE);
+    private static final String GROUP_CALLER_PREFIX = "dsfm:";
 
     /** Shared, because the test kit creates thousands of instances. */
     private static volatile boolean hasWarned;
@@ -29,6 +30,7 @@ final class CallContext implements Context {
     private final Access access;
     private final SystemTables system;
     private final Effects effects;
+    private final Sender sender;
     private final StableRandom random = new StableRandom(this::requireCall);
     private final Map<String, Integer> eventTypes = new HashMap<>();
     private long timestampNanos;
@@ -40,18 +42,24 @@ final class CallContext implements Context {
     private @Nullable InputContext current;
 
     private String queryCaller = "";
+    /** The group on whose behalf the handler runs, or empty. */
+    private String peer = "";
+    /** A reply handler cannot be retried by anyone, so the backlog does not limit it. */
+    private boolean isReply;
 
-    CallContext(Definition definition, Rows rows, Access access, SystemTables system, Effects effects) {
+    CallContext(Definition definition, Rows rows, Access access, SystemTables system, Effects effects, Sender sender) {
         this.definition = definition;
         this.rows = rows;
         this.access = access;
         this.system = system;
         this.effects = effects;
+        this.sender = sender;
     }
 
     void onQuery(String caller) {
         current = null;
         queryCaller = caller;
+        peer = "";
     }
 
     void onInput(InputContext input) {
@@ -60,7 +68,19 @@ final class CallContext implements Context {
         clientId = input.clientId();
         sequence = input.sequence();
         isReplay = input.isReplay();
+        peer = "";
+        isReply = false;
         restart();
+    }
+
+    /** Makes a group the caller of this input. */
+    void onCallFrom(String group) {
+        peer = group;
+    }
+
+    /** Notes that this input runs a reply handler. */
+    void onReply() {
+        isReply = true;
     }
 
     /** Returns to the start of the input. */
@@ -84,6 +104,9 @@ final class CallContext implements Context {
     public String caller() {
         if (!access.isIn(Access.Phase.QUERY)) {
             requireCall();
+        }
+        if (!peer.isEmpty()) {
+            return GROUP_CALLER_PREFIX + peer;
         }
         String caller = current == null ? queryCaller : current.caller();
         if (caller.isEmpty() && !hasWarned && (current == null || !isReplay && clientId != InputContext.NO_CLIENT)) {
@@ -149,6 +172,18 @@ final class CallContext implements Context {
         }
         effects.cancel(timerId);
         return true;
+    }
+
+    @Override
+    public void send(String method, Message request) {
+        requireCall();
+        sender.sendToOwner(method, request, timestampNanos, !isReply);
+    }
+
+    @Override
+    public void send(String group, String method, Message request) {
+        requireCall();
+        sender.send(group, method, request, timestampNanos, !isReply);
     }
 
     private long scheduleAfter(long startNanos, Duration delay, Message timer) {

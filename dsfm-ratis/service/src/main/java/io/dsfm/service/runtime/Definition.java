@@ -141,6 +141,9 @@ record Definition(
             problems.add("invalid @Service attribute: memoryBytes=" + service.memoryBytes() + ", accepted: from "
                     + MEMORY_BYTES_MIN);
         }
+        if (service.backlog() < 1) {
+            problems.add("invalid @Service attribute: backlog=" + service.backlog() + ", accepted: from 1");
+        }
         if (service.outputBytes() < OUTPUT_BYTES_MIN || service.outputBytes() > OUTPUT_BYTES_MAX) {
             problems.add("invalid @Service attribute: outputBytes=" + service.outputBytes() + ", accepted: "
                     + OUTPUT_BYTES_MIN + " to " + OUTPUT_BYTES_MAX);

@@ -1,10 +1,8 @@
 package io.dsfm.service.runtime;
 
-import com.google.protobuf.Message;
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.guard.Aborted;
-import io.dsfm.service.guard.Attempt;
 import io.dsfm.service.guard.CallGuard;
 import io.dsfm.service.guard.MigrationGuard;
 import io.dsfm.service.guard.OverBudget;
@@ -14,7 +12,6 @@ import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
-import java.io.IOError;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
@@ -24,7 +21,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One service object on one set of rows. Calls its handlers, each input as a transaction.
+ * One service object on one set of rows. Calls its handlers, each input as a transaction. The inputs from other groups
+ * go to {@link CallInputs}.
  *
  * <pre>
  * the handler returns              commit; publish the reply, events and timer changes
@@ -36,38 +34,44 @@ import org.jspecify.annotations.Nullable;
  */
 final class Dispatcher {
 
-    private record Abort(long sequence, String method, Aborted cause) {}
-
-    private static final long INDEX_RETRY_NANOS = 1_000_000_000L;
+    private static final long TIMER_RETRY_NANOS = 1_000_000_000L;
 
     final Indexes indexes;
-    private final Definition definition;
     final Rows rows;
-    private final Access access = new Access();
     final SystemTables system;
+    final PairTable pairs;
+    final Failures failures;
+    final Object service;
+    private final Definition definition;
+    private final Invoker invoker;
+    private final CallInputs calls;
+    private final Access access;
     private final Effects effects;
     private final CallContext context;
-    final Failures failures;
-    private final CallGuard guard;
     private final CallMeter meter;
-    final Object service;
-    private @Nullable Abort lastAbort;
 
     Dispatcher(Definition definition, Rows rows, CallGuard guard, CallMeter meter) {
-        int outputBytesMax = definition.service().outputBytes();
         this.definition = definition;
         this.rows = rows;
-        this.system = new SystemTables(rows, definition.handlers().timers());
-        this.effects = new Effects(outputBytesMax);
-        this.context = new CallContext(definition, rows, access, system, effects);
-        this.failures = new Failures(definition.log(), outputBytesMax);
-        this.guard = guard;
         this.meter = meter;
-        this.indexes = new Indexes(rows, access, definition.service().version());
-        this.service = definition.newService(indexes.tables, access);
+        this.invoker = new Invoker(definition, rows, guard);
+        this.calls = new CallInputs(definition, invoker, meter);
+        this.indexes = invoker.indexes;
+        this.system = invoker.system;
+        this.pairs = invoker.pairs;
+        this.failures = invoker.failures;
+        this.service = invoker.service;
+        this.access = invoker.access;
+        this.effects = invoker.effects;
+        this.context = invoker.context;
     }
 
     void execute(InputContext input, ByteBuffer bytes, Outputs outputs) {
+        Envelope decoded = tryDecode(bytes);
+        if (decoded != null && CallInputs.isInput(decoded.name())) {
+            calls.execute(input, decoded, false, outputs);
+            return;
+        }
         long startNanos = meter.start(input);
         context.onInput(input);
         rows.begin();
@@ -75,25 +79,25 @@ final class Dispatcher {
         Code code = null;
         byte[] reply;
         try {
-            Envelope envelope = Envelope.decode(bytes);
+            Envelope envelope = decoded != null ? decoded : Envelope.decode(bytes); // which rejects it
             Handler handler = definition.handlers().rpc(envelope.name());
             if (handler == null) {
                 code = Code.UNIMPLEMENTED;
                 reply = failures.unknownMethod(envelope.name());
             } else {
                 method = handler.name();
-                reply = answer(handler, envelope.body(), input.isReplay(), this::restart);
+                reply = answer(handler, envelope.body(), input.isReplay(), invoker::restart);
             }
         } catch (Aborted aborted) {
-            abort(input, method, aborted, outputs);
+            invoker.abort(input, method, aborted, outputs);
             meter.onInput(startNanos, input, method, null);
             return;
         } catch (Rejection rejection) {
-            undo();
+            invoker.undo();
             code = rejection.code();
             reply = failures.rejected(method, rejection);
         } catch (Throwable thrown) {
-            fail(thrown, outputs);
+            invoker.fail(thrown, outputs);
             code = Code.INTERNAL;
             reply = failures.failedInput(method, input.sequence());
         }
@@ -120,24 +124,25 @@ final class Dispatcher {
         Code code = null;
         context.onInput(input);
         try {
-            run(
+            invoker.run(
                     handler.name(),
                     input.isReplay(),
-                    attempt -> call(handler, Canonical.parseStored(handler.request(), timer.message())),
+                    attempt -> invoker.call(handler, Canonical.parseStored(handler.request(), timer.message())),
                     () -> {
-                        restart();
+                        invoker.restart();
                         system.removeTimer(timerId);
                     });
             effects.requireRoomFor(0);
         } catch (Aborted aborted) {
-            abort(input, handler.name(), aborted, outputs);
+            invoker.abort(input, handler.name(), aborted, outputs);
             meter.onInput(startNanos, input, handler.name(), null);
             return;
         } catch (Rejection rejection) {
-            undo();
+            invoker.undo();
             code = rejection.code();
-            if (indexes.hasThrown(rejection)) { // a timer has no caller who would retry
-                effects.schedule(timerId, input.timestampNanos() + INDEX_RETRY_NANOS);
+            // A timer has no caller who would retry.
+            if (indexes.hasThrown(rejection) || invoker.outbox.hasThrown(rejection)) {
+                effects.schedule(timerId, input.timestampNanos() + TIMER_RETRY_NANOS);
             } else {
                 system.removeTimer(timerId);
                 if (!input.isReplay()) {
@@ -145,7 +150,7 @@ final class Dispatcher {
                 }
             }
         } catch (Throwable thrown) {
-            fail(thrown, outputs);
+            invoker.fail(thrown, outputs);
             code = Code.INTERNAL;
             system.removeTimer(timerId);
         }
@@ -156,8 +161,14 @@ final class Dispatcher {
 
     void failInput(InputContext input, ByteBuffer bytes, Outputs outputs) {
         rows.requireUsable();
-        String method = methodOf(bytes);
-        outputs.markFailed(causeOfFailure(input, method));
+        Envelope decoded = tryDecode(bytes);
+        if (decoded != null && CallInputs.isInput(decoded.name())) {
+            calls.execute(input, decoded, true, outputs);
+            return;
+        }
+        Handler handler = decoded == null ? null : definition.handlers().rpc(decoded.name());
+        String method = handler == null ? "" : handler.name();
+        outputs.markFailed(invoker.causeOfFailure(input, method));
         outputs.reply(failures.failedInput(method, input.sequence()));
         meter.onFailed(input, method);
     }
@@ -167,18 +178,22 @@ final class Dispatcher {
         SystemTables.Timer timer = system.removeTimer(timerId);
         rows.commit();
         String method = timer == null ? "" : timer.handler().name();
-        outputs.markFailed(causeOfFailure(input, method));
+        outputs.markFailed(invoker.causeOfFailure(input, method));
         meter.onFailed(input, method);
     }
 
     byte[] query(String caller, ByteBuffer bytes, BiConsumer<String, Throwable> onFailure) {
         context.onQuery(caller);
         rows.requireUsable();
+        Envelope decoded = tryDecode(bytes);
+        if (decoded != null && CallInputs.isQuery(decoded.name())) {
+            return calls.query(decoded);
+        }
         long startNanos = meter.start();
         String method = "";
         Code code = null;
         try {
-            Envelope envelope = Envelope.decode(bytes);
+            Envelope envelope = decoded != null ? decoded : Envelope.decode(bytes); // which rejects it
             Handler handler = definition.handlers().rpc(envelope.name());
             if (handler == null) {
                 code = Code.UNIMPLEMENTED;
@@ -200,7 +215,7 @@ final class Dispatcher {
             return failures.rejected(method, rejection);
         } catch (Throwable thrown) {
             code = Code.INTERNAL;
-            throwIfBroken(thrown);
+            invoker.throwIfBroken(thrown);
             onFailure.accept(method, thrown);
             return failures.failedQuery(method);
         } finally {
@@ -234,7 +249,7 @@ final class Dispatcher {
                 return true;
             });
         } catch (Throwable thrown) {
-            throwIfBroken(thrown);
+            invoker.throwIfBroken(thrown);
             // A node recognizes the first wording, and tries again if the log says that the migration has succeeded.
             String what = thrown instanceof Aborted ? "the migration exceeded a limit" : "the migration failed";
             throw new IOException(what + ": fromVersion=" + fromVersion + ", cause=" + thrown, thrown);
@@ -253,16 +268,16 @@ final class Dispatcher {
         Indexes.Step step = steps.get((int) (input.sequence() % steps.size()));
         rows.begin();
         try {
-            run(
+            invoker.run(
                     step.index(),
                     input.isReplay(),
                     attempt -> {
                         step.work().run();
                         return true;
                     },
-                    this::undo);
+                    invoker::undo);
         } catch (Aborted aborted) {
-            abort(input, step.index(), aborted, outputs);
+            invoker.abort(input, step.index(), aborted, outputs);
             return;
         } catch (RuntimeException | Error e) {
             throw e;
@@ -273,101 +288,22 @@ final class Dispatcher {
     }
 
     private byte[] answer(Handler handler, byte[] request, boolean isReplay, Runnable undo) throws Throwable {
-        return Objects.requireNonNull(run(
+        byte[] reply = Objects.requireNonNull(invoker.run(
                 handler.name(),
                 isReplay,
-                attempt -> respond(handler, call(handler, Canonical.parseRequest(handler.request(), request))),
+                attempt -> Reply.ok(handler.name(), invoker.respond(handler, request))
+                        .encode(),
                 undo));
-    }
-
-    private byte[] respond(Handler handler, @Nullable Message response) {
-        if (response == null) {
-            throw new IllegalStateException("the handler returned null: method=" + handler.name()
-                    + "; return a response, or throw a Rejection");
-        }
-        byte[] reply = Reply.ok(handler.name(), Canonical.encode(response)).encode();
         effects.requireRoomFor(reply.length);
         return reply;
     }
 
-    private <T> @Nullable T run(String method, boolean isReplay, Attempt.Body<T> body, Runnable undo) throws Throwable {
-        return guard.run(
-                method,
-                isReplay,
-                attempt -> {
-                    rows.attempt = attempt;
-                    try {
-                        return body.run(attempt);
-                    } finally {
-                        rows.attempt = null; // nothing may stop an undo
-                    }
-                },
-                undo);
-    }
-
-    private void abort(InputContext input, String method, Aborted cause, Outputs outputs) {
-        throwIfBroken(cause);
-        undo();
-        rows.commit();
-        lastAbort = new Abort(input.sequence(), method, cause);
+    /** Returns null if the bytes are malformed. */
+    private static @Nullable Envelope tryDecode(ByteBuffer bytes) {
         try {
-            outputs.markAborted(cause);
-        } catch (NoSuchMethodError e) {
-            throw new IllegalStateException(
-                    "this version of dsfm cannot abort a call; upgrade the node: " + cause.getMessage(), cause);
-        }
-    }
-
-    /** Propagates a storage fault, with the engine's own error if that has ended the call. */
-    private void throwIfBroken(Throwable thrown) {
-        if (rows.isBroken() && thrown.getCause() instanceof IOError error) {
-            throw error;
-        }
-        rows.requireUsable();
-    }
-
-    private Throwable causeOfFailure(InputContext input, String method) {
-        Abort last = lastAbort;
-        if (last != null && last.sequence() == input.sequence() && last.method().equals(method)) {
-            return last.cause();
-        }
-        return new IllegalStateException("the group failed the call, because it exceeded a limit: method=" + method
-                + "; see the log of the node that executed it");
-    }
-
-    private String methodOf(ByteBuffer input) {
-        try {
-            Handler handler = definition.handlers().rpc(Envelope.decode(input).name());
-            return handler == null ? "" : handler.name();
+            return Envelope.decode(bytes);
         } catch (Rejection malformed) {
-            return "";
+            return null;
         }
-    }
-
-    private void restart() {
-        undo();
-        context.restart();
-    }
-
-    private @Nullable Message call(Handler handler, Message request) throws Throwable {
-        access.enter(handler.isQuery() ? Access.Phase.QUERY : Access.Phase.COMMAND);
-        try {
-            Message response = handler.call(service, request, context);
-            rows.requireUsable();
-            return response;
-        } finally {
-            access.leave();
-        }
-    }
-
-    private void fail(Throwable thrown, Outputs outputs) {
-        Failures.throwIfFatal(thrown);
-        undo();
-        outputs.markFailed(thrown);
-    }
-
-    private void undo() {
-        effects.clear();
-        rows.undo();
     }
 }

@@ -2,22 +2,34 @@ package io.dsfm.service.runtime;
 
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
+import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.Outputs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The events and timer changes of a transaction, held back until it commits. Counts their size as a node does. */
+/**
+ * The events and timer changes of a transaction, held back until it commits. Counts their size as a node does.
+ *
+ * <p>Sent calls are rows, which variants compare only later. So that they count as output, their fingerprint is published as
+ * the cancellation of a timer that cannot exist. That needs no new format, and subscribers do not see it.
+ */
 final class Effects {
 
     private static final int EVENT_HEADER_BYTES = 8;
     private static final int SCHEDULED_BYTES = 17;
     private static final int CANCELLED_BYTES = 9;
 
+    /** Timer ids are positive, and the background timer's is -1, so ids that start with the bits 10 are free. */
+    private static final int FINGERPRINT_SHIFT = 2;
+
     private final int bytesMax;
     private final List<Consumer<Outputs>> effects = new ArrayList<>();
     /** Includes what did not fit, so that the call is rejected even if the handler catches the rejection. */
     private long sizeBytes;
+
+    private boolean hasSent;
+    private long fingerprint;
 
     Effects(int bytesMax) {
         this.bytesMax = bytesMax;
@@ -33,6 +45,14 @@ final class Effects {
 
     void cancel(long timerId) {
         add(outputs -> outputs.cancelTimer(timerId), CANCELLED_BYTES);
+    }
+
+    void sent(long callHash) {
+        if (!hasSent) {
+            add(outputs -> outputs.cancelTimer(Long.MIN_VALUE | fingerprint >>> FINGERPRINT_SHIFT), CANCELLED_BYTES);
+            hasSent = true;
+        }
+        fingerprint = Digest64.append(fingerprint, callHash);
     }
 
     /** Throws a {@link Rejection} unless the effects and a reply of this size fit into one output. */
@@ -55,6 +75,8 @@ final class Effects {
     void clear() {
         effects.clear();
         sizeBytes = 0;
+        hasSent = false;
+        fingerprint = 0;
     }
 
     private void add(Consumer<Outputs> effect, long bytes) {

@@ -2,6 +2,8 @@ package io.dsfm.service.runtime;
 
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
+import io.dsfm.service.wire.CallMessages.EncodedOutcome;
+import io.dsfm.service.wire.CallMessages.Item;
 import io.dsfm.service.wire.Reply;
 import java.io.IOError;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +23,8 @@ final class Failures {
     private static final int UNKNOWN_NAME_BYTES_MAX = 100;
     /** The tags, the lengths and the code of a reply. */
     private static final int REPLY_OVERHEAD_BYTES = 16;
+    /** Everything in the reply to {@code $Call} but the text. */
+    private static final int RECEIPT_OVERHEAD_BYTES = 64;
 
     private static final String ELLIPSIS = "...";
 
@@ -53,25 +57,37 @@ final class Failures {
     }
 
     byte[] unknownMethod(String name) {
-        String shown = shorten(name, UNKNOWN_NAME_BYTES_MAX);
-        return rejected(
-                shown,
-                new Rejection(
-                        Code.UNIMPLEMENTED, "the active version of the service has no such method: method=" + shown));
+        return rejected(shorten(name, UNKNOWN_NAME_BYTES_MAX), unimplemented(name));
+    }
+
+    static Rejection unimplemented(String name) {
+        return new Rejection(
+                Code.UNIMPLEMENTED,
+                "the active version of the service has no such method: method="
+                        + shorten(name, UNKNOWN_NAME_BYTES_MAX));
+    }
+
+    /** Returns the message of a rejection, such that a receipt with it fits into an output. */
+    String messageForReceipt(Rejection rejection) {
+        int bytesMax = Math.min(MESSAGE_BYTES_MAX, outputBytesMax - RECEIPT_OVERHEAD_BYTES);
+        return shorten(String.valueOf(rejection.getMessage()), bytesMax);
     }
 
     byte[] failedInput(String method, long sequence) {
-        return failed(
-                method,
+        return rejected(method, internal(method, sequence));
+    }
+
+    static Rejection internal(String method, long sequence) {
+        return internal(
                 "the handler failed, and the call was rolled back: method=" + method + ", sequence=" + sequence);
     }
 
     byte[] failedQuery(String method) {
-        return failed(method, "the handler failed: method=" + method);
+        return rejected(method, internal("the handler failed: method=" + method));
     }
 
-    private byte[] failed(String method, String what) {
-        return rejected(method, new Rejection(Code.INTERNAL, what + "; see the node's log for the exception"));
+    private static Rejection internal(String what) {
+        return new Rejection(Code.INTERNAL, what + "; see the node's log for the exception");
     }
 
     void logFailedQuery(String method, Throwable cause) {
@@ -95,12 +111,39 @@ final class Failures {
         }
     }
 
+    /** No handler sees the rejection of this call. */
+    void logDroppedRejection(String peer, String method, EncodedOutcome outcome) {
+        long count = counts.merge("call " + peer + " " + outcome.code(), 1L, Long::sum);
+        if (isLogged(count)) {
+            log.warn(
+                    "a call was rejected, and has no @OnReply handler: peer={}, method={}, count={}, code={}, message={}",
+                    peer,
+                    method,
+                    count,
+                    outcome.code(),
+                    outcome.message());
+        }
+    }
+
+    void logUnresolved(String peer, Item call, String reason) {
+        long count = counts.merge("unresolved " + peer, 1L, Long::sum);
+        if (isLogged(count)) {
+            log.warn(
+                    "a call is unresolved: peer={}, method={}, number={}, count={}, reason={}; see 'dsfm calls'",
+                    peer,
+                    call.method(),
+                    call.number(),
+                    count,
+                    shorten(reason, MESSAGE_BYTES_MAX));
+        }
+    }
+
     /** Limits the rate by count, since a state machine must not read the clock. */
     static boolean isLogged(long count) {
         return Long.bitCount(count) == 1;
     }
 
-    private static String shorten(String text, int bytesMax) {
+    static String shorten(String text, int bytesMax) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (bytes.length <= bytesMax) {
             return text;

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.dsfm.service.Context;
 import io.dsfm.service.Migration;
 import io.dsfm.service.MigrationContext;
+import io.dsfm.service.OnReply;
 import io.dsfm.service.OnTimer;
 import io.dsfm.service.schema.Schema;
 import java.lang.invoke.MethodHandle;
@@ -27,7 +28,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the methods of a service class that handle its rpcs, its timers and its migration, and lists every problem.
+ * Finds the methods of a service class that handle its rpcs, timers and replies, and its migration, and lists every problem.
  *
  * <p>Threading: not modified after construction.
  */
@@ -39,17 +40,21 @@ final class Handlers {
     private final List<String> problems = new ArrayList<>();
     private final Map<String, Handler> rpcs = new HashMap<>();
     private final SortedMap<String, Handler> timers = new TreeMap<>();
+    private final SortedMap<String, ReplyHandler> replies;
     private final @Nullable MethodHandle migration;
 
     Handlers(Class<?> type, ServiceDescriptor service) {
         List<Method> methods = methodsOf(type);
         Predicate<Method> isTimer = method -> method.isAnnotationPresent(OnTimer.class);
         Predicate<Method> isMigration = method -> method.isAnnotationPresent(Migration.class);
-        List<Method> plain =
-                methods.stream().filter(isTimer.or(isMigration).negate()).toList();
+        Predicate<Method> isReply = method -> method.isAnnotationPresent(OnReply.class);
+        List<Method> plain = methods.stream()
+                .filter(isTimer.or(isReply).or(isMigration).negate())
+                .toList();
         Map<Method, String> bound = new HashMap<>();
         service.getMethods().forEach(rpc -> bindRpc(rpc, candidates(rpc, plain), bound));
         bindTimers(methods.stream().filter(isTimer).toList());
+        replies = ReplyHandlers.bind(methods.stream().filter(isReply).toList(), problems);
         migration = bindMigration(methods.stream().filter(isMigration).toList());
     }
 
@@ -66,6 +71,11 @@ final class Handlers {
     /** The timer handlers, by the full name of their message. */
     SortedMap<String, Handler> timers() {
         return timers;
+    }
+
+    /** The reply handlers, by the full name of their request. */
+    SortedMap<String, ReplyHandler> replies() {
+        return replies;
     }
 
     /** The migration method, which takes the service, the version and a {@link MigrationContext}. */
@@ -176,7 +186,7 @@ final class Handlers {
     }
 
     /** Returns the default instance of a generated message class, or null for any other class. */
-    private static @Nullable Message prototype(Class<?> type) {
+    static @Nullable Message prototype(Class<?> type) {
         try {
             return Message.class.isAssignableFrom(type)
                     ? (Message) type.getMethod("getDefaultInstance").invoke(null)
@@ -191,12 +201,13 @@ final class Handlers {
         return new Handler(name, request, isQuery, handle(method, Handler.TYPE));
     }
 
-    private static MethodHandle handle(Method method, MethodType type) {
+    /** Adapts a method to a type whose last parameter, a context, is optional. */
+    static MethodHandle handle(Method method, MethodType type) {
         try {
             method.trySetAccessible();
             MethodHandle handle = MethodHandles.publicLookup().unreflect(method);
-            return (method.getParameterCount() == 1
-                            ? MethodHandles.dropArguments(handle, 2, type.lastParameterType())
+            return (handle.type().parameterCount() < type.parameterCount()
+                            ? MethodHandles.dropArguments(handle, type.parameterCount() - 1, type.lastParameterType())
                             : handle)
                     .asType(type);
         } catch (IllegalAccessException e) {
@@ -221,11 +232,11 @@ final class Handlers {
         return List.copyOf(methods.values());
     }
 
-    private static String signatures(List<Method> methods) {
+    static String signatures(List<Method> methods) {
         return methods.stream().map(Handlers::signature).collect(Collectors.joining(" and "));
     }
 
-    private static String signature(Method method) {
+    static String signature(Method method) {
         String modifiers = Modifier.toString(
                 method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED | Modifier.PRIVATE | Modifier.STATIC));
         return (modifiers + " " + method.getReturnType().getSimpleName() + " " + method.getName()).strip()

@@ -139,6 +139,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     @Override
     public void onHistoryLost(long idFloor) {
         dispatcher.system.raiseIds(idFloor);
+        dispatcher.pairs.onHistoryLost(idFloor);
     }
 
     @Override
@@ -212,7 +213,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         Rows rows = new Rows(stores);
         try {
             byte[] next = SnapshotFormat.read(in, rows, stored -> evolve(specificationVersion, stored));
-            requireTimerHandlers(rows.rowCounts());
+            requireHandlers(rows.rowCounts());
             rows.journal = new WriteJournal();
             switchTo(rows, specificationVersion, next);
         } finally {
@@ -240,7 +241,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
             return Takeover.UNSUPPORTED;
         }
         evolve(version, shared.summary().catalog());
-        requireTimerHandlers(shared.summary().rowCounts());
+        requireHandlers(shared.summary().rowCounts());
         if (!shared.engine().equals(engine.name())) {
             return Takeover.UNSUPPORTED;
         }
@@ -275,7 +276,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     void reopen(Summary summary, Map<String, Long> sizesBytes, InputStream description) throws IOException {
         int version = definition.service().version();
         byte[] next = evolve(version, summary.catalog());
-        requireTimerHandlers(summary.rowCounts());
+        requireHandlers(summary.rowCounts());
         continueOn(engine.reopen(settings, description), new WriteJournal(), summary, sizesBytes, version, next);
     }
 
@@ -379,8 +380,9 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         return isOwn(version) ? stored : evolvedCatalog;
     }
 
-    private void requireTimerHandlers(Map<String, Long> rowCounts) throws IOException {
+    private void requireHandlers(Map<String, Long> rowCounts) throws IOException {
         SystemTables.requireHandlers(rowCounts, definition.handlers().timers().keySet());
+        Outbox.requireHandlers(rowCounts, definition.handlers().replies().keySet());
     }
 
     private void switchTo(Rows rows, int fromVersion, byte[] nextCatalog) throws IOException {

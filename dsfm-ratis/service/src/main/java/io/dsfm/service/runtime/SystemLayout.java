@@ -26,7 +26,7 @@ final class SystemLayout implements TableLayout {
 
     @Override
     public Optional<Table> timerTable(String name) {
-        if (!name.startsWith(SystemTables.TIMER_PREFIX)) {
+        if (!SystemTables.isTimerTable(name)) {
             return Optional.empty();
         }
         String messageType = name.substring(SystemTables.TIMER_PREFIX.length());

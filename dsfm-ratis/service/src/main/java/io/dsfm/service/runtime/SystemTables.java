@@ -23,7 +23,16 @@ final class SystemTables {
 
     static final String IDS_TABLE = "$ids";
     static final String TIMER_PREFIX = "$timer:";
+    static final String CALLS_PREFIX = "$calls:";
     static final byte[] ID_KEY = {0};
+
+    /**
+     * Has one row once the state has calls or a founding, which older libraries would ignore. They take the row for a timer
+     * without a handler, refuse the state, and print this name.
+     */
+    private static final String MARK_TABLE = TIMER_PREFIX + "$needs-a-newer-dsfm-service";
+    /** No timer has this key. */
+    private static final byte[] MARK_KEY = {0};
 
     private static final byte[] TIMER_ID_KEY = {1};
 
@@ -44,7 +53,7 @@ final class SystemTables {
     static void requireHandlers(Map<String, Long> rowCounts, Set<String> handledTypes) throws IOException {
         StringBuilder problems = new StringBuilder();
         rowCounts.forEach((table, count) -> {
-            if (table.startsWith(TIMER_PREFIX) && !handledTypes.contains(table.substring(TIMER_PREFIX.length()))) {
+            if (isTimerTable(table) && !handledTypes.contains(table.substring(TIMER_PREFIX.length()))) {
                 problems.append("timer=" + table.substring(TIMER_PREFIX.length()) + ", pending=" + count + "; ");
             }
         });
@@ -56,6 +65,23 @@ final class SystemTables {
 
     static boolean isSystem(String table) {
         return table.startsWith("$");
+    }
+
+    static boolean isTimerTable(String table) {
+        return table.startsWith(TIMER_PREFIX) && !table.equals(MARK_TABLE);
+    }
+
+    /** Whether a table belongs to calls between groups, or is the mark. */
+    static boolean isCallTable(String table) {
+        return table.startsWith(CALLS_PREFIX) || table.equals(MARK_TABLE);
+    }
+
+    /** Makes the libraries that know neither calls nor shards refuse this state. */
+    void mark() {
+        TableSlot mark = rows.table(MARK_TABLE);
+        if (mark.rowCount() == 0) {
+            rows.put(mark, MARK_KEY, new byte[0]);
+        }
     }
 
     long nextId() {

@@ -98,7 +98,11 @@ final class WireReader {
     }
 
     String string() throws MalformedException {
-        int valueEnd = valueEnd();
+        return string(valueEnd());
+    }
+
+    /** Reads a string whose length prefix has been read. */
+    String string(int valueEnd) throws MalformedException {
         if (!isUtf8(valueEnd)) {
             throw new MalformedException("a string is not valid UTF-8");
         }
