@@ -7,10 +7,14 @@ import io.dsfm.ratis.network.access.MethodSet;
 import io.dsfm.ratis.network.gateway.Gateway;
 import io.dsfm.ratis.node.calls.CourierAgent;
 import io.dsfm.ratis.node.calls.GroupLinks;
+import io.dsfm.ratis.node.calls.LocalReads;
 import io.dsfm.ratis.node.calls.PairStatus;
+import io.dsfm.ratis.node.calls.ShardGate;
+import io.dsfm.ratis.node.calls.ShardOpener;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.request.GroupFeatures;
+import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.tls.ClientTls;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.util.List;
@@ -18,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls between groups: the node's links to its own group and to others, and the courier.
+ * The calls between groups: the node's links to its own group and to others, the courier, and the founding of a shard.
  *
  * <p>Threading: one thread starts and closes it; {@link #run} on the tick thread; the rest on any thread. Events before
  * the start are remembered or ignored.
@@ -32,8 +36,11 @@ final class CallParts {
     private final Execution execution;
     private final GroupParts group;
     private final GroupFeatures features;
+    private final ShardGate gate;
+    private final Fatal fatal;
 
     private volatile @Nullable GroupLinks links;
+    private volatile @Nullable ShardOpener opener;
     private volatile @Nullable CourierAgent courier;
     private volatile long ledTerm;
     /** The active version, if it is a service. */
@@ -46,12 +53,16 @@ final class CallParts {
             Surroundings surroundings,
             Execution execution,
             GroupParts group,
-            GroupFeatures features) {
+            GroupFeatures features,
+            ShardGate gate,
+            Fatal fatal) {
         this.config = config;
         this.surroundings = surroundings;
         this.execution = execution;
         this.group = group;
         this.features = features;
+        this.gate = gate;
+        this.fatal = fatal;
     }
 
     /** Starts the courier. {@code proof} shows the own group that an input is from one of its nodes. */
@@ -59,6 +70,8 @@ final class CallParts {
         ClientTls tls = ClientTls.of(config, "configuration");
         GroupLinks created = new GroupLinks(config, tls, gateway, surroundings.clients(), this::members, proof);
         links = created;
+        opener = new ShardOpener(
+                config, gate, created, new LocalReads(execution.release(), created.loop()), new OwnNode());
         courier = new CourierAgent(config, created, execution, features, group.join()::groupIdText, this::duty);
     }
 
@@ -83,6 +96,10 @@ final class CallParts {
             serviceVersion = isService(instance.provider()) ? version : NO_SERVICE;
         }
         tickCourier();
+        ShardOpener started = opener;
+        if (started != null) {
+            started.onTick();
+        }
     }
 
     /** Any other state machine would take the protocol's queries for its own. */
@@ -122,6 +139,39 @@ final class CallParts {
         if (started != null) {
             started.close();
             links.close();
+        }
+    }
+
+    private final class OwnNode implements ShardOpener.Node {
+
+        @Override
+        public boolean isCaughtUp() {
+            return group.catchUp().isCaughtUp() && execution.isFit();
+        }
+
+        @Override
+        public boolean isLeader() {
+            return ledTerm != 0;
+        }
+
+        @Override
+        public boolean isFounded() {
+            return features.areCallsUsed();
+        }
+
+        @Override
+        public String groupId() {
+            return group.join().groupIdText();
+        }
+
+        @Override
+        public @Nullable String whyUnsupported() {
+            return features.whyNoCalls();
+        }
+
+        @Override
+        public void stop(ConfigException cause) {
+            fatal.onFatal("the configuration is invalid", cause);
         }
     }
 }

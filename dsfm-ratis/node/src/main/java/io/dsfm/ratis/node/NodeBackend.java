@@ -187,6 +187,24 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
+    public Refusal.@Nullable Builder refusalOfCalls() {
+        return refusalForNow(requestParts.features().whyNoCalls());
+    }
+
+    @Override
+    public Refusal.@Nullable Builder refusalOfShard() {
+        return refusalForNow(access.shard().whyClosed());
+    }
+
+    /** Returns null if there is no reason. A follower sends the client to the leader instead. */
+    private Refusal.@Nullable Builder refusalForNow(@Nullable String why) {
+        if (why == null) {
+            return null;
+        }
+        return (log.isLeader() ? group.leadership().refusal(RefusalReason.BUSY, why) : refusal()).toBuilder();
+    }
+
+    @Override
     public Caller identify(Caller client) {
         return access.callers().ofConnection(client);
     }

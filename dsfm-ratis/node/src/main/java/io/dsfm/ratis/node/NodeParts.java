@@ -7,6 +7,8 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.network.access.CallerPolicy;
 import io.dsfm.ratis.network.gateway.Gateway;
 import io.dsfm.ratis.network.http.HttpSite;
+import io.dsfm.ratis.node.calls.ShardGate;
+import io.dsfm.ratis.node.calls.ShardOpener;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.recovery.GracefulShutdown;
 import io.dsfm.ratis.node.instance.DigestSchedule;
@@ -52,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * RequestParts       from a request to a log entry
  * MaintenanceParts   housekeeping and erasure
  * CallParts          calls between groups
- * AccessParts        callers, tokens and restricted methods
+ * AccessParts        callers, tokens, restricted methods and a shard's gate
  * MonitoringParts    metrics and readiness
  * UpgradeParts       deployed jars and shadows
  * </pre>
@@ -126,17 +128,19 @@ final class NodeParts {
         group = new GroupParts(stored, network, storage, executing, snapshots, lifecycle, callbacks);
         requests = new RequestParts(stored, surroundings, storage, execution, group, builds, metrics, fatal);
         maintenance = new MaintenanceParts(storage, execution, snapshots, group, requests);
-        calls = new CallParts(config, surroundings, execution, group, requests.features());
+        ShardGate shard = new ShardGate(config);
+        calls = new CallParts(config, surroundings, execution, group, requests.features(), shard, fatal);
 
         MethodWatch methods = new MethodWatch(config, callers, versions, execution, group, fatal);
-        access = new AccessParts(callers, new NodeTokens(), methods);
+        access = new AccessParts(callers, new NodeTokens(), methods, shard);
         LocalHealth health = new LocalHealth(
                 execution,
                 stored.directory().toFile(),
                 surroundings.tls(),
                 config.api(),
                 ports::isApiOpen,
-                methods.guard());
+                methods.guard(),
+                shard::warning);
         Readiness readiness = new Readiness(
                 lifecycle, storage.log(), execution, snapshots, stored.recovery(), group.catchUp(), health);
         monitoring = new MonitoringParts(metrics, new ApplicationMetrics(execution), readiness, new StopNotices());
@@ -156,6 +160,7 @@ final class NodeParts {
      */
     Gateway start() throws ConfigException, NodeStartException {
         access.methods().checkAtStartup();
+        ShardOpener.checkAtStartup(config, access.methods().guard()::isService);
         group.introduce(
                 () -> versions.builds().handshakeVersion(group.join().identity(), versions.active()),
                 requests::requirement);

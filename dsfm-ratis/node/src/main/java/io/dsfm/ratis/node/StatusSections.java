@@ -12,6 +12,7 @@ import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.tls.NodeTls;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Adds a node's health, clients, data and view of its group to its status. */
@@ -57,6 +58,7 @@ record StatusSections(
                 .setDenials(gateway.denials().count())
                 .setLastDenial(gateway.denials().last()));
         status.addAllWarnings(access.methods().warnings());
+        Optional.ofNullable(access.shard().warning()).ifPresent(status::addWarnings);
         if (ExposureCheck.hasPermissions(config) && !compatibility.supportsOwners()) {
             status.addWarnings(
                     "clients may use each other's ids until this node has seen every other node on a version that"

@@ -220,11 +220,7 @@ public final class CourierAgent {
 
         @Override
         public @Nullable String whyUnsupported() {
-            if (features.supportsCalls()) {
-                return null;
-            }
-            String refusal = features.refusalOfCalls();
-            return refusal == null ? "a member has not declared its feature level yet" : refusal;
+            return features.whyNoCalls();
         }
 
         @Override

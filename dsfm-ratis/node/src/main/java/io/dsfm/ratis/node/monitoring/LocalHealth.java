@@ -9,6 +9,7 @@ import java.io.File;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ public final class LocalHealth {
     final @Nullable Api api;
     private final BooleanSupplier isApiOpen;
     private final MethodGuard methods;
+    /** Why the shard is not open. The node is ready meanwhile, since an orchestrator may wait for it before it starts the others. */
+    final Supplier<@Nullable String> shardWarning;
+
     private long probedNanos = System.nanoTime();
     private CompletableFuture<?> releaseTurn = CompletableFuture.completedFuture(null);
     /** When this thread and the release thread were last both known to be alive. */
@@ -43,13 +47,15 @@ public final class LocalHealth {
             @Nullable NodeTls tls,
             @Nullable Api api,
             BooleanSupplier isApiOpen,
-            MethodGuard methods) {
+            MethodGuard methods,
+            Supplier<@Nullable String> shardWarning) {
         this.execution = execution;
         this.directory = directory;
         this.tls = tls;
         this.api = api;
         this.isApiOpen = isApiOpen;
         this.methods = methods;
+        this.shardWarning = shardWarning;
     }
 
     void probe(long nowNanos) {

@@ -131,6 +131,8 @@ public final class Readiness implements Runnable {
         }
         String role = role(leader);
         role += local.api == null ? "" : "; API port at " + local.api.address();
+        String waiting = local.shardWarning.get();
+        role += waiting == null ? "" : "; " + waiting;
         boolean isLagging = leader == null || catchUp.lagNanos() > LocalHealth.PROBE_NANOS;
         return new Verdict(true, isLagging ? role + "; transient: " + lag(leader) : role);
     }

@@ -4,6 +4,7 @@ import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.PeerNetwork;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -85,9 +86,17 @@ public final class GroupFeatures {
         return calls.isSupported();
     }
 
-    /** Like {@link #refusalOfKeys}, for calls between groups. */
-    public @Nullable String refusalOfCalls() {
-        return calls.refusal();
+    /** Returns why those inputs must wait, or null if they need not. */
+    public @Nullable String whyNoCalls() {
+        if (supportsCalls()) {
+            return null;
+        }
+        return Objects.requireNonNullElse(calls.refusal(), "a member has not declared its feature level yet");
+    }
+
+    /** Whether this node knows that the service is founded. */
+    public boolean areCallsUsed() {
+        return used.calls().get();
     }
 
     /** The service's committed state has a founded name. Only a query can tell, since the node does not look into inputs. */
