@@ -50,6 +50,18 @@ public final class ShardHash {
         return scale(crc, shards);
     }
 
+    /** Returns the first integer above {@code number} that belongs to a shard. */
+    public static long nextInteger(long number, int shard, int shards) {
+        if (shard < 0 || shard >= shards) {
+            throw new IllegalArgumentException("no such shard: shard=" + shard + ", accepted: 0 to " + (shards - 1));
+        }
+        long next = number + 1;
+        while (shards > 1 && ofInteger(next, shards) != shard) {
+            next++;
+        }
+        return next;
+    }
+
     /** Returns the shard of bytes, or of a string in UTF-8. */
     public static int ofBytes(byte[] key, int shards) {
         CRC32 crc = new CRC32();

@@ -15,6 +15,12 @@ public interface TableLayout {
     /** A table and its types. An index has entries that the service derives from another table. */
     record Table(String name, String keyType, String rowType, boolean isIndex) {}
 
+    /** A group's number among the shards of its service, from 0, and their count. */
+    record Place(int shard, int shards) {
+        /** Of a group that is not a shard. */
+        public static final Place ONLY = new Place(0, 1);
+    }
+
     /** The id counters of a service. */
     enum Counter {
         /** Counts the ids that handlers take. */
@@ -43,6 +49,11 @@ public interface TableLayout {
 
     /** Returns the last id of {@link Counter#IDS}, or 0. */
     long lastId(RowStore store);
+
+    /** Returns the group's place. {@link Counter#IDS} gives out only the numbers that belong to that shard. */
+    default Place place(RowStore store) {
+        return Place.ONLY;
+    }
 
     /**
      * Returns a row as if {@code version} had written it. This changes only the status of an index, which names the

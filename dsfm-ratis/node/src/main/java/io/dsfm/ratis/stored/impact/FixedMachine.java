@@ -71,7 +71,7 @@ final class FixedMachine implements AutoCloseable {
             byte[] encoded = run(call);
             return Execution.of(encoded, tap.stop(), rows::isCompared);
         };
-        return new IdMatcher(call.original(), unused, attempt, rows::text, format).match();
+        return new IdMatcher(call.original(), unused, attempt, rows::text, format).match(tap.sequences());
     }
 
     /** Rolls back a service's last call. */

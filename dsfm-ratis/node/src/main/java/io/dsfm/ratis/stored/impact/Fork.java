@@ -161,8 +161,8 @@ final class Fork implements AutoCloseable {
         }
         // A service migrates after the copy, because only then can its ids be chosen.
         StateTransfer.run(source, nextVersion, next, fixed.machine, nextVersion);
-        return LiveRows.of(null, fixed.machine, next)
-                .migrate(version, IdPlan.of(ids).choices(lastExtraId));
+        LiveRows copied = LiveRows.of(null, fixed.machine, next);
+        return copied.migrate(version, IdPlan.of(ids, copied.tap().sequences()).choices(lastExtraId));
     }
 
     /**

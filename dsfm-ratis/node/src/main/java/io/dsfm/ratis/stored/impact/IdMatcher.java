@@ -1,5 +1,6 @@
 package io.dsfm.ratis.stored.impact;
 
+import io.dsfm.ratis.stored.tables.IdSequence;
 import io.dsfm.ratis.stored.tables.RowKey;
 import io.dsfm.ratis.stored.tables.TakenIds;
 import io.dsfm.statemachine.TextFormat;
@@ -76,10 +77,10 @@ final class IdMatcher {
         this.format = format;
     }
 
-    Match match() {
-        use(IdPlan.of(original.ids()));
+    Match match(List<IdSequence> sequences) {
+        use(IdPlan.of(original.ids(), sequences));
         if (keepsIdsOfARejectedCall()) {
-            use(IdPlan.of(TakenIds.NEITHER));
+            use(IdPlan.of(TakenIds.NEITHER, sequences));
         }
         int[] unequal = IntStream.range(0, TakenIds.COUNTERS)
                 .filter(counter -> execution.hasOtherIdCount(original, counter))
@@ -113,7 +114,7 @@ final class IdMatcher {
 
     /** Executes the call with markers, to learn which places of its effects hold ids. */
     private void mark() {
-        IdPlan markers = IdPlan.markers(execution.ids());
+        IdPlan markers = plan.markers(execution.ids());
         marked = attempt.apply(markers);
         markedEffects = effects(marked, Map.of());
         for (int counter = 0; counter < TakenIds.COUNTERS; counter++) {

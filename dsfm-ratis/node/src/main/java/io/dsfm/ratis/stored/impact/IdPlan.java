@@ -1,5 +1,6 @@
 package io.dsfm.ratis.stored.impact;
 
+import io.dsfm.ratis.stored.tables.IdSequence;
 import io.dsfm.ratis.stored.tables.TakenIds;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,8 +14,10 @@ import java.util.stream.IntStream;
 /**
  * The ids that a call of the fixed build gets, in order, for each counter. Where the plan has a gap or has ended, the call
  * gets an extra id.
+ *
+ * @param sequences the numbers that each counter can give out. Extra ids and markers are among them
  */
-record IdPlan(List<long[]> counters) {
+record IdPlan(List<long[]> counters, List<IdSequence> sequences) {
 
     /**
      * Extra ids follow this one. The group's ids jump to the log time in microseconds after a restore, which stays lower
@@ -27,29 +30,38 @@ record IdPlan(List<long[]> counters) {
     /** Markers are between the group's ids and the extra ids, in a range for each counter. */
     private static final long MARKERS_FROM = 8_765_432_100_000_000L;
 
+    private static final int MARKER_RANGE_BITS = 40;
+
     /** Bounds the repetitions of one call, for each counter. */
     private static final int TRIALS_MAX = 1_000;
 
     /** Gives the ids that the group's build took, in their order. */
-    static IdPlan of(List<TakenIds> original) {
-        return new IdPlan(original.stream().map(TakenIds::consecutive).toList());
+    static IdPlan of(List<TakenIds> original, List<IdSequence> sequences) {
+        return new IdPlan(
+                IntStream.range(0, original.size())
+                        .mapToObj(counter -> original.get(counter).consecutive(sequences.get(counter)))
+                        .toList(),
+                sequences);
     }
 
     /** Gives as many markers as an execution took ids. A marker is an id that is recognizable in the call's effects. */
-    static IdPlan markers(List<TakenIds> taken) {
-        return new IdPlan(IntStream.range(0, taken.size())
-                .mapToObj(counter -> IntStream.range(0, taken.get(counter).kept())
-                        .mapToLong(position -> marker(counter, position))
-                        .toArray())
-                .toList());
+    IdPlan markers(List<TakenIds> taken) {
+        return new IdPlan(
+                IntStream.range(0, taken.size())
+                        .mapToObj(
+                                counter -> IntStream.range(0, taken.get(counter).kept())
+                                        .mapToLong(position -> marker(counter, position))
+                                        .toArray())
+                        .toList(),
+                sequences);
     }
 
     static boolean hasExtraIds(TakenIds taken) {
         return taken.kept() > 0 && taken.highest() > EXTRA_IDS_AFTER;
     }
 
-    private static long marker(int counter, int position) {
-        return MARKERS_FROM + ((long) counter << Integer.SIZE) + position;
+    private long marker(int counter, int position) {
+        return sequences.get(counter).above(MARKERS_FROM - 1 + ((long) counter << MARKER_RANGE_BITS), position);
     }
 
     List<Long> ids(int counter) {
@@ -78,10 +90,15 @@ record IdPlan(List<long[]> counters) {
 
     /** Returns the id for each counter and position. Extra ids are above {@code lastExtraId}. */
     List<IntToLongFunction> choices(long lastExtraId) {
-        return counters.stream()
-                .<IntToLongFunction>map(ids -> position ->
-                        position < ids.length && ids[position] != GAP ? ids[position] : lastExtraId + 1 + position)
+        return IntStream.range(0, counters.size())
+                .<IntToLongFunction>mapToObj(counter -> position -> choice(counter, position, lastExtraId))
                 .toList();
+    }
+
+    private long choice(int counter, int position, long lastExtraId) {
+        long[] ids = counters.get(counter);
+        boolean isPlanned = position < ids.length && ids[position] != GAP;
+        return isPlanned ? ids[position] : sequences.get(counter).above(lastExtraId, position);
     }
 
     /**
@@ -127,6 +144,6 @@ record IdPlan(List<long[]> counters) {
     private IdPlan with(int counter, long[] ids) {
         List<long[]> changed = new ArrayList<>(counters);
         changed.set(counter, ids);
-        return new IdPlan(changed);
+        return new IdPlan(changed, sequences);
     }
 }

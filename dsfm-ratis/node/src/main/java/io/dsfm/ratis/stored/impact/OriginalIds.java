@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.stored.past.RowReplay;
 import io.dsfm.ratis.stored.replay.ReplayedInput;
+import io.dsfm.ratis.stored.tables.IdSequence;
 import io.dsfm.ratis.stored.tables.TakenIds;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -97,8 +98,11 @@ final class OriginalIds {
             }
             long lastId = replay.rows().lastId();
             if (lastId > idBeforeMigration) {
-                int count = Math.toIntExact(lastId - idBeforeMigration);
-                var ids = new TakenIds(idBeforeMigration + 1, lastId, count, count);
+                IdSequence sequence = replay.rows().tap().sequences().get(0);
+                long first = sequence.after(idBeforeMigration);
+                int count = Math.toIntExact(
+                        sequence.from(first).takeWhile(id -> id <= lastId).count());
+                var ids = new TakenIds(first, lastId, count, count);
                 migrations.add(new Migration(migrationIndex, replica.version(), ids));
             }
             migrationIndex = NO_MIGRATION;

@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.LongStream;
 
 /**
  * The ids that the group's calls used up and the fixed build's did not, for each counter.
@@ -21,7 +20,12 @@ final class UnusedIds {
         for (int counter = 0; counter < TakenIds.COUNTERS; counter++) {
             Set<Long> unused = counters.get(counter);
             TakenIds taken = original.ids().get(counter);
-            LongStream.range(taken.first(), taken.first() + taken.kept()).forEach(unused::add);
+            fixed.plan()
+                    .sequences()
+                    .get(counter)
+                    .from(taken.first())
+                    .limit(taken.kept())
+                    .forEach(unused::add);
             int kept = fixed.execution().ids().get(counter).kept();
             fixed.plan().ids(counter).stream().limit(kept).forEach(unused::remove);
         }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class IdCounter {
     private static final long NONE = 0;
 
+    private final IdSequence sequence;
     private final @Nullable IntToLongFunction choice;
     /** The id that the service takes if it writes the successor of its last read. */
     private long offered = NONE;
@@ -21,14 +22,22 @@ final class IdCounter {
     private int taken;
     private int kept;
 
-    /** {@code choice} gives the id for each position in the call, from 0. If it is null, the service counts for itself. */
-    IdCounter(@Nullable IntToLongFunction choice) {
+    /**
+     * {@code choice} gives an id of the sequence for each position in the call, from 0. If it is null, the service counts for
+     * itself.
+     */
+    IdCounter(IdSequence sequence, @Nullable IntToLongFunction choice) {
+        this.sequence = sequence;
         this.choice = choice;
     }
 
     /** Returns the last id that the service is to see in place of the stored one. */
     long onRead(long storedLastId) {
-        offered = choice == null ? storedLastId + 1 : choice.applyAsLong(kept);
+        if (choice == null) {
+            offered = sequence.after(storedLastId);
+            return storedLastId;
+        }
+        offered = choice.applyAsLong(kept);
         return offered - 1;
     }
 

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,22 +58,32 @@ public final class StoreTap implements RowStore {
 
     /** Records a call that takes its ids from the service's own counters. */
     public void start() {
-        begin(Mode.IDS_AND_ROWS, List.of(new IdCounter(null), new IdCounter(null)));
+        begin(Mode.IDS_AND_ROWS, null);
     }
 
     /** Records a call, and gives it the id that each counter's function returns for the position in the call. */
     public void start(List<IntToLongFunction> choices) {
-        begin(Mode.IDS_AND_ROWS, choices.stream().map(IdCounter::new).toList());
+        begin(Mode.IDS_AND_ROWS, choices);
     }
 
     /** For a migration, which may write every row. */
     void startWithoutChanges(List<IntToLongFunction> choices) {
-        begin(Mode.IDS, choices.stream().map(IdCounter::new).toList());
+        begin(Mode.IDS, choices);
     }
 
-    private void begin(Mode newMode, List<IdCounter> newCounters) {
+    /** Returns the numbers that each counter gives out now. */
+    public List<IdSequence> sequences() {
+        TableLayout.Place place = layout.place(store);
+        return List.of(new IdSequence(place.shard(), place.shards()), IdSequence.ALL);
+    }
+
+    private void begin(Mode newMode, @Nullable List<IntToLongFunction> choices) {
+        List<IdSequence> sequences = sequences();
         mode = newMode;
-        counters = newCounters;
+        counters = IntStream.range(0, TakenIds.COUNTERS)
+                .mapToObj(
+                        counter -> new IdCounter(sequences.get(counter), choices == null ? null : choices.get(counter)))
+                .toList();
         changes = new HashMap<>();
     }
 

@@ -1,7 +1,6 @@
 package io.dsfm.ratis.stored.tables;
 
 import java.util.List;
-import java.util.stream.LongStream;
 
 /**
  * The ids that one call took from one counter. A list of these has the counter of {@code nextId}, and then that of timers.
@@ -15,7 +14,7 @@ public record TakenIds(long first, long highest, int taken, int kept) {
     public static final List<TakenIds> NEITHER = List.of(NONE, NONE);
 
     /** Lists the ids of a service that counted for itself. */
-    public long[] consecutive() {
-        return LongStream.range(first, first + taken).toArray();
+    public long[] consecutive(IdSequence sequence) {
+        return sequence.from(first).limit(taken).toArray();
     }
 }

@@ -2,6 +2,7 @@ package io.dsfm.ratis.stored.impact;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.stored.tables.IdSequence;
 import io.dsfm.ratis.stored.tables.RowKey;
 import io.dsfm.ratis.stored.tables.StoreTap.Change;
 import io.dsfm.ratis.stored.tables.TakenIds;
@@ -74,7 +75,8 @@ final class IdMatcherTest {
             attempts++;
             return new Call(plan.choices(EXTRA).get(0)).run(fixed);
         };
-        return new IdMatcher(original, new UnusedIds(), attempt, IdMatcherTest::text, TextFormat.HEXADECIMAL).match();
+        return new IdMatcher(original, new UnusedIds(), attempt, IdMatcherTest::text, TextFormat.HEXADECIMAL)
+                .match(IdSequence.UNSHARDED);
     }
 
     private static String text(RowKey key, byte[] row) {

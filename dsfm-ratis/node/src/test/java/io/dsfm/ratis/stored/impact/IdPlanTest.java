@@ -2,7 +2,9 @@ package io.dsfm.ratis.stored.impact;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.stored.tables.IdSequence;
 import io.dsfm.ratis.stored.tables.TakenIds;
+import io.dsfm.statemachine.internal.ShardHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,7 @@ final class IdPlanTest {
     /** The group's call took 11, 12 and 13. */
     private final List<TakenIds> taken = List.of(new TakenIds(11, 13, 3, 3), TakenIds.NONE);
 
-    private final IdPlan plan = IdPlan.of(taken);
+    private final IdPlan plan = IdPlan.of(taken, IdSequence.UNSHARDED);
 
     @Test
     void aCallGetsTheOriginalIdsAndThenExtraOnes() {
@@ -38,12 +40,28 @@ final class IdPlanTest {
 
     @Test
     void markersOfTwoCountersDifferAndAreNoExtraIds() {
-        IdPlan markers = IdPlan.markers(List.of(taken.get(0), taken.get(0)));
+        IdPlan markers = plan.markers(List.of(taken.get(0), taken.get(0)));
 
         assertThat(markers.ids(0))
                 .hasSize(3)
                 .doesNotContainAnyElementsOf(markers.ids(1))
                 .allMatch(marker -> marker < EXTRA);
+    }
+
+    @Test
+    void inAShardAllIdsAreTheShardsOwn() {
+        IdSequence shard = new IdSequence(1, 3);
+        List<Long> original = shard.from(shard.after(10)).limit(3).boxed().toList();
+        List<TakenIds> ids = List.of(new TakenIds(original.get(0), original.get(2), 3, 3), TakenIds.NONE);
+        IdPlan inShard = IdPlan.of(ids, List.of(shard, IdSequence.ALL));
+
+        assertThat(given(inShard, 1_000))
+                .startsWith(original.toArray(Long[]::new))
+                .doesNotHaveDuplicates()
+                .allMatch(id -> ShardHash.ofInteger(id, 3) == 1);
+        assertThat(inShard.markers(ids).ids(IDS))
+                .doesNotHaveDuplicates()
+                .allMatch(id -> id < EXTRA && ShardHash.ofInteger(id, 3) == 1);
     }
 
     @Test
@@ -72,7 +90,8 @@ final class IdPlanTest {
         assertThat(unused.at(IDS, effects, places)).containsExactly(12L);
 
         List<TakenIds> next = List.of(new TakenIds(12, 12, 1, 1), TakenIds.NONE);
-        unused.onCall(Execution.NONE, new IdMatcher.Match(execution(next), IdPlan.of(next), false));
+        unused.onCall(
+                Execution.NONE, new IdMatcher.Match(execution(next), IdPlan.of(next, IdSequence.UNSHARDED), false));
         assertThat(unused.at(IDS, effects, places)).isEmpty();
     }
 
