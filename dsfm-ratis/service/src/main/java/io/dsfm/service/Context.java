@@ -24,7 +24,7 @@ public interface Context {
      * Who made the call, as the node authenticated it: the name in a client's certificate, or {@code token:} and the subject of
      * a bearer token. Empty in a timer handler, for an anonymous client, and unless the nodes' {@code callers} setting is on.
      * For a call from a group, and in the handler of its reply, it is always {@code dsfm:} and the other group's name.
-     * A query can use only this method and {@link #requireCaller}.
+     * A query can use only this method, {@link #requireCaller}, {@link #isLocal} and {@link #shard}.
      */
     default String caller() {
         return "";
@@ -46,7 +46,8 @@ public interface Context {
 
     /**
      * Returns the service's next id: 1, 2, 3 and so on. A call that is undone uses up no ids. Unlike sequences, ids are not
-     * reused after a restore or a forced recovery: they jump to a number of 16 digits.
+     * reused after a restore or a forced recovery: they jump to a number of 16 digits. A shard skips the ids that, as a
+     * {@link ShardKey}, belong to other shards.
      */
     long nextId();
 
@@ -105,5 +106,20 @@ public interface Context {
      */
     default void send(String group, String method, Message request) {
         throw new UnsupportedOperationException("this context does not implement send: " + getClass());
+    }
+
+    /**
+     * Whether this group owns a request's {@link ShardKey}, so that the handler can do the work in its own transaction instead
+     * of sending it. Always true in a group that is no shard.
+     *
+     * @throws IllegalArgumentException if the method's key is {@link ShardKey#NONE}
+     */
+    default boolean isLocal(String method, Message request) {
+        return true;
+    }
+
+    /** This shard's name in the shard map, or an empty string if the group is no shard. */
+    default String shard() {
+        return "";
     }
 }

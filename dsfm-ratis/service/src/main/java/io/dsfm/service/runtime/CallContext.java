@@ -29,6 +29,7 @@ final class CallContext implements Context {
     private final Rows rows;
     private final Access access;
     private final SystemTables system;
+    private final Founding founding;
     private final Effects effects;
     private final Sender sender;
     private final StableRandom random = new StableRandom(this::requireCall);
@@ -47,11 +48,19 @@ final class CallContext implements Context {
     /** A reply handler cannot be retried by anyone, so the backlog does not limit it. */
     private boolean isReply;
 
-    CallContext(Definition definition, Rows rows, Access access, SystemTables system, Effects effects, Sender sender) {
+    CallContext(
+            Definition definition,
+            Rows rows,
+            Access access,
+            SystemTables system,
+            Founding founding,
+            Effects effects,
+            Sender sender) {
         this.definition = definition;
         this.rows = rows;
         this.access = access;
         this.system = system;
+        this.founding = founding;
         this.effects = effects;
         this.sender = sender;
     }
@@ -102,9 +111,7 @@ final class CallContext implements Context {
 
     @Override
     public String caller() {
-        if (!access.isIn(Access.Phase.QUERY)) {
-            requireCall();
-        }
+        requireCallOrQuery();
         if (!peer.isEmpty()) {
             return GROUP_CALLER_PREFIX + peer;
         }
@@ -125,7 +132,7 @@ final class CallContext implements Context {
     @Override
     public long nextId() {
         requireCall();
-        return system.nextId();
+        return founding.nextId();
     }
 
     @Override
@@ -186,6 +193,18 @@ final class CallContext implements Context {
         sender.send(group, method, request, timestampNanos, !isReply);
     }
 
+    @Override
+    public boolean isLocal(String method, Message request) {
+        requireCallOrQuery();
+        return founding.isLocal(method, request);
+    }
+
+    @Override
+    public String shard() {
+        requireCallOrQuery();
+        return founding.shard();
+    }
+
     private long scheduleAfter(long startNanos, Duration delay, Message timer) {
         String type = Objects.requireNonNull(timer, "the timer is null")
                 .getDescriptorForType()
@@ -216,11 +235,17 @@ final class CallContext implements Context {
         return type;
     }
 
+    private void requireCallOrQuery() {
+        if (!access.isIn(Access.Phase.QUERY)) {
+            requireCall();
+        }
+    }
+
     private void requireCall() {
         if (!access.isIn(Access.Phase.COMMAND)) {
             throw new IllegalStateException(
                     "a Context can be used only during a command or timer handler, and only on its thread"
-                            + "; a query can use only the caller");
+                            + "; a query can use only the caller and the shard");
         }
         rows.poll();
     }

@@ -39,6 +39,7 @@ final class Dispatcher {
     final Indexes indexes;
     final Rows rows;
     final SystemTables system;
+    final Founding founding;
     final PairTable pairs;
     final Failures failures;
     final Object service;
@@ -58,6 +59,7 @@ final class Dispatcher {
         this.calls = new CallInputs(definition, invoker, meter);
         this.indexes = invoker.indexes;
         this.system = invoker.system;
+        this.founding = invoker.founding;
         this.pairs = invoker.pairs;
         this.failures = invoker.failures;
         this.service = invoker.service;
@@ -225,12 +227,13 @@ final class Dispatcher {
 
     /** Runs the migration method, if there is one, and returns the catalog after it. Its writes cannot be undone. */
     byte[] migrate(int fromVersion, byte[] catalog) throws IOException {
+        founding.rememberKeys();
         MethodHandle migration = definition.handlers().migration();
         if (migration == null && indexes.isEmpty()) {
             return catalog;
         }
         Migrator migrator =
-                migration == null ? null : new Migrator(definition.schema(), catalog, rows, system, indexes.tables);
+                migration == null ? null : new Migrator(definition.schema(), catalog, rows, founding, indexes.tables);
         long rowCount =
                 rows.rowCounts().values().stream().mapToLong(Long::longValue).sum();
         try {

@@ -41,6 +41,7 @@ final class Handlers {
     private final Map<String, Handler> rpcs = new HashMap<>();
     private final SortedMap<String, Handler> timers = new TreeMap<>();
     private final SortedMap<String, ReplyHandler> replies;
+    private final ShardKeys shardKeys = new ShardKeys();
     private final @Nullable MethodHandle migration;
 
     Handlers(Class<?> type, ServiceDescriptor service) {
@@ -53,6 +54,7 @@ final class Handlers {
                 .toList();
         Map<Method, String> bound = new HashMap<>();
         service.getMethods().forEach(rpc -> bindRpc(rpc, candidates(rpc, plain), bound));
+        problems.addAll(shardKeys.problems(methods, bound.keySet()));
         bindTimers(methods.stream().filter(isTimer).toList());
         replies = ReplyHandlers.bind(methods.stream().filter(isReply).toList(), problems);
         migration = bindMigration(methods.stream().filter(isMigration).toList());
@@ -66,6 +68,10 @@ final class Handlers {
     @Nullable
     Handler rpc(String name) {
         return rpcs.get(name);
+    }
+
+    ShardKeys shardKeys() {
+        return shardKeys;
     }
 
     /** The timer handlers, by the full name of their message. */
@@ -111,6 +117,7 @@ final class Handlers {
                         + "; rename one of the rpcs");
             }
             rpcs.put(rpc.getName(), handler(rpc.getName(), method, isQuery));
+            shardKeys.bind(rpc, method);
         }
     }
 

@@ -40,7 +40,7 @@ final class Invoker {
         this.outbox = new Outbox(definition, rows, pairs);
         this.effects = new Effects(outputBytesMax);
         Sender sender = new Sender(definition, founding, outbox, effects);
-        this.context = new CallContext(definition, rows, access, system, effects, sender);
+        this.context = new CallContext(definition, rows, access, system, founding, effects, sender);
         this.failures = new Failures(definition.log(), outputBytesMax);
         this.guard = guard;
         this.indexes = new Indexes(rows, access, definition.service().version());

@@ -19,7 +19,7 @@ final class Migrator implements MigrationContext, AutoCloseable {
 
     private final Schema schema;
     private final Rows rows;
-    private final SystemTables system;
+    private final Founding founding;
     private final Declarations declared;
     private final Set<String> dropped = new TreeSet<>();
     /** A table that is opened here must not be usable later, even if the service keeps it. */
@@ -27,12 +27,12 @@ final class Migrator implements MigrationContext, AutoCloseable {
 
     private Catalog catalog;
 
-    Migrator(Schema schema, byte[] catalog, Rows rows, SystemTables system, Declarations tables) {
+    Migrator(Schema schema, byte[] catalog, Rows rows, Founding founding, Declarations tables) {
         this.declared = tables;
         this.schema = schema;
         this.catalog = Catalog.decode(catalog);
         this.rows = rows;
-        this.system = system;
+        this.founding = founding;
     }
 
     /** Makes this context usable on the calling thread. */
@@ -82,7 +82,7 @@ final class Migrator implements MigrationContext, AutoCloseable {
     @Override
     public long nextId() {
         requireMigration();
-        return system.nextId();
+        return founding.nextId();
     }
 
     /** Returns the catalog without the dropped tables, unless the migration has filled them again. */

@@ -326,6 +326,11 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         return dispatcher.service;
     }
 
+    /** For a test kit: makes {@code isLocal} false for half of all keys, so that handlers send calls to their own group. */
+    public void pretendToBeShard() {
+        dispatcher.founding.pretendsToBeShard = true;
+    }
+
     /**
      * Gives a test read-only access to the declared tables. A table from it is valid on the thread that opened it, until
      * the next restore or takeover.
@@ -383,10 +388,12 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     private void requireHandlers(Map<String, Long> rowCounts) throws IOException {
         SystemTables.requireHandlers(rowCounts, definition.handlers().timers().keySet());
         Outbox.requireHandlers(rowCounts, definition.handlers().replies().keySet());
+        definition.handlers().shardKeys().requireSameKeys(rowCounts);
     }
 
     private void switchTo(Rows rows, int fromVersion, byte[] nextCatalog) throws IOException {
         Dispatcher next = new Dispatcher(definition, rows, guard, meter);
+        next.founding.pretendsToBeShard = dispatcher.founding.pretendsToBeShard;
         catalog = isOwn(fromVersion) ? nextCatalog : next.migrate(fromVersion, nextCatalog);
         Rows replaced = rows();
         dispatcher = next;

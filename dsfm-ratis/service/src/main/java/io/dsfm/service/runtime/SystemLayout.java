@@ -57,6 +57,12 @@ final class SystemLayout implements TableLayout {
     }
 
     @Override
+    public Place place(RowStore store) {
+        Founded founded = Founded.decode(store.get(Founding.TABLE, Founding.FOUND_KEY));
+        return founded.isShard() ? new Place(founded.place(), founded.shards().size()) : Place.ONLY;
+    }
+
+    @Override
     public byte[] asWrittenBy(int version, String table, byte[] row) {
         return table.startsWith(IndexRows.STATUS_PREFIX) ? IndexRows.withVersion(row, version) : row;
     }

@@ -84,8 +84,13 @@ final class SystemTables {
         }
     }
 
-    long nextId() {
-        return increment(ID_KEY);
+    /** {@code dsfm impact} chooses ids by answering this read, so it must directly precede {@link #takeId}. */
+    long lastId() {
+        return last(ID_KEY);
+    }
+
+    void takeId(long id) {
+        rows.put(ids, ID_KEY, Keys.LONG.encode(id));
     }
 
     /** Raises both counters, even if they were never used, in a transaction of its own. */
