@@ -23,8 +23,8 @@ final class Failures {
     private static final int UNKNOWN_NAME_BYTES_MAX = 100;
     /** The tags, the lengths and the code of a reply. */
     private static final int REPLY_OVERHEAD_BYTES = 16;
-    /** Everything in the reply to {@code $Call} but the text. */
-    private static final int RECEIPT_OVERHEAD_BYTES = 64;
+    /** Everything in the reply to {@code $Call} but the rejection's message. */
+    private static final int RECEIPT_OVERHEAD_BYTES = 96 + UNKNOWN_NAME_BYTES_MAX;
 
     private static final String ELLIPSIS = "...";
 
@@ -57,14 +57,17 @@ final class Failures {
     }
 
     byte[] unknownMethod(String name) {
-        return rejected(shorten(name, UNKNOWN_NAME_BYTES_MAX), unimplemented(name));
+        return rejected(shownName(name), unimplemented(name));
+    }
+
+    /** Shortens the name of a method, which may be any text. */
+    static String shownName(String name) {
+        return shorten(name, UNKNOWN_NAME_BYTES_MAX);
     }
 
     static Rejection unimplemented(String name) {
         return new Rejection(
-                Code.UNIMPLEMENTED,
-                "the active version of the service has no such method: method="
-                        + shorten(name, UNKNOWN_NAME_BYTES_MAX));
+                Code.UNIMPLEMENTED, "the active version of the service has no such method: method=" + shownName(name));
     }
 
     /** Returns the message of a rejection, such that a receipt with it fits into an output. */

@@ -24,7 +24,9 @@ final class Inbox {
     record Admission(@Nullable PairState pair, @Nullable Receipt receipt) {}
 
     /** The detail of a greeting's receipt while another greeting would discard more replies. */
-    static final String MORE = "more";
+    private static final String MORE = "more";
+    /** The detail of a receipt with an outcome that an earlier input has produced. */
+    private static final String DUPLICATE = "duplicate";
 
     /** More than one, so that discarding keeps up with keeping. */
     private static final int DISCARDS_PER_CALL = 4;
@@ -59,7 +61,7 @@ final class Inbox {
         }
         String unready = whyUnready(call, nowNanos);
         if (unready != null) {
-            return new Admission(null, new Receipt(Receipt.Kind.RETRY, PairState.NO_HISTORY, 0, null, unready));
+            return new Admission(null, new Receipt(Receipt.Kind.RETRY, PairState.NO_HISTORY, 0, unready));
         }
         PairState pair = pairs.get(call.from());
         if (pair == null) {
@@ -78,7 +80,14 @@ final class Inbox {
                 .element(2, outcome.encode())
                 .toBytes();
         rows.put(kept, pair.keyOf(KEPT, item.stream(), item.number()), row);
-        return new Receipt(Receipt.Kind.DONE, pair.ownHistory(), item.number(), outcome, "");
+        return new Receipt(
+                Receipt.Kind.DONE,
+                pair.ownHistory(),
+                item.number(),
+                outcome,
+                "",
+                Failures.shownName(item.method()),
+                item.stream());
     }
 
     private @Nullable String whyUnready(Call call, long nowNanos) {
@@ -151,7 +160,13 @@ final class Inbox {
             return stopped(pair, item);
         }
         return new Receipt(
-                Receipt.Kind.DONE, pair.ownHistory(), receivedThrough(pair, item), EncodedOutcome.readFrom(in, 2), "");
+                Receipt.Kind.DONE,
+                pair.ownHistory(),
+                receivedThrough(pair, item),
+                EncodedOutcome.readFrom(in, 2),
+                DUPLICATE,
+                Failures.shownName(item.method()),
+                0);
     }
 
     /** Discards replies that the sender has committed. If it has committed more, this group has lost those calls. */
@@ -194,7 +209,7 @@ final class Inbox {
     }
 
     private static Receipt receipt(Receipt.Kind kind, PairState pair, Item item, String detail) {
-        return new Receipt(kind, pair.ownHistory(), receivedThrough(pair, item), null, detail);
+        return new Receipt(kind, pair.ownHistory(), receivedThrough(pair, item), detail);
     }
 
     private static long receivedThrough(PairState pair, Item item) {
@@ -202,6 +217,7 @@ final class Inbox {
         return stream == null ? 0 : stream.receivedThrough;
     }
 
+    /** The hash of a string is the same on every JVM. */
     private static long hashOf(Item item) {
         return Digest64.append(item.method().hashCode(), item.request(), 0, item.request().length);
     }

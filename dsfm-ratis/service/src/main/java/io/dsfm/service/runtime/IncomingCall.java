@@ -64,7 +64,7 @@ final class IncomingCall implements Delivery {
     @Override
     public byte[] postpone(Rejection cause) {
         long ownHistory = Objects.requireNonNull(pair).ownHistory();
-        return new Receipt(Receipt.Kind.RETRY, ownHistory, call.item().number() - 1, null, messageOf(cause)).encode();
+        return new Receipt(Receipt.Kind.RETRY, ownHistory, call.item().number() - 1, messageOf(cause)).encode();
     }
 
     @Override

@@ -24,6 +24,8 @@ final class IncomingReply implements Delivery {
     private final CallReply reply;
     private final InputContext input;
     private @Nullable Settled settled;
+    /** Of the call that this input has settled, or empty. */
+    private String calledMethod = "";
 
     IncomingReply(Invoker invoker, PairTable pairs, Outbox outbox, CallReply reply, InputContext input) {
         this.invoker = invoker;
@@ -102,6 +104,7 @@ final class IncomingReply implements Delivery {
     }
 
     private Receipt.@Nullable Kind settle(PairState pair, Outbox.Entry entry) {
+        calledMethod = Failures.shownName(entry.item().method());
         ReplyHandler handler = entry.shelf().handler();
         boolean isForgotten = reply.receipt().kind() == Receipt.Kind.FORGOTTEN;
         EncodedOutcome outcome = isForgotten ? null : reply.receipt().outcome();
@@ -128,7 +131,9 @@ final class IncomingReply implements Delivery {
     }
 
     private byte[] receipt(Receipt.Kind kind, PairState pair, String detail) {
-        return new Receipt(kind, pair.peerHistory, pair.settledThrough(reply.item().stream()), null, detail).encode();
+        long settledThrough = pair.settledThrough(reply.item().stream());
+        String method = kind == Receipt.Kind.DONE ? calledMethod : "";
+        return new Receipt(kind, pair.peerHistory, settledThrough, null, detail, method, 0).encode();
     }
 
     private Settled settled() {

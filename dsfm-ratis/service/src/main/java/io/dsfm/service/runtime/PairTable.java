@@ -5,6 +5,7 @@ import io.dsfm.service.Keys;
 import io.dsfm.service.Rejection;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -106,11 +107,16 @@ final class PairTable {
     /** Returns all pairs, ordered by the peer's name. */
     List<PairState> all() {
         List<PairState> all = new ArrayList<>();
-        if (pairs.rowCount() > 0) {
-            RowCursor cursor = new RowCursor(rows.current(), pairs.name());
-            while (cursor.next()) {
-                String peer = new String(cursor.key(), StandardCharsets.UTF_8);
-                all.add(PairState.decode(peer, cursor.key(), cursor.value()));
+        byte[] from = Rows.FIRST_KEY;
+        while (all.size() < pairs.rowCount()) {
+            List<byte[]> found = rows.scan(pairs, from, null, false, (int) pairs.rowCount() - all.size());
+            if (found.isEmpty()) {
+                break;
+            }
+            for (int i = 0; i < found.size(); i += 2) {
+                byte[] key = found.get(i);
+                all.add(PairState.decode(new String(key, StandardCharsets.UTF_8), key, found.get(i + 1)));
+                from = Arrays.copyOf(key, key.length + 1);
             }
         }
         return all;

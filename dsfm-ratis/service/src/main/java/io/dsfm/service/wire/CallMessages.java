@@ -101,7 +101,14 @@ public final class CallMessages {
             long receiverHistory,
             long receivedThrough,
             @Nullable EncodedOutcome outcome,
-            String detail) {
+            String detail,
+            String method,
+            long stream) {
+
+        /** Creates a receipt that is about no particular outcome. */
+        public Receipt(Kind kind, long receiverHistory, long receivedThrough, String detail) {
+            this(kind, receiverHistory, receivedThrough, null, detail, "", 0);
+        }
 
         /** What has become of the input. */
         public enum Kind {
@@ -131,7 +138,13 @@ public final class CallMessages {
 
         public static Receipt read(Fields in) {
             return new Receipt(
-                    Kind.of(in.number(1)), in.fixed(2), in.number(3), EncodedOutcome.readFrom(in, 4), in.string(5));
+                    Kind.of(in.number(1)),
+                    in.fixed(2),
+                    in.number(3),
+                    EncodedOutcome.readFrom(in, 4),
+                    in.string(5),
+                    in.string(6),
+                    in.fixed(7));
         }
 
         public byte[] encode() {
@@ -142,7 +155,7 @@ public final class CallMessages {
             if (outcome != null) {
                 out.element(4, outcome.encode());
             }
-            return out.string(5, detail).toBytes();
+            return out.string(5, detail).string(6, method).fixed(7, stream).toBytes();
         }
     }
 
