@@ -122,8 +122,12 @@ final class Driver implements AutoCloseable {
     }
 
     Output failInput(String method, Message request) {
+        return failInput(encode(method, request));
+    }
+
+    Output failInput(byte[] input) {
         Output output = new Output();
-        machine.failInput(next(CLIENT_ID), ByteBuffer.wrap(encode(method, request)), output);
+        machine.failInput(next(CLIENT_ID), ByteBuffer.wrap(input), output);
         return output;
     }
 
