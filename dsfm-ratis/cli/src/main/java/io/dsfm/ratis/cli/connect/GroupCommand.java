@@ -5,6 +5,7 @@ import io.dsfm.ratis.cli.common.DsfmCommand;
 import io.dsfm.statemachine.TextFormat;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParameterException;
 
@@ -13,6 +14,25 @@ public abstract class GroupCommand extends DsfmCommand {
 
     @Mixin
     public GroupOptions group;
+
+    /** Prints text about one group. If the command covers several shards, each line starts with the shard's name. */
+    public final void print(GroupOptions about, String text) {
+        print(labelled(about, text));
+    }
+
+    /** Like {@link #print(GroupOptions, String)}, on standard error. */
+    public final void printError(GroupOptions about, String text) {
+        printError(labelled(about, text));
+    }
+
+    private String labelled(GroupOptions about, String text) {
+        if (!group.coversAllShards()) {
+            return text;
+        }
+        return text.lines()
+                .map(line -> about.shardName() + ": " + line)
+                .collect(Collectors.joining(System.lineSeparator()));
+    }
 
     /**
      * Parses a request with the active version's format. A restarting node first runs the version of its snapshot, so a

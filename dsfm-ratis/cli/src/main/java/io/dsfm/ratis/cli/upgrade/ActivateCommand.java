@@ -21,7 +21,7 @@ public final class ActivateCommand extends SwitchCommand {
         if (version < 1) {
             throw usageError("VERSION: found " + version + "; accepted: a number from 1");
         }
-        switchTo(version, null, isDryRun);
+        new VersionSwitch(this, group).run(version, null, isDryRun);
         return ExitCode.OK.code();
     }
 }

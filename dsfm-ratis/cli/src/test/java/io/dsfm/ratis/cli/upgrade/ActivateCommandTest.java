@@ -38,17 +38,17 @@ final class ActivateCommandTest {
 
     @Test
     void aMajorityThatIsReadyIsEnoughIfNobodyElseAnswers() {
-        assertThat(ActivateCommand.reasons(
+        assertThat(VersionSwitch.reasons(
                         List.of(answer("n1", READY), answer("n2", READY), unreachable("n3")), VOTERS, Set.of(), false))
                 .isEmpty();
-        assertThat(ActivateCommand.reasons(
+        assertThat(VersionSwitch.reasons(
                         List.of(answer("n1", READY), unreachable("n2"), unreachable("n3")), VOTERS, Set.of(), false))
                 .containsExactly("a majority of the nodes cannot be reached: ready=1, nodes=3");
     }
 
     @Test
     void nodesWithoutAVoteAreNoPartOfAMajority() {
-        assertThat(ActivateCommand.reasons(
+        assertThat(VersionSwitch.reasons(
                         List.of(answer("n1", READY), unreachable("n2"), unreachable("n3"), answer("n4", READY)),
                         VOTERS,
                         Set.of(),
@@ -58,7 +58,7 @@ final class ActivateCommandTest {
 
     @Test
     void aNodeThatIsThereAndDoesNotAnswerInTimeMayRefuse() {
-        assertThat(ActivateCommand.reasons(
+        assertThat(VersionSwitch.reasons(
                         List.of(answer("n1", READY), answer("n2", READY), unreachable("n3")),
                         VOTERS,
                         Set.of("n3"),
@@ -70,7 +70,7 @@ final class ActivateCommandTest {
 
     @Test
     void namesEachNodeThatCannotWithTheReason() {
-        assertThat(ActivateCommand.reasons(
+        assertThat(VersionSwitch.reasons(
                         List.of(
                                 answer("n1", READY),
                                 answer("n2", WITHOUT),
@@ -91,17 +91,17 @@ final class ActivateCommandTest {
                 .build();
         List<NodeAnswer<VersionTried>> tried = List.of(answer("n1", READY), answer("n2", idle));
 
-        assertThat(ActivateCommand.reasons(tried, VOTERS, Set.of(), false))
+        assertThat(VersionSwitch.reasons(tried, VOTERS, Set.of(), false))
                 .singleElement()
                 .asString()
                 .startsWith(
                         "n2 at 127.0.0.1:8101: the comparison is inconclusive, long@next has compared no input yet");
-        assertThat(ActivateCommand.reasons(tried, VOTERS, Set.of(), true)).isEmpty();
+        assertThat(VersionSwitch.reasons(tried, VOTERS, Set.of(), true)).isEmpty();
     }
 
     @Test
     void saysHowManyInputsWereCompared() {
-        assertThat(ActivateCommand.compared(List.of(answer("n1", DIFFERENT), unreachable("n2"), answer("n3", READY))))
+        assertThat(VersionSwitch.compared(List.of(answer("n1", DIFFERENT), unreachable("n2"), answer("n3", READY))))
                 .isEqualTo("inputs compared by shadows: n1=50 (7 skipped), n3=0");
     }
 
@@ -109,10 +109,10 @@ final class ActivateCommandTest {
     void differencesThatAreNotIntendedHaveToBeAccepted() {
         List<NodeAnswer<VersionTried>> tried = List.of(answer("n1", READY), answer("n2", DIFFERENT));
 
-        assertThat(ActivateCommand.reasons(tried, VOTERS, Set.of(), false))
+        assertThat(VersionSwitch.reasons(tried, VOTERS, Set.of(), false))
                 .singleElement()
                 .asString()
                 .startsWith("n2 at 127.0.0.1:8101: 3 of 50 inputs have unintended differences");
-        assertThat(ActivateCommand.reasons(tried, VOTERS, Set.of(), true)).isEmpty();
+        assertThat(VersionSwitch.reasons(tried, VOTERS, Set.of(), true)).isEmpty();
     }
 }
