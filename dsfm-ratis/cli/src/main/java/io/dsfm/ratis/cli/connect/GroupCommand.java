@@ -40,11 +40,18 @@ public abstract class GroupCommand extends DsfmCommand {
      */
     public final byte[] parseRequest(List<String> words, Formats formats, BiFunction<TextFormat, String, byte[]> parser)
             throws Exception {
+        return parseRequest(group, words, formats, parser);
+    }
+
+    /** Like {@link #parseRequest(List, Formats, BiFunction)}, with the formats of {@code source}, such as one shard. */
+    public final byte[] parseRequest(
+            GroupOptions source, List<String> words, Formats formats, BiFunction<TextFormat, String, byte[]> parser)
+            throws Exception {
         TextFormat first = formats.active();
         try {
             return parseWords(words, first, line -> parser.apply(first, line));
         } catch (ParameterException invalid) {
-            if (!formats.isVersioned() || !becomesReady() || !formats.refresh()) {
+            if (!formats.isVersioned() || !becomesReady(source) || !formats.refresh()) {
                 throw invalid;
             }
             TextFormat current = formats.active();
@@ -52,9 +59,9 @@ public abstract class GroupCommand extends DsfmCommand {
         }
     }
 
-    private boolean becomesReady() throws Exception {
+    private static boolean becomesReady(GroupOptions source) throws Exception {
         try {
-            GroupLeader.awaitReady(group);
+            GroupLeader.awaitReady(source);
             return true;
         } catch (CommandException unreachable) {
             return false;

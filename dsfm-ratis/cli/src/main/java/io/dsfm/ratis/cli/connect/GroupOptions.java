@@ -175,7 +175,7 @@ public final class GroupOptions {
             throw new ParameterException(spec.commandLine(), "--group-id names one group, so it requires --shard NAME");
         }
         List<GroupOptions> shards = new ArrayList<>();
-        for (NamedGroup shard : mappedShards()) {
+        for (NamedGroup shard : hasShardMap() ? shardMap().shards() : List.<NamedGroup>of()) {
             GroupOptions options = forGroup(shard.group(), shard.addresses());
             options.shardsFile = shardsFile;
             options.shardMap = shardMap;
@@ -197,17 +197,15 @@ public final class GroupOptions {
         return other;
     }
 
-    private List<NamedGroup> mappedShards() throws ConfigException {
-        if (!hasShardMap()) {
-            return List.of();
-        }
+    /** Returns the map in --shards, which must be given. */
+    public ShardMap shardMap() throws ConfigException {
         if (nodes != null) {
             throw new ParameterException(spec.commandLine(), "--shards and --nodes are mutually exclusive");
         }
         if (shardMap == null) {
-            shardMap = ShardMap.read(shardsFile);
+            shardMap = ShardMap.read(Objects.requireNonNull(shardsFile));
         }
-        return shardMap.shards();
+        return shardMap;
     }
 
     /** Returns null if the group comes from --config, --nodes or the environment. */
@@ -215,14 +213,14 @@ public final class GroupOptions {
         if (target != null || !hasShardMap()) {
             return target;
         }
-        List<String> names = mappedShards().stream().map(NamedGroup::name).toList();
+        List<String> names = shardMap().names();
         if (!names.contains(shardName())) {
             String problem = shardName == null
                     ? "this command acts on one group, so --shards requires --shard NAME"
                     : "no such shard in " + shardsFile + ": found '" + shardName + "'";
             throw new ParameterException(spec.commandLine(), problem + "; accepted: " + String.join(", ", names));
         }
-        target = mappedShards().get(names.indexOf(shardName));
+        target = shardMap().shards().get(names.indexOf(shardName));
         return target;
     }
 

@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
         description = {
             "Shows the state of a group's nodes and their instances.",
             "Each row is that node's own view. Unreachable nodes are listed with the reason. Succeeds if at least one node answers, unless the nodes have different group ids.",
+            "With --shards, it shows one row per shard, and succeeds only if every shard serves its keys.",
             "Instance columns: WINS counts the outputs that the instance produced first on its node, and DUPLICATES those that it produced later, both since the node started. LEAD-P50 and LEAD-P99 show how far its wins were ahead of the runner-up. BEHIND is its lag, in inputs, behind the node's most advanced instance."
         })
 public final class StatusCommand extends GroupCommand {
@@ -51,6 +52,9 @@ public final class StatusCommand extends GroupCommand {
 
     @Override
     public Integer call() throws Exception {
+        if (self && group.hasShardMap()) {
+            throw usageError("--self checks the node in --config, so it takes no --shards");
+        }
         if (self) {
             group.tolerateUnrelatedErrors();
         }
@@ -69,6 +73,25 @@ public final class StatusCommand extends GroupCommand {
     }
 
     private void show() throws Exception {
+        if (group.coversAllShards()) {
+            showShards();
+        } else {
+            showGroup();
+        }
+    }
+
+    private void showShards() throws Exception {
+        ShardOverview overview = ShardOverview.read(group.shards());
+        if (json) {
+            print(overview.json().toPrettyString());
+        } else {
+            out().print(watch != null && Ansi.AUTO.enabled() ? CLEAR_SCREEN : "");
+            overview.lines(Ansi.AUTO).forEach(this::print);
+        }
+        overview.requireServing();
+    }
+
+    private void showGroup() throws Exception {
         List<NodeAnswer<Status>> answers = self
                 ? NodeRequests.ask(nodes(), group, NodeClient::status)
                 : NodeRequests.statusOfAll(nodes(), group, group.deadline(), NodeClient::status);

@@ -57,6 +57,12 @@ final class StatusTable {
             lines.add("oldest data: " + String.join(", ", ages));
         }
         addPriorities(lines, answers);
+        lines.addAll(problems(answers, ansi));
+        return lines;
+    }
+
+    static List<String> problems(List<NodeAnswer<Status>> answers, Ansi ansi) {
+        List<String> lines = new ArrayList<>();
         addProblems(lines, answers, ansi);
         lines.addAll(FaultText.lines(answers, ansi));
         return lines;
