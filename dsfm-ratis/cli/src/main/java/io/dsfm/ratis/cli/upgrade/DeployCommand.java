@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
         name = "deploy",
         description = {
             "Sends a jar to every node, runs it as a shadow, and activates it when told to.",
-            "Shows the differences and runs the checks of 'dsfm activate'. Then it asks on a terminal; otherwise the shadow keeps running unless --activate is given. It is safe to interrupt and to repeat. The nodes need 'deploy: on'."
+            "Shows the differences and runs the checks of 'dsfm activate'. Then it asks on a terminal; otherwise the shadow keeps running unless --activate is given. It is safe to interrupt and to repeat. The nodes need 'deploy: on'.",
+            "With --shards, every shard must pass the checks before the first one switches."
         })
 public final class DeployCommand extends SwitchCommand {
 
@@ -49,6 +50,26 @@ public final class DeployCommand extends SwitchCommand {
         if (file != null && Fingerprint.ofContent(file) == 0) {
             throw CommandException.usage((Files.exists(file) ? "not a readable jar: " : "no such file: ") + file);
         }
+        if (group.coversAllShards()) {
+            actOnShards();
+        } else {
+            actOnGroup();
+        }
+        return ExitCode.OK.code();
+    }
+
+    private void actOnShards() throws Exception {
+        ShardDeploy shards = ShardDeploy.connect(this);
+        if (file != null) {
+            shards.deploy(file, isWithoutShadow, version -> !isDryRun && (activates || isConfirmed(version)));
+        } else if (isRollback) {
+            shards.rollBack();
+        } else {
+            shards.abandon();
+        }
+    }
+
+    private void actOnGroup() throws Exception {
         GroupDeploy steps = new GroupDeploy(this, group);
         steps.connect();
         if (file != null) {
@@ -58,7 +79,6 @@ public final class DeployCommand extends SwitchCommand {
         } else {
             steps.abandon();
         }
-        return ExitCode.OK.code();
     }
 
     private void rollBack(DeployReply leader) throws Exception {
@@ -96,13 +116,9 @@ public final class DeployCommand extends SwitchCommand {
         if (mayAsk && isConfirmed(staged.getVersion())) {
             change.run(staged.getVersion(), staged.getJar(), false);
         } else if (isTrialOnly) {
-            printNextSteps(jar);
+            print((isWithoutShadow ? "" : "The shadow keeps running; 'dsfm differences' shows its findings. ")
+                    + "Activate it with 'dsfm deploy " + jar + " --activate', or cancel with 'dsfm deploy --abandon'.");
         }
-    }
-
-    void printNextSteps(Path jar) {
-        print((isWithoutShadow ? "" : "The shadow keeps running; 'dsfm differences' shows its findings. ")
-                + "Activate it with 'dsfm deploy " + jar + " --activate', or cancel with 'dsfm deploy --abandon'.");
     }
 
     /** Asks the operator, if there is a terminal. */
