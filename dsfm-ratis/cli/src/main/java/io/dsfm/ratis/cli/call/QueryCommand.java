@@ -5,6 +5,7 @@ import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.connect.Formats;
 import io.dsfm.ratis.cli.connect.GroupAnswers;
 import io.dsfm.ratis.cli.connect.GroupCommand;
+import io.dsfm.ratis.cli.connect.GroupOptions;
 import io.dsfm.ratis.cli.connect.NodeAddress;
 import io.dsfm.ratis.cli.connect.NodeAnswer;
 import io.dsfm.ratis.cli.connect.NodeRequests;
@@ -48,6 +49,13 @@ public final class QueryCommand extends GroupCommand {
 
     @Override
     public Integer call() throws Exception {
+        if (group.coversAllShards()) {
+            if (from != null) {
+                throw usageError("--from names a node of one group, so it requires --shard NAME");
+            }
+            askOwner();
+            return ExitCode.OK.code();
+        }
         try (Formats formats = text.formats(group)) {
             byte[] query = parseRequest(words, formats, TextFormat::parseQuery);
             if (from == null) {
@@ -59,17 +67,34 @@ public final class QueryCommand extends GroupCommand {
         return ExitCode.OK.code();
     }
 
-    /** An answer does not name its version, so the query is repeated if the version changed while it ran. */
-    private void askLeader(Formats formats, byte[] first) throws Exception {
-        long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        try (GroupClient client = GroupClient.connect(group.clientOptions(id, 1, group.left()))) {
-            byte[] answer = GroupAnswers.await(client.query(first), group, "the query got no answer");
-            while (formats.refresh()) {
-                byte[] query = parseRequest(words, formats, TextFormat::parseQuery);
-                answer = GroupAnswers.await(client.query(query), group, "the query got no answer");
-            }
-            print(new ResultText(formats, text.json()).answer(answer));
+    private void askLeader(Formats formats, byte[] query) throws Exception {
+        try (GroupClient client = GroupClient.connect(group.clientOptions(newClientId(), 1, group.left()))) {
+            ask(group, client, formats, query);
         }
+    }
+
+    private void askOwner() throws Exception {
+        try (ShardRouting routing = new ShardRouting(group, text, newClientId(), 1)) {
+            Formats any = routing.formats(routing.any());
+            GroupOptions owner = routing.ownerOf(parseRequest(routing.any(), words, any, TextFormat::parseQuery));
+            Formats own = routing.formats(owner); // it may run another version
+            GroupClient client = routing.client().shard(owner.shardName());
+            ask(owner, client, own, parseRequest(owner, words, own, TextFormat::parseQuery));
+        }
+    }
+
+    private static long newClientId() {
+        return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    }
+
+    /** An answer does not name its version, so the query is repeated if the version changed while it ran. */
+    private void ask(GroupOptions target, GroupClient client, Formats formats, byte[] first) throws Exception {
+        byte[] answer = GroupAnswers.await(client.query(first), target, "the query got no answer");
+        while (formats.refresh()) {
+            byte[] query = parseRequest(target, words, formats, TextFormat::parseQuery);
+            answer = GroupAnswers.await(client.query(query), target, "the query got no answer");
+        }
+        print(new ResultText(formats, text.json()).answer(answer));
     }
 
     /** A learner or observer may run another version than the leader. */

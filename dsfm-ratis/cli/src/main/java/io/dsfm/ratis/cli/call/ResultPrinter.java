@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +23,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResultPrinter {
 
-    private static final CompletableFuture<Result> END = new CompletableFuture<>();
+    /** {@code text} is null for the printer's own. */
+    private record Entry(
+            CompletableFuture<Result> result, @Nullable Supplier<ResultText> text) {}
 
-    private final LinkedBlockingQueue<CompletableFuture<Result>> pending = new LinkedBlockingQueue<>();
+    private static final Entry END = new Entry(new CompletableFuture<>(), null);
+
+    private final LinkedBlockingQueue<Entry> pending = new LinkedBlockingQueue<>();
     private final PrintWriter out;
     private final ResultText text;
     private final Thread thread = new Thread(this::printAll, "dsfm-results");
@@ -44,7 +49,12 @@ final class ResultPrinter {
     }
 
     void add(CompletableFuture<Result> result) {
-        pending.add(result);
+        pending.add(new Entry(result, null));
+    }
+
+    /** Adds a result with a format of its own, which is needed only once the result has arrived. */
+    void add(CompletableFuture<Result> result, Supplier<ResultText> ownText) {
+        pending.add(new Entry(result, ownText));
     }
 
     /**
@@ -72,10 +82,10 @@ final class ResultPrinter {
 
     private void printAll() {
         try {
-            for (CompletableFuture<Result> result = pending.take(); result != END; result = pending.take()) {
-                Throwable failure = await(result);
+            for (Entry entry = pending.take(); !entry.equals(END); entry = pending.take()) {
+                Throwable failure = await(entry.result);
                 if (broken == null) {
-                    tryPrint(result, failure);
+                    tryPrint(entry, failure);
                 } else {
                     missing++;
                 }
@@ -85,11 +95,10 @@ final class ResultPrinter {
         }
     }
 
-    private void tryPrint(CompletableFuture<Result> result, @Nullable Throwable failure) {
+    private void tryPrint(Entry entry, @Nullable Throwable failure) {
         try {
-            out.println(
-                    failure == null ? text.line(result.join()) : text.failure(String.valueOf(failure.getMessage())));
-            if (pending.isEmpty() || pending.peek() == END) {
+            out.println(failure == null ? line(entry) : text.failure(String.valueOf(failure.getMessage())));
+            if (pending.isEmpty() || END.equals(pending.peek())) {
                 out.flush();
             }
         } catch (OutputException e) {
@@ -100,6 +109,10 @@ final class ResultPrinter {
             exitCode = ExitCode.INTERNAL;
             out.println(text.failure("the application cannot format this result: " + e));
         }
+    }
+
+    private String line(Entry entry) {
+        return (entry.text == null ? text : entry.text.get()).line(entry.result.join());
     }
 
     /** Waits for a result, and returns its failure or null. */

@@ -11,7 +11,6 @@ import io.dsfm.ratis.cli.connect.GroupHistory;
 import io.dsfm.ratis.cli.connect.GroupLeader;
 import io.dsfm.ratis.cli.connect.GroupOptions;
 import io.dsfm.ratis.cli.connect.NodeRequests;
-import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.EncodedText;
 import io.dsfm.ratis.proto.HistoryRequest;
@@ -27,9 +26,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
@@ -124,53 +125,76 @@ public final class FileLoad implements RowFile.Source {
                 command.printError("correct the rejected rows in " + at.rejections + ", and load that file");
             }
             return at.rejected > 0 ? ExitCode.ROWS_REJECTED : ExitCode.OK;
-        } catch (IllegalArgumentException e) {
-            throw CommandException.usage("cannot load " + file + ": " + e.getMessage(), e);
-        } catch (IOException e) {
-            String advice = "; --state names another directory, but an empty one starts from the first row";
-            throw CommandException.failed("cannot keep the progress in " + state + ": " + e + advice, e);
+        } catch (IllegalArgumentException | IOException e) {
+            throw failure(e);
         }
     }
 
+    /** Explains a refusal of the file or the checkpoint, or an {@link IOException}. */
+    CommandException failure(Exception e) {
+        if (e instanceof IOException) {
+            String advice = "; --state names another directory, but an empty one starts from the first row";
+            return CommandException.failed("cannot keep the progress in " + state + ": " + e + advice, e);
+        }
+        return CommandException.usage("cannot load " + file + ": " + e.getMessage(), e);
+    }
+
     private LoadStore load(GroupCommand command, String method, int window) throws Exception {
-        GroupOptions group = command.group;
         String content = checksum();
-        String application = NodeRequests.application(group); // waits for nodes that are starting
-        String groupId = awaitGroupId(group);
-        var at = LoadStore.open(
-                state, Map.of("file", content, "method", method, "options", options(), "group", groupId));
-        if (at.schema.length == 0) {
-            begin(at, group, application);
-        }
-        RequestEncoder encoder = RequestEncoder.of(at.schema, method);
-        try (RowFile rows = rows(encoder.method().getInputType(), command)) {
-            at.total = rows.total();
-            at.requireSameReading(at.rows() == 0 || rows.hasUsualDialect());
-            at.rejections = state.resolve(rows instanceof CsvFile ? "rejected.csv" : "rejected.jsonl");
-            if (at.rows() < at.total) {
-                group.restartDeadline();
-                var session = new ClientOptions(
-                        group.addresses(),
-                        group.group(),
-                        at.clientId,
-                        window,
-                        group.deadline(),
-                        group.tls(),
-                        groupId,
-                        group.token());
-                new RowSender(rows, encoder, at, command::printError).run(group, session);
-            } else if (at.total > 0) {
-                command.printError("already loaded, so nothing was sent; to send every row again, delete " + state);
-            }
-        }
+        Map<String, String> identity = Map.of("file", content, "method", method, "options", options());
+        boolean isSharded = command.group.coversAllShards();
+        LoadStore at = isSharded
+                ? new ShardedLoad(this, command, state, window).run(identity, method)
+                : loadGroup(command, identity, method, window);
         if (!content.equals(checksum())) {
-            String advice = "'dsfm tail' shows what was executed: client=" + at.clientId;
-            throw CommandException.failed("the file changed during the load; " + advice);
+            String client =
+                    isSharded ? "each shard's checkpoint in " + state + " has its clientId" : "client=" + at.clientId;
+            throw CommandException.failed(
+                    "the file changed during the load; 'dsfm tail' shows what was executed: " + client);
         }
         return at;
     }
 
-    private static String awaitGroupId(GroupOptions group) throws Exception {
+    private LoadStore loadGroup(GroupCommand command, Map<String, String> identity, String method, int window)
+            throws Exception {
+        GroupOptions group = command.group;
+        String application = NodeRequests.application(group); // waits for nodes that are starting
+        String groupId = awaitGroupId(group);
+        var at = LoadStore.open(state, withGroup(identity, groupId));
+        if (at.schema.length == 0) {
+            begin(at, group, application);
+        }
+        RequestEncoder encoder = RequestEncoder.of(at.schema, method);
+        try (RowFile rows = rows(encoder.method().getInputType(), command::printError)) {
+            at.total = rows.total();
+            at.requireSameReading(at.rows() == 0 || rows.hasUsualDialect());
+            at.rejections = rejections(state, rows);
+            if (at.rows() < at.total) {
+                new RowSender(rows, encoder, at, command::printError).run(group, groupId, window);
+            } else {
+                reportAlreadyLoaded(at, command);
+            }
+        }
+        return at;
+    }
+
+    static Map<String, String> withGroup(Map<String, String> identity, String group) {
+        Map<String, String> all = new HashMap<>(identity);
+        all.put("group", group);
+        return all;
+    }
+
+    static Path rejections(Path state, RowFile rows) {
+        return state.resolve(rows instanceof CsvFile ? "rejected.csv" : "rejected.jsonl");
+    }
+
+    void reportAlreadyLoaded(LoadStore at, GroupCommand command) {
+        if (at.total > 0) {
+            command.printError("already loaded, so nothing was sent; to send every row again, delete " + state);
+        }
+    }
+
+    static String awaitGroupId(GroupOptions group) throws Exception {
         String groupId = GroupLeader.status(group).getGroupIdentity();
         while (groupId.isEmpty()) {
             require(!GroupLeader.isOver(group), "the group has no id yet; try again when it is ready");
@@ -181,7 +205,7 @@ public final class FileLoad implements RowFile.Source {
     }
 
     /** Records what a new load keeps until its end: the active schema, the size limit, and where its results start. */
-    private static void begin(LoadStore at, GroupOptions group, String application) throws Exception {
+    static void begin(LoadStore at, GroupOptions group, String application) throws Exception {
         // Until it is ready, the leader may be replaying the log with an earlier version.
         Status leader = GroupLeader.awaitReady(group);
         try (var nodes = new GroupHistory(group, application)) {
@@ -206,19 +230,19 @@ public final class FileLoad implements RowFile.Source {
     }
 
     /** Reads the whole file, so that a wrong encoding or an ambiguous value stops a load before its first row. */
-    private RowFile rows(Descriptor type, GroupCommand command) throws IOException {
+    RowFile rows(Descriptor type, Consumer<String> notices) throws IOException {
         try {
             boolean isPacked = firstBytes().matches(PACKED_MAGIC);
             require(!isPacked, "a workbook (.xlsx, .xls, .ods) or an archive; save it as CSV UTF-8");
-            return RowFile.open(this, type, this, command::printError);
+            return RowFile.open(this, type, this, notices);
         } catch (CharacterCodingException e) {
-            switchToWestern(command);
-            return rows(type, command);
+            switchToWestern(notices);
+            return rows(type, notices);
         }
     }
 
     /** Changes to Windows-1252 after a decoding error, or refuses the file if that would be a guess. */
-    private void switchToWestern(GroupCommand command) throws IOException {
+    private void switchToWestern(Consumer<String> notices) throws IOException {
         try (var in = EncodedText.reader(Files.newInputStream(file), charset());
                 var western = EncodedText.reader(Files.newInputStream(file), WESTERN)) {
             long validLines =
@@ -227,7 +251,7 @@ public final class FileLoad implements RowFile.Source {
             require(
                     encoding == null && western.lines().allMatch(SURELY_WESTERN.asMatchPredicate()),
                     problem + "; save the file as UTF-8, or name its encoding, as in --encoding windows-1252");
-            command.printError(problem + ", so the file is read as " + WESTERN);
+            notices.accept(problem + ", so the file is read as " + WESTERN);
         }
         encoding = WESTERN;
     }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: the n-th well-formed row after the checkpoint has the n-th request number after the checkpoint's. Opening
  * the session fences an earlier process, so the result stream then shows every row that it executed.
  *
- * <p>Threading: the main thread; the shutdown hook only sets {@code isStopping}.
+ * <p>Threading: one thread; the shutdown hook only sets {@code isStopping}.
  */
 final class RowSender {
     /** A request that timed out would let later rows overtake it, so the whole load times out instead. */
@@ -68,7 +68,17 @@ final class RowSender {
         this.progress = progress;
     }
 
-    void run(GroupOptions group, ClientOptions session) throws Exception {
+    void run(GroupOptions group, String groupId, int window) throws Exception {
+        group.restartDeadline();
+        var session = new ClientOptions(
+                group.addresses(),
+                group.group(),
+                at.clientId,
+                window,
+                group.deadline(),
+                group.tls(),
+                groupId,
+                group.token());
         // With no row in flight, resuming needs neither the session nor the stream.
         ShutdownHook drain = new ShutdownHook(() -> isStopping = true, DRAIN_SECONDS, isDrained -> {});
         try (GroupClient client = GroupClient.connect(session)) {
