@@ -12,7 +12,6 @@ import io.dsfm.ratis.proto.TableInfo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -84,12 +83,21 @@ public final class TableCommand extends DsfmCommand {
 
         @Override
         void show() throws Exception {
-            String head = "\"sequence\": " + view.sequence() + ", ";
-            RowPrinter printer = (key, row) -> lines.println(json ? object(head, key, row) : row);
-            if (forEach(table(name), parseKey(table(name), text, false), 1, printer) == 0) {
+            // A table's key need not be the shard key, so several shards may have a row under it.
+            byte[] key = parseKey(table(name), text, false);
+            if (forEach(table(name), key, view.size(), this::printRow) == 0) {
                 throw new CommandException(
                         ExitCode.FAILED,
-                        "no such row: table=" + name + ", key=" + text + ", sequence=" + view.sequence());
+                        "no such row: table=" + name + ", key=" + text + ", sequence=" + view.sequences());
+            }
+        }
+
+        private void printRow(TableSet.Source source, String key, String row) {
+            String shard = source.shard().isEmpty() ? "" : "\"shard\": " + NODES.textNode(source.shard()) + ", ";
+            String head = shard + "\"sequence\": " + source.view().sequence() + ", ";
+            lines.println(json ? object(head, key, row) : row);
+            if (!json && !source.shard().isEmpty()) {
+                printError("found in " + source.shard());
             }
         }
     }
@@ -142,7 +150,7 @@ public final class TableCommand extends DsfmCommand {
         }
 
         private void writeCsv(TableInfo table) throws IOException {
-            var rows = StreamSupport.stream(view.rows(table.getName()).spliterator(), false);
+            var rows = view.rows(table.getName(), ALL).map(TableSet.Row::stored);
             CsvDump csv =
                     new CsvDump(lines, format, table, rows.map(row -> format.row(table.getRowType(), row.value())));
             forEach(table, ALL, Long.MAX_VALUE, csv::write);

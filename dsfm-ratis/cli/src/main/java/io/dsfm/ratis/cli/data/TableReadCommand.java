@@ -3,11 +3,8 @@ package io.dsfm.ratis.cli.data;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.ByteProgress;
-import io.dsfm.ratis.cli.common.FailureReport;
 import io.dsfm.ratis.cli.common.StandardOutput;
 import io.dsfm.ratis.cli.connect.GroupCommand;
-import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.TableView;
 import io.dsfm.ratis.config.EncodedText;
 import io.dsfm.ratis.core.ExecutionException;
@@ -19,12 +16,12 @@ import io.dsfm.ratis.stored.backup.RestorePoint;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The base of the {@code table} commands: opens a view of a running group or of stored data. */
+/** The base of the {@code table} commands: opens a view of a running group, of all shards or of stored data. */
 abstract class TableReadCommand extends GroupCommand {
     @Mixin
     private SourceOptions source;
@@ -43,9 +40,9 @@ abstract class TableReadCommand extends GroupCommand {
     boolean json;
 
     /** UTF-8 in every locale, so that no text is lost. */
-    final PrintWriter lines = new PrintWriter(StandardOutput.pacedBytes(), false, StandardCharsets.UTF_8);
+    PrintWriter lines = new PrintWriter(StandardOutput.pacedBytes(), false, StandardCharsets.UTF_8);
 
-    TableView view;
+    TableSet view;
     TableFormat format;
 
     abstract void show() throws Exception;
@@ -56,6 +53,8 @@ abstract class TableReadCommand extends GroupCommand {
         try {
             if (source.name == null && at == null) {
                 showRunning();
+            } else if (group.hasShardMap()) {
+                throw usageError("--in, --from and --at read the stored data of one group, so they take no --shards");
             } else {
                 showStored();
             }
@@ -66,14 +65,11 @@ abstract class TableReadCommand extends GroupCommand {
     }
 
     private void showRunning() throws Exception {
-        long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        var options = group.clientOptions(id, 1, group.deadline());
-        try (GroupClient client = GroupClient.connect(options)) {
-            showView(TableView.open(client));
-        } catch (RefusedException e) {
-            ExitCode code =
-                    e.reason() == RefusedException.Reason.DEADLINE ? ExitCode.UNREACHABLE : FailureReport.exitCode(e);
-            throw new CommandException(code, (view == null ? "" : "the output is incomplete: ") + e.getMessage(), e);
+        try (LiveViews views = new LiveViews()) {
+            showViews(views.open(group));
+        } catch (TableSet.ReadException e) {
+            throw new CommandException(
+                    LiveViews.exitCode(e.getCause()), "the output is incomplete: " + e.getMessage(), e);
         }
     }
 
@@ -85,17 +81,22 @@ abstract class TableReadCommand extends GroupCommand {
             } else {
                 tables.load(at);
             }
-            showView(new TableView(tables::read));
+            try (TableView stored = new TableView(tables::read)) {
+                showViews(List.of(new TableSet.Source("", stored)));
+            }
         }
     }
 
-    private void showView(TableView opened) throws Exception {
-        try (opened) {
-            view = opened;
+    private void showViews(List<TableSet.Source> sources) throws Exception {
+        try {
+            view = new TableSet(sources, TableSet.KEEP_ALIVE);
             format = ApiPorts.tableFormat(view.description());
             show();
             lines.flush();
-            printError("at sequence " + view.sequence());
+            printError("at sequence " + view.sequences());
+            if (sources.size() > 1) {
+                printError("each shard was read at its own sequence, so this is not one consistent snapshot");
+            }
         } catch (IllegalArgumentException e) {
             throw usageError(String.valueOf(e.getMessage()), e);
         }
@@ -114,8 +115,16 @@ abstract class TableReadCommand extends GroupCommand {
         void print(String key, String row) throws IOException;
     }
 
+    interface SourcePrinter {
+        void print(TableSet.Source source, String key, String row) throws IOException;
+    }
+
     /** Passes on rows as JSON, and returns their number. */
     final long forEach(TableInfo table, byte[] prefix, long limit, RowPrinter printer) throws IOException {
+        return forEach(table, prefix, limit, (source, key, row) -> printer.print(key, row));
+    }
+
+    final long forEach(TableInfo table, byte[] prefix, long limit, SourcePrinter printer) throws IOException {
         if (limit < 1) {
             throw usageError("--limit: found " + limit + "; accepted: 1 or more");
         }
@@ -125,8 +134,12 @@ abstract class TableReadCommand extends GroupCommand {
         ByteProgress progress = new ByteProgress(err(), "of " + table.getName() + " read", System::nanoTime);
         long count = 0;
         for (var rows = view.rows(table.getName(), prefix).iterator(); count < limit && rows.hasNext(); count++) {
-            TableView.Row row = rows.next();
-            printer.print(format.key(table.getKeyType(), row.key()), format.row(table.getRowType(), row.value()));
+            TableSet.Row next = rows.next();
+            TableView.Row row = next.stored();
+            printer.print(
+                    next.source(),
+                    format.key(table.getKeyType(), row.key()),
+                    format.row(table.getRowType(), row.value()));
             progress.add((long) row.key().length + row.value().length);
         }
         return count;
