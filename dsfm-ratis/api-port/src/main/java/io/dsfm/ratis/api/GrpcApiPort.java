@@ -3,6 +3,9 @@ package io.dsfm.ratis.api;
 import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Tracing;
 import io.dsfm.ratis.api.forward.Forwarder;
+import io.dsfm.ratis.api.forward.Forwarding;
+import io.dsfm.ratis.api.forward.OwnShard;
+import io.dsfm.ratis.api.forward.ShardForwarder;
 import io.dsfm.ratis.api.grpc.GrpcServices;
 import io.dsfm.ratis.api.grpc.TokenInterceptor;
 import io.dsfm.ratis.api.method.MethodTable;
@@ -25,6 +28,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +52,7 @@ final class GrpcApiPort implements ApiPort {
     private final CompletableFuture<EventLoop> loop = new CompletableFuture<>();
 
     private final ApiHost host;
-    private final Forwarder forwarder;
+    private final Forwarding forwarder;
     private final MethodTable methods;
     private final GrpcServices services;
     private final Listener listener;
@@ -60,11 +64,14 @@ final class GrpcApiPort implements ApiPort {
         Api api = host.api();
         Admission admission = new Admission(api.maxCalls(), api.maxBytes());
         CallMetrics metrics = new CallMetrics(host.metrics());
-        forwarder = new Forwarder(
+        Executor closer = task -> loop.join().execute(task);
+        Forwarder local = new Forwarder(
                 () -> GroupClient.connect(
                         host.clientOptions().window(api.maxCalls()).build(), transport()),
-                task -> loop.join().execute(task),
+                closer,
                 host.callers()::voucher);
+        OwnShard shard = OwnShard.of(host.config());
+        forwarder = shard == null ? local : new ShardForwarder(host, shard, local, this::sockets, closer);
         methods = new MethodTable(host, forwarder, metrics::onAnswered, tracing);
         methods.preload();
         services = new GrpcServices(host, methods, admission, this::transport);
@@ -91,7 +98,11 @@ final class GrpcApiPort implements ApiPort {
     }
 
     private Transport transport() {
-        return host.transport(new SharedLoops(loop.join()));
+        return host.transport(sockets());
+    }
+
+    private Transport sockets() {
+        return new SharedLoops(loop.join());
     }
 
     @Override

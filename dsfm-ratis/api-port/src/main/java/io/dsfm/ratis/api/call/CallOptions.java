@@ -18,21 +18,26 @@ import org.jspecify.annotations.Nullable;
  * @param release the release level that the caller asks for; null for the group's
  * @param timeout the time until the caller's deadline; null for the default
  * @param trace null unless the call is traced
+ * @param shard the shard that the caller names; null for none
  */
 public record CallOptions(
         Caller caller,
         @Nullable String key,
         @Nullable Release release,
         @Nullable Duration timeout,
-        @Nullable CallTrace trace) {
+        @Nullable CallTrace trace,
+        @Nullable String shard) {
 
     public static final String KEY_HEADER = "idempotency-key";
 
     public static final String RELEASE_HEADER = "dsfm-release";
 
-    /** Creates the options of a call that is not traced. */
+    /** Names a shard, in a request and in its response. */
+    public static final String SHARD_HEADER = "dsfm-shard";
+
+    /** Creates the options of a call that is not traced, and names no shard. */
     public CallOptions(Caller caller, @Nullable String key, @Nullable Release release, @Nullable Duration timeout) {
-        this(caller, key, release, timeout, null);
+        this(caller, key, release, timeout, null, null);
     }
 
     /**
@@ -46,19 +51,29 @@ public record CallOptions(
         String key = single(KEY_HEADER, headers);
         String release = single(RELEASE_HEADER, headers);
         return new CallOptions(
-                caller, key == null ? null : key(key), release == null ? null : release(release), timeout);
+                caller,
+                key == null ? null : key(key),
+                release == null ? null : release(release),
+                timeout,
+                null,
+                shardOf(headers));
+    }
+
+    /** Returns the shard that the headers name, or null. */
+    public static @Nullable String shardOf(Function<String, List<String>> headers) throws Refusal {
+        return single(SHARD_HEADER, headers);
     }
 
     public CallOptions withTimeout(@Nullable Duration value) {
-        return new CallOptions(caller, key, release, value, trace);
+        return new CallOptions(caller, key, release, value, trace, shard);
     }
 
     public CallOptions withCaller(Caller value) {
-        return new CallOptions(value, key, release, timeout, trace);
+        return new CallOptions(value, key, release, timeout, trace, shard);
     }
 
     public CallOptions withTrace(@Nullable CallTrace value) {
-        return Objects.equals(value, trace) ? this : new CallOptions(caller, key, release, timeout, value);
+        return Objects.equals(value, trace) ? this : new CallOptions(caller, key, release, timeout, value, shard);
     }
 
     private static @Nullable String single(String name, Function<String, List<String>> headers) throws Refusal {

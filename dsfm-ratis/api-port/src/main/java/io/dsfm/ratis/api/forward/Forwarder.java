@@ -11,6 +11,7 @@ import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.tls.Caller;
+import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.grpc.Status.Code;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Sends inputs and queries to the leader through one {@link GroupClient}. The client resends them after a failover and
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: thread-safe; only {@link #close} blocks. Futures complete on the client's thread and never fail.
  */
-public final class Forwarder implements AutoCloseable {
+public final class Forwarder implements Forwarding {
 
     private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
 
@@ -41,6 +43,7 @@ public final class Forwarder implements AutoCloseable {
     private final Supplier<GroupClient> clients;
     private final Executor closer;
     private final Function<Caller, String> vouchers;
+    private final RateLimitedWarning losses = new RateLimitedWarning();
     private @Nullable GroupClient client;
     private boolean isClosed;
 
@@ -72,7 +75,12 @@ public final class Forwarder implements AutoCloseable {
         return Duration.ofNanos(nanos - Math.min(nanos / 10, MARGIN_MAX.toNanos()));
     }
 
-    /** Submits an input, and turns its result into the answer with {@code decoder}. */
+    /** Returns the caller's timeout, or the default. */
+    static Duration timeoutOf(@Nullable Duration timeout) {
+        return timeout == null ? DEFAULT_TIMEOUT : timeout;
+    }
+
+    @Override
     public CompletableFuture<Answer> submit(byte[] input, CallOptions options, Function<Result, Answer> decoder) {
         Duration timeout = groupTimeout(options.timeout());
         String caller = options.key() == null ? "" : options.caller().keyOwner();
@@ -83,7 +91,7 @@ public final class Forwarder implements AutoCloseable {
         return answer;
     }
 
-    /** Runs a linearizable query, and turns its bytes into the answer with {@code decoder}. */
+    @Override
     public CompletableFuture<Answer> query(byte[] query, CallOptions options, Function<byte[], Answer> decoder) {
         GroupClient current = client();
         if (current == null) {
@@ -99,7 +107,7 @@ public final class Forwarder implements AutoCloseable {
         });
     }
 
-    /** Reads tables, and continues with {@code next} off the client's thread, which all calls share. */
+    @Override
     public CompletableFuture<Answer> readTables(
             TableRequest.Builder request, CallOptions options, Function<TablePage, CompletableFuture<Answer>> next) {
         GroupClient current = client();
@@ -114,7 +122,6 @@ public final class Forwarder implements AutoCloseable {
                 });
     }
 
-    /** Answers the calls in flight, as unknown unless they were never sent, and refuses all later ones. */
     @Override
     public void close() {
         GroupClient last;
@@ -205,7 +212,11 @@ public final class Forwarder implements AutoCloseable {
             }
             client = null;
         }
-        LOG.warn("the API port lost its session, and opens a new one for the next call: {}", why.getMessage());
+        losses.log(
+                LOG,
+                Level.WARN,
+                "session",
+                "the API port lost its session, and opens a new one for the next call: " + why.getMessage());
         closer.execute(lost::close);
     }
 

@@ -1,6 +1,6 @@
 /**
- * Forwards calls to the leader through a client of the node's own group, and decides what a caller may conclude from a
- * failure.
+ * Forwards calls to the leader of the node's own group, or of the shard that owns their key, and decides what a caller may
+ * conclude from a failure.
  */
 @NullMarked
 package io.dsfm.ratis.api.forward;

@@ -2,7 +2,9 @@ package io.dsfm.ratis.api.grpc;
 
 import com.google.protobuf.Descriptors;
 import io.dsfm.ratis.api.call.Admission;
+import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.Refusal;
+import io.dsfm.ratis.api.forward.OwnShard;
 import io.dsfm.ratis.api.method.Checks;
 import io.dsfm.ratis.api.method.MethodTable;
 import io.dsfm.ratis.api.v1.SubscribeRequest;
@@ -10,6 +12,7 @@ import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.network.api.ApiHost;
 import io.dsfm.ratis.wire.Transport;
 import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerBuilder;
@@ -70,7 +73,7 @@ public final class GrpcServices extends HandlerRegistry {
         ServerCallHandler<byte[], byte[]> handler = switch (fullName) {
             case "grpc.health.v1.Health/Check" -> healthCheck;
             case "grpc.health.v1.Health/Watch" ->
-                watches.handler((call, request) -> new HealthWatch(call, request, methods.health()));
+                watches.handler((call, headers, request) -> new HealthWatch(call, request, methods.health()));
             case "dsfm.v1.Group/Subscribe" -> subscribers.handler(this::subscribe);
             default -> unary;
         };
@@ -109,8 +112,12 @@ public final class GrpcServices extends HandlerRegistry {
         List.of(watches, subscribers, reflections).forEach(OpenStreams::drain);
     }
 
-    private ResultFeed subscribe(ServerCall<byte[], byte[]> call, byte[] request) throws Refusal {
+    private ResultFeed subscribe(ServerCall<byte[], byte[]> call, Metadata headers, byte[] request) throws Refusal {
         Checks.requireRight(host, UnaryHandler.caller(call), Right.FOLLOW);
+        OwnShard shard = OwnShard.of(host.config());
+        if (shard != null) {
+            shard.requireNamed(CallOptions.shardOf(name -> UnaryHandler.values(headers, name)));
+        }
         Selection selection =
                 Selection.of(Checks.parse(SubscribeRequest.getDefaultInstance(), request), methods.schema());
         return new ResultFeed(

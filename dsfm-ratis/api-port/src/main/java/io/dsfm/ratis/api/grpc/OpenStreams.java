@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class OpenStreams implements ServerInterceptor {
 
     interface Opener {
-        EndableCall<?, ?> open(ServerCall<byte[], byte[]> call, byte[] request) throws Refusal;
+        EndableCall<?, ?> open(ServerCall<byte[], byte[]> call, Metadata headers, byte[] request) throws Refusal;
     }
 
     private static final Status SHUTTING_DOWN =
@@ -71,11 +71,11 @@ final class OpenStreams implements ServerInterceptor {
     ServerCallHandler<byte[], byte[]> handler(Opener opener) {
         return (ServerCall<byte[], byte[]> call, Metadata headers) -> {
             call.request(1);
-            return listener(call, opener);
+            return listener(call, headers, opener);
         };
     }
 
-    private ServerCall.Listener<byte[]> listener(ServerCall<byte[], byte[]> call, Opener opener) {
+    private ServerCall.Listener<byte[]> listener(ServerCall<byte[], byte[]> call, Metadata headers, Opener opener) {
         return new ServerCall.Listener<>() {
             private boolean hasRequest;
             private @Nullable EndableCall<?, ?> stream;
@@ -85,7 +85,7 @@ final class OpenStreams implements ServerInterceptor {
                 hasRequest = true;
                 try {
                     requireRoom();
-                    stream = opener.open(call, request);
+                    stream = opener.open(call, headers, request);
                     streams.add(stream);
                     call.sendHeaders(new Metadata());
                     stream.pump();

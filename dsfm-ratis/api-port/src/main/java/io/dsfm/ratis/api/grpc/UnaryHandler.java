@@ -42,6 +42,7 @@ record UnaryHandler(Methods methods, Admission admission) implements ServerCallH
                     TokenAuthenticator.HEADER,
                     CallOptions.KEY_HEADER,
                     CallOptions.RELEASE_HEADER,
+                    CallOptions.SHARD_HEADER,
                     Tracing.PARENT_HEADER,
                     Tracing.STATE_HEADER),
             name -> Metadata.Key.of(name, ASCII_STRING_MARSHALLER));

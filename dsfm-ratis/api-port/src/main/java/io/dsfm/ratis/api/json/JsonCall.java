@@ -229,10 +229,11 @@ public final class JsonCall {
             return Response.success(answer, ContentType.JSON, (json + "\n").getBytes(UTF_8));
         } catch (InvalidProtocolBufferException | RuntimeException e) {
             return Response.error(Answer.rejected(
-                    Status.Code.INTERNAL,
-                    "the call succeeded, but its response cannot be shown as JSON, only in binary Protobuf: "
-                            + e.getMessage(),
-                    answer.sequence()));
+                            Status.Code.INTERNAL,
+                            "the call succeeded, but its response cannot be shown as JSON, only in binary Protobuf: "
+                                    + e.getMessage(),
+                            answer.sequence())
+                    .withShard(answer.shard()));
         }
     }
 

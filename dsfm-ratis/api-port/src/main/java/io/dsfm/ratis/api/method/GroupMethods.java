@@ -7,7 +7,7 @@ import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.UnaryMethod;
-import io.dsfm.ratis.api.forward.Forwarder;
+import io.dsfm.ratis.api.forward.Forwarding;
 import io.dsfm.ratis.api.v1.Event;
 import io.dsfm.ratis.api.v1.GroupProto;
 import io.dsfm.ratis.api.v1.QueryRequest;
@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The unary methods of {@code dsfm.v1.Group}, which pass bytes to any state machine. */
-public record GroupMethods(ApiHost host, Forwarder forwarder) {
+public record GroupMethods(ApiHost host, Forwarding forwarder) {
 
     public static final ServiceDescriptor SERVICE = GroupProto.getDescriptor().findServiceByName("Group");
 

@@ -14,7 +14,7 @@ import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.Tracing;
 import io.dsfm.ratis.api.call.UnaryMethod;
-import io.dsfm.ratis.api.forward.Forwarder;
+import io.dsfm.ratis.api.forward.Forwarding;
 import io.dsfm.ratis.network.access.ReadLog;
 import io.dsfm.ratis.network.api.ApiHost;
 import io.dsfm.service.schema.Schema;
@@ -45,7 +45,7 @@ public final class MethodTable implements Methods {
     private static final Logger LOG = LoggerFactory.getLogger(MethodTable.class);
 
     private final ApiHost host;
-    private final Forwarder forwarder;
+    private final Forwarding forwarder;
     private final ObjLongConsumer<Answer> metrics;
     private final Tracing tracing;
     private final Health health;
@@ -60,7 +60,7 @@ public final class MethodTable implements Methods {
     private record Version(byte[] encoded, @Nullable Schema schema, Map<String, UnaryMethod> byName) {}
 
     /** Creates the table; {@code metrics} receives each answer and its latency in nanoseconds. */
-    public MethodTable(ApiHost host, Forwarder forwarder, ObjLongConsumer<Answer> metrics, Tracing tracing) {
+    public MethodTable(ApiHost host, Forwarding forwarder, ObjLongConsumer<Answer> metrics, Tracing tracing) {
         this.tracing = tracing;
         this.host = host;
         this.forwarder = forwarder;
@@ -68,7 +68,7 @@ public final class MethodTable implements Methods {
         this.health = new Health(host::isReady, this::services);
         builtIn.addAll(new GroupMethods(host, forwarder).all());
         builtIn.add(health.check());
-        version = build(new byte[0]);
+        version = build(new byte[0], false);
     }
 
     /** Returns {@code package.Service/Method}. */
@@ -147,8 +147,9 @@ public final class MethodTable implements Methods {
         if (encoded == null) {
             return null;
         }
-        UnaryMethod method =
-                earlier.computeIfAbsent(encoded, this::build).byName().get(fullName);
+        UnaryMethod method = earlier.computeIfAbsent(encoded, schema -> build(schema, true))
+                .byName()
+                .get(fullName);
         return method != null && isServiceCommand(method) ? method : null;
     }
 
@@ -211,18 +212,18 @@ public final class MethodTable implements Methods {
     private synchronized Version refresh() {
         byte[] encoded = host.schema();
         if (version.encoded() != encoded) {
-            version = build(encoded);
+            version = build(encoded, false);
         }
         return version;
     }
 
-    private Version build(byte[] encoded) {
+    private Version build(byte[] encoded, boolean isEarlier) {
         Schema schema = decode(encoded);
         List<UnaryMethod> methods = new ArrayList<>();
         if (schema != null) {
             JsonMessages json = new JsonMessages(schema);
             for (MethodDescriptor method : schema.service().getMethods()) {
-                methods.add(new ServiceMethods(host, forwarder).of(method, json));
+                methods.add(new ServiceMethods(host, forwarder, isEarlier).of(method, json));
             }
         }
         methods.addAll(new TableMethods(host, forwarder, reads).all(schema));

@@ -5,7 +5,8 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.UnaryMethod;
-import io.dsfm.ratis.api.forward.Forwarder;
+import io.dsfm.ratis.api.forward.Forwarding;
+import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.network.api.ApiHost;
 import io.dsfm.service.Code;
@@ -16,8 +17,12 @@ import io.dsfm.service.wire.Reply;
 import io.grpc.Status;
 import java.nio.ByteBuffer;
 
-/** The methods of the application's service. They work on bytes, so the port needs none of the application's classes. */
-record ServiceMethods(ApiHost host, Forwarder forwarder) {
+/**
+ * The methods of the application's service. They work on bytes, so the port needs none of the application's classes.
+ *
+ * @param isEarlier whether the version is no longer active, so that its commands only repeat executed calls
+ */
+record ServiceMethods(ApiHost host, Forwarding forwarder, boolean isEarlier) {
 
     UnaryMethod of(MethodDescriptor method, JsonMessages json) {
         Message prototype = DynamicMessage.getDefaultInstance(method.getInputType());
@@ -29,13 +34,17 @@ record ServiceMethods(ApiHost host, Forwarder forwarder) {
             // The group compares the bytes of a retry, and libraries order fields and map entries as they like.
             byte[] input = new Envelope(method.getName(), options.key() == null ? request : canonical).encode();
             Checks.requireCall(host, options.caller(), right, input);
-            return right == Right.QUERY
-                    ? forwarder.query(input, options, answer -> answer(answer, Answer.NO_SEQUENCE))
-                    : forwarder.submit(
-                            input,
-                            options,
-                            result -> answer(result.reply(), result.sequence()).withIndex(result.index()));
+            if (right == Right.QUERY) {
+                return forwarder.query(input, options, answer -> answer(answer, Answer.NO_SEQUENCE));
+            }
+            return isEarlier
+                    ? forwarder.repeat(input, options, ServiceMethods::executed)
+                    : forwarder.submit(input, options, ServiceMethods::executed);
         });
+    }
+
+    private static Answer executed(Result result) {
+        return answer(result.reply(), result.sequence()).withIndex(result.index());
     }
 
     private static Answer answer(byte[] bytes, long sequence) {

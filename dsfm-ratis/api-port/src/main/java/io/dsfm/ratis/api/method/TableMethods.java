@@ -11,7 +11,7 @@ import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.UnaryMethod;
-import io.dsfm.ratis.api.forward.Forwarder;
+import io.dsfm.ratis.api.forward.Forwarding;
 import io.dsfm.ratis.api.v1.CloseViewRequest;
 import io.dsfm.ratis.api.v1.CloseViewResponse;
 import io.dsfm.ratis.api.v1.ListTablesRequest;
@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The methods of {@code dsfm.v1.Group} that read a service's tables. Views are on the leader, so any node serves them. */
-record TableMethods(ApiHost host, Forwarder forwarder, ReadLog reads) {
+record TableMethods(ApiHost host, Forwarding forwarder, ReadLog reads) {
     private static final int ROWS_DEFAULT = 100;
     private static final int ROWS_MAX = 1_000;
     private static final JsonMessages PLAIN = new JsonMessages(GroupMethods.SERVICE.getFile());

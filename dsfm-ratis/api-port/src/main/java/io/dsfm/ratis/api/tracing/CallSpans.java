@@ -82,6 +82,9 @@ final class CallSpans implements CallTrace {
         if (answer.sequence() != Answer.NO_SEQUENCE) {
             span.setAttribute("dsfm.sequence", answer.sequence());
         }
+        if (!answer.shard().isEmpty()) {
+            span.setAttribute("dsfm.shard", answer.shard());
+        }
         if (ERRORS.contains(answer.code())) {
             span.setStatus(StatusCode.ERROR);
         }
