@@ -100,6 +100,11 @@ public interface TextFormat {
         return Hexadecimal.format(answer);
     }
 
+    /** Internal: whether the cancellation of this timer is the fingerprint of the calls that a service has sent. */
+    default boolean standsForSentCalls(long timerId) {
+        return false;
+    }
+
     /** Describes the syntax that {@link #parseInput} and {@link #parseQuery} accept, in one or more lines. */
     default String syntax() {
         return "inputs and queries are bytes in hexadecimal digits, such as 00ff7a";

@@ -2,6 +2,7 @@ package io.dsfm.service.runtime;
 
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
+import io.dsfm.service.wire.CallMessages;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.Outputs;
 import java.util.ArrayList;
@@ -19,9 +20,6 @@ final class Effects {
     private static final int EVENT_HEADER_BYTES = 8;
     private static final int SCHEDULED_BYTES = 17;
     private static final int CANCELLED_BYTES = 9;
-
-    /** Timer ids are positive, and the background timer's is -1, so ids that start with the bits 10 are free. */
-    private static final int FINGERPRINT_SHIFT = 2;
 
     private final int bytesMax;
     private final List<Consumer<Outputs>> effects = new ArrayList<>();
@@ -49,7 +47,7 @@ final class Effects {
 
     void sent(long callHash) {
         if (!hasSent) {
-            add(outputs -> outputs.cancelTimer(Long.MIN_VALUE | fingerprint >>> FINGERPRINT_SHIFT), CANCELLED_BYTES);
+            add(outputs -> outputs.cancelTimer(CallMessages.timerIdOf(fingerprint)), CANCELLED_BYTES);
             hasSent = true;
         }
         fingerprint = Digest64.append(fingerprint, callHash);

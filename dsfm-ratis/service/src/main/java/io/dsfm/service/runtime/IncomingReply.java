@@ -72,7 +72,7 @@ final class IncomingReply implements Delivery {
         Settled call = settled();
         leaveUnresolved(call.pair(), call.entry().withOutcome(call.outcome()), cause.toString());
         pairs.put(call.pair());
-        return receipt(Receipt.Kind.DONE, call.pair(), "");
+        return receipt(Receipt.Kind.DONE, call.pair(), Receipt.UNRESOLVED + invoker.failures.messageForReceipt(cause));
     }
 
     /** Returns null if a handler must run. */

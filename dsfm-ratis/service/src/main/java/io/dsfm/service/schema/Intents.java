@@ -3,7 +3,12 @@ package io.dsfm.service.schema;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.dsfm.service.Rejection;
+import io.dsfm.service.wire.CallMessages.Call;
+import io.dsfm.service.wire.CallMessages.CallReply;
+import io.dsfm.service.wire.CallMessages.EncodedOutcome;
+import io.dsfm.service.wire.CallMessages.Receipt;
 import io.dsfm.service.wire.Envelope;
+import io.dsfm.service.wire.Fields;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.VersionDifference;
 import io.dsfm.statemachine.VersionDifference.Given;
@@ -53,17 +58,33 @@ public final class Intents {
     }
 
     private static boolean haveEqualReplies(Given before, Given after, SharedFields shared) {
-        Reply one = Reply.decode(ByteBuffer.wrap(before.reply()));
-        Reply other = Reply.decode(ByteBuffer.wrap(after.reply()));
+        Reply one = handlersReply(before);
+        Reply other = handlersReply(after);
         if (!one.method().equals(other.method()) || one.code() != other.code()) {
             return false;
         }
         MethodDescriptor method = shared.earlier().method(one.method());
         if (method == null) {
-            return true; // both rejected the call, with a text that may list their methods
+            // A rejection's text may list the methods, and the founding's description does. A receipt is the protocol's
+            // own.
+            boolean isReceipt = one.method().equals(Call.NAME) || one.method().equals(CallReply.NAME);
+            return !isReceipt || one.equals(other);
         }
         return one.message().equals(other.message())
                 && shared.areEqual(method.getOutputType().getFullName(), one.response(), other.response());
+    }
+
+    /** For a call from another group, returns the reply that a client would have got. */
+    private static Reply handlersReply(Given output) {
+        Reply reply = Reply.decode(ByteBuffer.wrap(output.reply()));
+        if (!reply.method().equals(Call.NAME)) {
+            return reply;
+        }
+        Receipt receipt = Receipt.read(Fields.of(reply.response()));
+        EncodedOutcome outcome = receipt.outcome();
+        return outcome == null
+                ? reply
+                : new Reply(receipt.method(), outcome.response(), outcome.code(), outcome.message());
     }
 
     private static boolean haveEqualEvents(Given before, Given after, SharedFields shared) {
@@ -124,7 +145,10 @@ public final class Intents {
 
     private static @Nullable String methodName(byte[] input) {
         try {
-            return Envelope.decode(ByteBuffer.wrap(input)).name();
+            Envelope envelope = Envelope.decode(ByteBuffer.wrap(input));
+            return envelope.name().equals(Call.NAME)
+                    ? Call.read(Fields.of(envelope.body())).item().method()
+                    : envelope.name();
         } catch (Rejection e) {
             return null;
         }

@@ -21,8 +21,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,6 +150,15 @@ public final class Schema {
             }
         }
         return null;
+    }
+
+    /** Returns the methods with this name: the service's own first, then those of the other services in the schema's files. */
+    public List<MethodDescriptor> methodsOfAllServices(String name) {
+        return Stream.concat(Stream.of(service), files.stream().flatMap(file -> file.getServices().stream()))
+                .distinct()
+                .map(each -> each.findMethodByName(name))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     public MethodDescriptor requireMethod(String name) {

@@ -16,6 +16,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.schema.Schema;
+import io.dsfm.service.wire.CallMessages;
 import io.dsfm.service.wire.Canonical;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
@@ -45,19 +46,21 @@ public final class JsonText implements TextFormat {
     private static final Pattern CALL =
             Pattern.compile("[\\s\\ufeff]*+([^\\s\\ufeff{]*+)[\\s\\ufeff]*+(.*)", Pattern.DOTALL);
 
-    private static final Pattern IDENTIFIER = Pattern.compile("\\w{1,64}");
+    private static final Pattern IDENTIFIER = Pattern.compile("\\$?\\w{1,64}");
     private static final int EXAMPLE_DEPTH = 2;
 
     private final Schema schema;
     private final MessageParser parser;
     private final MessagePrinter printer;
     private final EventNames events;
+    private final ReservedJson reserved;
 
     public JsonText(Schema schema) {
         this.schema = schema;
         this.parser = new MessageParser(schema::message);
         this.printer = new MessagePrinter(schema::message, false);
         this.events = new EventNames(schema);
+        this.reserved = new ReservedJson(schema, printer);
     }
 
     @Override
@@ -76,6 +79,10 @@ public final class JsonText implements TextFormat {
         if (call == null) {
             return malformed(input);
         }
+        JsonObject special = reserved.input(call.name(), call.body());
+        if (special != null) {
+            return excerpt(call.name()) + " " + JsonSyntax.format(special);
+        }
         MethodDescriptor method = schema.method(call.name());
         return (method == null ? excerpt(call.name()) : call.name()) + " "
                 + format(method == null ? null : method.getInputType(), call.body());
@@ -90,6 +97,10 @@ public final class JsonText implements TextFormat {
     @Override
     public Map<String, Object> inputFields(ByteBuffer input) {
         Envelope call = envelope(input);
+        JsonObject special = call == null ? null : reserved.input(call.name(), call.body());
+        if (special != null) {
+            return members(special);
+        }
         MethodDescriptor method = call == null ? null : schema.method(call.name());
         return method == null ? Map.of() : fields(method.getInputType(), call.body());
     }
@@ -99,6 +110,10 @@ public final class JsonText implements TextFormat {
         Reply reply = reply(bytes);
         if (reply == null) {
             return bytes.hasRemaining() ? malformed(bytes) : ""; // a timer has no reply
+        }
+        JsonObject special = reservedResponse(reply);
+        if (special != null) {
+            return JsonSyntax.format(special);
         }
         return reply.code() == null
                 ? format(responseType(reply), reply.response())
@@ -110,6 +125,10 @@ public final class JsonText implements TextFormat {
         Reply reply = reply(bytes);
         if (reply == null) {
             return Map.of();
+        }
+        JsonObject special = reservedResponse(reply);
+        if (special != null) {
+            return members(special);
         }
         return reply.code() == null
                 ? fields(responseType(reply), reply.response())
@@ -157,6 +176,11 @@ public final class JsonText implements TextFormat {
     @Override
     public int parseEventType(String text) {
         return events.parse(text);
+    }
+
+    @Override
+    public boolean standsForSentCalls(long timerId) {
+        return CallMessages.isFingerprint(timerId);
     }
 
     @Override
@@ -238,6 +262,10 @@ public final class JsonText implements TextFormat {
             }
         }
         return example.buildPartial();
+    }
+
+    private @Nullable JsonObject reservedResponse(Reply reply) {
+        return reply.code() == null ? reserved.response(reply.method(), reply.response()) : null;
     }
 
     private @Nullable Descriptor responseType(Reply reply) {

@@ -10,7 +10,20 @@ public final class CallMessages {
 
     private static final byte[] EMPTY = {};
 
+    /** Timer ids are positive, and the background timer's is -1, so ids that start with the bits 10 are free. */
+    private static final int FINGERPRINT_SHIFT = 2;
+
     private CallMessages() {}
+
+    /** Returns the id of the timer whose cancellation publishes the fingerprint of an input's sent calls. */
+    public static long timerIdOf(long fingerprint) {
+        return Long.MIN_VALUE | fingerprint >>> FINGERPRINT_SHIFT;
+    }
+
+    /** Whether this is a result of {@link #timerIdOf}. */
+    public static boolean isFingerprint(long timerId) {
+        return timerId == timerIdOf(timerId << FINGERPRINT_SHIFT);
+    }
 
     /** A call of a stream, or a greeting if the number is 0. */
     public record Item(long stream, long number, String method, byte[] request) {
@@ -104,6 +117,9 @@ public final class CallMessages {
             String detail,
             String method,
             long stream) {
+
+        /** Starts the detail of the answer to a {@code $Reply} whose handler has failed. */
+        public static final String UNRESOLVED = "unresolved: ";
 
         /** Creates a receipt that is about no particular outcome. */
         public Receipt(Kind kind, long receiverHistory, long receivedThrough, String detail) {

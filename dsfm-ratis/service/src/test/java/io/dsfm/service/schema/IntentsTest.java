@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
+import io.dsfm.service.wire.CallMessages.Call;
+import io.dsfm.service.wire.CallMessages.EncodedOutcome;
+import io.dsfm.service.wire.CallMessages.Item;
+import io.dsfm.service.wire.CallMessages.Receipt;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.VersionDifference;
@@ -83,6 +87,25 @@ final class IntentsTest {
     }
 
     @Test
+    void aCallFromAnotherGroupIsComparedLikeAClients() {
+        EncodedOutcome unknown = EncodedOutcome.rejected(Code.UNIMPLEMENTED, "no such method");
+
+        assertThat(intentOfCall("Put", ok("0801"), ok("08011005"))).isEqualTo(INTENDED_AND_CONTAINED);
+        assertThat(intentOfCall("Put", ok("0801"), ok("0802"))).isEqualTo(UNINTENDED);
+        assertThat(intentOfCall("Put", ok(""), EncodedOutcome.rejected(Code.ABORTED, "")))
+                .isEqualTo(UNINTENDED);
+        assertThat(intentOfCall("Added", unknown, ok("0801"))).isEqualTo(INTENDED);
+    }
+
+    @Test
+    void aReplyHandlerThatFailsInOneVersionIsUnintended() {
+        Given handled = receipt("$Reply", new Receipt(Receipt.Kind.DONE, 1, 1, ""));
+        Given failed = receipt("$Reply", new Receipt(Receipt.Kind.DONE, 1, 1, Receipt.UNRESOLVED));
+
+        assertThat(intent("$Reply", handled, failed)).isEqualTo(UNINTENDED);
+    }
+
+    @Test
     void aQueryThatIsSubmittedAsAnInputIsComparedToo() {
         assertThat(intent("Get", answered("Get", "0801"), answered("Get", "0802")))
                 .isEqualTo(UNINTENDED);
@@ -123,6 +146,23 @@ final class IntentsTest {
                 .as("the downgrade")
                 .isEqualTo(upgrade);
         return upgrade;
+    }
+
+    private static Intent intentOfCall(String method, EncodedOutcome one, EncodedOutcome two) {
+        Call call = new Call("a", "b", 1, 1, new Item(1, 1, method, new byte[0]), 0, "");
+        List<Given> outputs = Stream.of(one, two)
+                .map(outcome -> receipt("$Call", new Receipt(Receipt.Kind.DONE, 1, 1, outcome, "", method, 1)))
+                .toList();
+        byte[] input = new Envelope("$Call", call.encode()).encode();
+        return Intents.of(new VersionDifference(1, false, 0, input, outputs.get(0), outputs.get(1)), ONE, TWO);
+    }
+
+    private static EncodedOutcome ok(String response) {
+        return EncodedOutcome.ok(HexFormat.of().parseHex(response));
+    }
+
+    private static Given receipt(String name, Receipt receipt) {
+        return new Given(Reply.ok(name, receipt.encode()).encode(), List.of(), List.of());
     }
 
     private static VersionDifference difference(String method, Given earlier, Given later) {

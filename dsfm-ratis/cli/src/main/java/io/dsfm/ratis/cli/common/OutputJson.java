@@ -3,6 +3,7 @@ package io.dsfm.ratis.cli.common;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dsfm.ratis.application.version.TimersAndCalls;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.VersionDifference.Given;
 import io.dsfm.statemachine.VersionDifference.TimerChange;
@@ -35,7 +36,11 @@ public record OutputJson(TextFormat format) {
         ArrayNode events = node.putArray("events");
         output.events().forEach(event -> addEvent(events, event.type(), event.bytes()));
         ArrayNode timers = node.putArray("timers");
-        for (TimerChange timer : output.timers()) {
+        TimersAndCalls changes = TimersAndCalls.of(output, format);
+        if (!changes.sentCalls().isEmpty()) {
+            node.put("sentCalls", changes.sentCalls());
+        }
+        for (TimerChange timer : changes.timers()) {
             ObjectNode change = timers.addObject().put("timerId", timer.timerId());
             if (timer.isScheduled()) {
                 change.put("deadlineNanos", timer.deadlineNanos());

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.cli.data;
 
 import io.dsfm.ratis.application.version.OutputParts;
+import io.dsfm.ratis.application.version.TimersAndCalls;
 import io.dsfm.ratis.cli.common.ByteProgress;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.replay.Difference;
@@ -154,7 +155,11 @@ final class ReplayText implements ReplayListener {
             out.println("    event " + event.type() + " " + HEX.formatHex(event.bytes()) + "  "
                     + format.formatEvent(event.type(), ByteBuffer.wrap(event.bytes())));
         }
-        for (TimerChange timer : output.timers()) {
+        TimersAndCalls changes = TimersAndCalls.of(output, format);
+        if (!changes.sentCalls().isEmpty()) {
+            out.println("    sent calls " + changes.sentCalls());
+        }
+        for (TimerChange timer : changes.timers()) {
             out.println("    timer " + timer.timerId()
                     + (timer.isScheduled() ? " at " + time(timer.deadlineNanos()) : " cancelled"));
         }

@@ -35,14 +35,19 @@ final class DifferenceKinds {
     }
 
     /** Returns a short description, such as {@code reply, new fee}. */
-    static String describe(Given earlier, Given later, Map<String, String> events) {
+    static String describe(Given earlier, Given later, Map<String, String> events, TextFormat format) {
         List<String> parts = new ArrayList<>();
         if (!Arrays.equals(earlier.reply(), later.reply())) {
             parts.add("reply");
         }
         events.forEach((type, change) -> parts.add(change + type));
-        if (!earlier.timers().equals(later.timers())) {
+        TimersAndCalls before = TimersAndCalls.of(earlier, format);
+        TimersAndCalls after = TimersAndCalls.of(later, format);
+        if (!before.timers().equals(after.timers())) {
             parts.add("timers");
+        }
+        if (!before.sentCalls().equals(after.sentCalls())) {
+            parts.add("sent calls");
         }
         return parts.isEmpty() ? "order of events" : String.join(", ", parts);
     }

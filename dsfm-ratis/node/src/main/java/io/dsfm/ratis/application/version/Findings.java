@@ -105,7 +105,7 @@ public final class Findings {
                 found.add(new EventKind(type, intent));
             }
         });
-        String differsIn = DifferenceKinds.describe(earlier, later, differing)
+        String differsIn = DifferenceKinds.describe(earlier, later, differing, laterFormat)
                 + (failure.isEmpty() ? "" : ", " + OutputText.line(() -> failure));
         return sample(compared, differsIn, intent, found, earlier, () -> OutputText.of(later, laterFormat));
     }

@@ -17,6 +17,7 @@ public final class OutputText {
 
     private static final int LENGTH_MAX = 1_000;
     private static final int PARTS_MAX = 32;
+    private static final String SENT_CALLS = "sent calls ";
     /** Keeps the joiners that Persian text and emoji need, and characters that are newer than the JDK. */
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}&&[^\\u200c\\u200d]]+");
 
@@ -42,11 +43,15 @@ public final class OutputText {
         if (given.events().size() > PARTS_MAX) {
             output.addEvents("and " + (given.events().size() - PARTS_MAX) + " more");
         }
-        for (TimerChange timer : given.timers().stream().limit(PARTS_MAX).toList()) {
+        TimersAndCalls changes = TimersAndCalls.of(given, format);
+        for (TimerChange timer : changes.timers().stream().limit(PARTS_MAX).toList()) {
             output.addTimers(
                     timer.isScheduled()
                             ? "schedule " + timer.timerId() + " at " + timer.deadlineNanos()
                             : "cancel " + timer.timerId());
+        }
+        if (!changes.sentCalls().isEmpty()) {
+            output.addTimers(SENT_CALLS + changes.sentCalls());
         }
         return output.build();
     }
@@ -69,7 +74,7 @@ public final class OutputText {
         List<String> parts = new ArrayList<>(List.of(output.getFailure(), output.getReply()));
         parts.removeIf(String::isEmpty);
         output.getEventsList().forEach(event -> parts.add("event " + event));
-        output.getTimersList().forEach(timer -> parts.add("timer " + timer));
+        output.getTimersList().forEach(timer -> parts.add(timer.startsWith(SENT_CALLS) ? timer : "timer " + timer));
         return parts.isEmpty() ? List.of("nothing") : parts;
     }
 

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.stored.impact;
 
+import io.dsfm.ratis.application.version.TimersAndCalls;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.Outcome;
@@ -78,6 +79,9 @@ public final class Impact {
 
     /** Whether the fixed build starts after an activation of another version, just before the range. */
     private boolean isMigrationSkipped;
+
+    /** Whether the builds have sent different calls to other groups. */
+    private boolean hasOtherCalls;
 
     private long firstSequence = NO_SEQUENCE;
     private long differentOutputs;
@@ -265,7 +269,18 @@ public final class Impact {
         if (!difference.isSameOutput()) {
             differentOutputs++;
         }
+        if (!hasOtherCalls && !sentCalls(difference.actual()).equals(sentCalls(difference.fixed()))) {
+            hasOtherCalls = true;
+            note(
+                    "at sequence " + event.sequence()
+                            + ", the fixed build sends other calls; their effects in other groups are"
+                            + " not compared, and the logged replies follow in their order, even if they now belong to other calls");
+        }
         listener.onInput(difference);
+    }
+
+    private static String sentCalls(Side side) {
+        return TimersAndCalls.of(side.output(), side.build().textFormat()).sentCalls();
     }
 
     private Summary finish() {
