@@ -45,9 +45,22 @@ record ProviderName(String className, String hostedClassName, String application
         }
         return hosts().filter(this::isNamedBy)
                 .findFirst()
+                .or(this::constructHost)
                 .or(() -> Providers.of(application, Thread.currentThread().getContextClassLoader()).stream()
                         .filter(this::isNamedBy)
                         .findFirst());
+    }
+
+    /** Finds a host that no variant source supplies, by a constructor that takes the hosted class and the variant. */
+    private Optional<StateMachineProvider> constructHost() {
+        try {
+            Constructor<?> constructor = Class.forName(className).getDeclaredConstructor(Class.class, String.class);
+            constructor.setAccessible(true);
+            Object host = constructor.newInstance(Class.forName(hostedClassName), variant);
+            return Optional.of((StateMachineProvider) host).filter(this::isNamedBy);
+        } catch (ReflectiveOperationException e) {
+            return Optional.empty();
+        }
     }
 
     private Stream<StateMachineProvider> hosts() {

@@ -68,6 +68,12 @@ public final class ServiceProvider implements StateMachineProvider {
         return definition.schema();
     }
 
+    /** Whether the service has shard keys or reply handlers, which suggest that it sends calls. */
+    public boolean usesCalls() {
+        Handlers handlers = definition.handlers();
+        return !handlers.shardKeys().routes().isEmpty() || !handlers.replies().isEmpty();
+    }
+
     public String engine() {
         return engine.name();
     }

@@ -41,6 +41,9 @@ final class ServiceDriver implements AutoCloseable {
             long index, long sequence, long timestampNanos, long clientId, String caller, int activeVersion)
             implements InputContext {}
 
+    /** Unlike any id that a test is likely to set. */
+    private static final long LEADER_CLIENT_ID = Long.MAX_VALUE;
+
     private final Map<Long, Timer> timersById = new HashMap<>();
     private final TreeSet<Timer> timers =
             new TreeSet<>(Comparator.comparingLong(Timer::deadlineNanos).thenComparingLong(Timer::id));
@@ -99,13 +102,42 @@ final class ServiceDriver implements AutoCloseable {
         return Reply.decode(ByteBuffer.wrap(output.reply));
     }
 
-    /** Fires the earliest timer at its deadline, unless that is after {@code endNanos}. Returns whether it did. */
-    boolean tryFire(long endNanos) {
+    /** Executes an input of {@code calls.proto}. */
+    Reply submitAsLeader(byte[] bytes) {
+        Input input = next(LEADER_CLIENT_ID, "");
+        Output output = new Output();
+        machine.execute(input, ByteBuffer.wrap(bytes), output);
+        if (output.failure instanceof Aborted) {
+            machine.failInput(input, ByteBuffer.wrap(bytes), output); // as a group would
+        }
+        if (output.failure != null) {
+            output.throwIfFailed(provider.textFormat().formatInput(ByteBuffer.wrap(bytes)));
+        }
+        return Reply.decode(ByteBuffer.wrap(output.reply));
+    }
+
+    /** Answers a query of {@code calls.proto}. */
+    Reply queryAsLeader(byte[] bytes) {
+        return Reply.decode(ByteBuffer.wrap(machine.query(ByteBuffer.wrap(bytes))));
+    }
+
+    void deliver(DeliveryStep step, long clientId) {
+        Output output = new Output();
+        step.execute(machine, provider.application(), next(clientId, ""), output);
+        output.throwIfFailed("a sent call or its reply");
+    }
+
+    void finishBackgroundWork() {
         while (machine.hasBackgroundWork()) {
             Output step = new Output();
             machine.onTimer(next(InputContext.NO_CLIENT, ""), ServiceMachine.BACKGROUND_TIMER_ID, step);
             step.throwIfFailed("an index");
         }
+    }
+
+    /** Fires the earliest timer at its deadline, unless that is after {@code endNanos}. Returns whether it did. */
+    boolean tryFire(long endNanos) {
+        finishBackgroundWork();
         if (timers.isEmpty() || nextDeadlineNanos() > endNanos) {
             return false;
         }

@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import io.dsfm.service.Service;
 import io.dsfm.service.Services;
 import io.dsfm.service.State;
-import io.dsfm.service.runtime.ServiceMachine;
 import io.dsfm.service.runtime.ServiceProvider;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.internal.CheckPlan;
@@ -33,6 +32,9 @@ import java.util.function.Predicate;
  *
  * <p>It checks that no handler throws anything but a rejection, that no call changes a field, and that the invariants hold.
  * It also makes the checks of {@link StateMachineTestKit}, on every storage engine on the class path.
+ *
+ * <p>A service with shard keys runs as one group, in which {@code isLocal} is false for half of the keys. The calls that it
+ * sends to itself are delivered after random delays, and some are denied. Other groups respond with an empty message, or reject.
  *
  * <p>Threading: one thread.
  *
@@ -83,7 +85,8 @@ public final class ServiceTestKit implements TestKit {
      * @param holds reads tables through {@link State#table}, and returns false or throws if the property is violated
      */
     public ServiceTestKit invariant(String name, Predicate<State> holds) {
-        return configure(kit -> kit.invariant(name, machine -> holds.test(((ServiceMachine) machine).reader())));
+        return configure(kit -> kit.invariant(
+                name, machine -> holds.test(Loopback.unwrap(machine).reader())));
     }
 
     /**
@@ -201,14 +204,16 @@ public final class ServiceTestKit implements TestKit {
     }
 
     private StateMachineTestKit kit(Workload workload, List<StateMachineProvider> variants, int commands) {
-        StateMachineTestKit kit = StateMachineTestKit.of(variants.toArray(StateMachineProvider[]::new))
+        StateMachineTestKit kit = StateMachineTestKit.of(variants.stream()
+                        .map(variant -> heap.usesCalls() ? Loopback.of(variant) : variant)
+                        .toArray(StateMachineProvider[]::new))
                 .inputs(workload::commands)
                 .queries(workload::queries)
                 .rejections(ServiceCalls::isRejection)
                 .outputBytes(heap.hostedClass().getAnnotation(Service.class).outputBytes())
                 .seed(seed)
                 // The last tenth is for malformed inputs.
-                .count(((long) commands + examples.size()) * 10 / 9 + 1);
+                .count(((long) commands + examples.size() + workload.deliveries() * commands / count) * 10 / 9 + 1);
         settings.forEach(setting -> setting.accept(kit));
         return kit;
     }

@@ -9,6 +9,7 @@ import io.dsfm.service.Services;
 import io.dsfm.service.Table;
 import io.dsfm.service.runtime.ServiceProvider;
 import io.dsfm.service.schema.Schema;
+import io.dsfm.service.wire.CallMessages.EncodedOutcome;
 import io.dsfm.service.wire.Reply;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -32,6 +33,9 @@ import java.util.Objects;
  *
  * <p>Log time starts at 2024-01-01T00:00:00Z. It passes, timers fire, and new indexes are filled only in {@link #advance}.
  *
+ * <p>Calls that the service sends to itself are delivered after each command and timer. Calls to other groups stay pending until
+ * the test {@linkplain #reply replies}. A {@link GroupsTester} runs their receivers too.
+ *
  * <p>Threading: one thread.
  *
  * <p>Failure: a rejected call throws {@link Rejection}. Any other exception from a handler becomes the cause of an
@@ -39,17 +43,17 @@ import java.util.Objects;
  */
 public final class ServiceTester implements AutoCloseable {
 
-    /** A timer that keeps rescheduling itself without a delay would otherwise never let time pass. */
-    private static final int CHAINED_FIRINGS_MAX = 100_000;
-
-    private static final Instant LAST_INSTANT = Instant.EPOCH.plusNanos(Long.MAX_VALUE - 1);
-
     private final ServiceDriver driver;
+    private final Network network;
+    private final CallPort port;
     private long clientId = 1;
     private String caller = "";
 
-    private ServiceTester(Class<?> service, String engine) {
+    /** Adds a group to a network. Without a name, it takes that of the application. */
+    ServiceTester(Class<?> service, String engine, String name, Network network) {
         this.driver = new ServiceDriver((ServiceProvider) Services.variant(service, engine));
+        this.network = network;
+        this.port = network.add(name.isEmpty() ? driver.provider().application() : name, driver);
     }
 
     /**
@@ -63,7 +67,7 @@ public final class ServiceTester implements AutoCloseable {
 
     /** Starts a service on a storage engine, such as {@code disk}. Close the tester to delete the engine's files. */
     public static ServiceTester of(Class<?> service, String engine) {
-        return new ServiceTester(service, engine);
+        return new ServiceTester(service, engine, "", new Network());
     }
 
     /**
@@ -96,15 +100,58 @@ public final class ServiceTester implements AutoCloseable {
     }
 
     private Message call(MethodDescriptor method, byte[] bytes) {
+        network.requireRunning(port.name);
         if (!Schema.isQuery(method)) {
-            driver.events().clear();
+            network.clearEvents();
         }
         Reply reply = driver.call(method, bytes, clientId, caller);
         Code code = reply.code();
         if (code != null) {
             throw Rejection.withStackTrace(code, reply.message());
         }
+        if (!Schema.isQuery(method)) {
+            network.deliver();
+        }
         return driver.parse(method.getOutputType(), reply.response());
+    }
+
+    /** The calls that this group has sent, and whose replies it has not handled, by receiver and oldest first. */
+    public List<PendingCall> pendingCalls() {
+        return network.pendingCalls().stream()
+                .filter(call -> call.from().equals(port.name))
+                .toList();
+    }
+
+    /**
+     * Plays a group that is not in the test, and responds to the oldest pending call to it.
+     *
+     * @throws IllegalStateException if there is no such call
+     */
+    public ServiceTester reply(String group, Message response) {
+        network.reply(port.name, group, EncodedOutcome.ok(response.toByteArray()));
+        return this;
+    }
+
+    /** Like {@link #reply}, with a rejection. */
+    public ServiceTester reject(String group, Code code, String message) {
+        network.reply(port.name, group, EncodedOutcome.rejected(Objects.requireNonNull(code, "code"), message));
+        return this;
+    }
+
+    CallPort port() {
+        return port;
+    }
+
+    boolean hasMethod(String method) {
+        return driver.provider().model().method(method) != null;
+    }
+
+    byte[] encode(String method, Message request) {
+        return Calls.encode(driver.provider().model().requireMethod(method), request);
+    }
+
+    byte[] encode(String method, String json) {
+        return Calls.encode(driver.provider(), driver.provider().model().requireMethod(method), json);
     }
 
     /** Sets the caller of later commands and queries, such as {@code token:ann}. The default is empty, or anonymous. */
@@ -124,37 +171,21 @@ public final class ServiceTester implements AutoCloseable {
 
     /** The log time. */
     public Instant now() {
-        return Instant.EPOCH.plusNanos(driver.nowNanos());
+        return network.now();
     }
 
     /** Lets time pass, and fires each timer at its deadline. A duration of zero fires the timers that are already due. */
     public ServiceTester advance(Duration duration) {
-        if (duration.isNegative() || duration.compareTo(Duration.between(now(), LAST_INSTANT)) > 0) {
-            throw new IllegalArgumentException(
-                    "duration out of range: duration=" + duration + ", accepted: from zero until " + LAST_INSTANT);
-        }
-        long endNanos = driver.nowNanos() + duration.toNanos();
-        driver.events().clear();
-        long instantNanos = driver.nowNanos();
-        long firingsLeft = driver.timerCount() + (long) CHAINED_FIRINGS_MAX;
-        while (driver.tryFire(endNanos)) {
-            if (driver.nowNanos() > instantNanos) {
-                instantNanos = driver.nowNanos();
-                firingsLeft = driver.timerCount() + (long) CHAINED_FIRINGS_MAX;
-            } else if (--firingsLeft == 0) {
-                throw new AssertionError("timers keep scheduling timers that are already due: now=" + now());
-            }
-        }
-        driver.moveTo(endNanos);
+        network.advance(duration);
         return this;
     }
 
-    /** The events of the last command or {@link #advance}, in order. */
+    /** The events of the last command, {@link #advance} or {@link #reply}, and of the calls that it has caused, in order. */
     public List<Message> events() {
         return List.copyOf(driver.events());
     }
 
-    /** The events of one type from the last command or {@link #advance}, in order. */
+    /** The {@link #events()} of one type. */
     public <E extends Message> List<E> events(Class<E> type) {
         return driver.events().stream().filter(type::isInstance).map(type::cast).toList();
     }

@@ -1,7 +1,6 @@
 package io.dsfm.service.testkit;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
-import io.dsfm.service.runtime.ServiceMachine;
 import io.dsfm.service.runtime.ServiceProvider;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.testkit.CallGenerator.Choice;
@@ -34,6 +33,10 @@ final class Workload {
 
     private static final int QUERY_ONE_IN = 4;
     private static final int DEADLINE_ONE_IN = 48;
+    /** Two deliveries per command on average: one for a call, and one for its reply. */
+    private static final int NO_DELIVERY_ONE_IN = 3;
+
+    private static final int DENIAL_ONE_IN = 8;
     private static final int FIRINGS_PER_CALL_MAX = 64;
     /** Time does not jump to deadlines more than 100 years away. */
     private static final long LAST_NANOS = InputSource.START_NANOS + 100L * 365 * 86_400 * 1_000_000_000L;
@@ -52,6 +55,7 @@ final class Workload {
     /** The commands and timers so far, in the syntax of a {@link Recording}. */
     private final List<String> steps = new ArrayList<>();
 
+    private long deliveries;
     private @Nullable AssertionError failure;
     private @Nullable Call failedQuery;
 
@@ -67,6 +71,7 @@ final class Workload {
     /** Throws {@link AssertionError} if a call changes a field. */
     static Workload generate(ServiceProvider provider, Plan plan) {
         try (ServiceDriver driver = new ServiceDriver(provider)) {
+            driver.machine().pretendToBeShard();
             Workload workload = new Workload(plan, driver);
             workload.generate(provider.model().service().getMethods());
             return workload;
@@ -88,7 +93,42 @@ final class Workload {
             if (isQueryDue && generator.hasQueries()) {
                 call(generator.nextQuery(driver.nowNanos()));
             }
+            if (driver.provider().usesCalls()) {
+                deliverSome();
+            }
         }
+    }
+
+    private void deliverSome() {
+        CallPort port = new CallPort(driver.provider().application(), driver::submitAsLeader, driver::queryAsLeader);
+        while (failure == null && !random.chance(1, NO_DELIVERY_ONE_IN)) {
+            List<String> peers = port.peers();
+            if (peers.isEmpty()) {
+                return;
+            }
+            DeliveryStep step = pickStep(peers.get(random.below(peers.size())).equals(port.name));
+            long clientId = USUAL.clientId(random);
+            deliveries++;
+            commands.add(new Call(step.encode(), clientId, "", 0));
+            record("input 1 0 " + clientId + " " + HexFormat.of().formatHex(step.encode()));
+            watch(() -> driver.deliver(step, clientId), step.encode());
+            driver.events().clear();
+        }
+    }
+
+    private DeliveryStep pickStep(boolean isOwnCall) {
+        if (!isOwnCall) {
+            return random.chance(1, 2) ? DeliveryStep.PEER_RESPONSE : DeliveryStep.PEER_REJECTION;
+        }
+        if (random.chance(1, 2)) {
+            return DeliveryStep.REPLY;
+        }
+        return random.chance(1, DENIAL_ONE_IN) ? DeliveryStep.DENIAL : DeliveryStep.CALL;
+    }
+
+    /** How many of the commands are {@link DeliveryStep}s. */
+    long deliveries() {
+        return deliveries;
     }
 
     private void call(Choice choice) {
@@ -179,7 +219,7 @@ final class Workload {
         if (query != null) {
             // The SPI has no way to mark an answer as failed, so the kit sees the exception only through an invariant.
             kit.invariant(text(query.bytes()) + " does not throw", machine -> {
-                ((ServiceMachine) machine).query(query.caller(), ByteBuffer.wrap(query.bytes()), cause -> {
+                Loopback.unwrap(machine).query(query.caller(), ByteBuffer.wrap(query.bytes()), cause -> {
                     if (cause instanceof RuntimeException unchecked) {
                         throw unchecked;
                     }

@@ -1,0 +1,107 @@
+package io.dsfm.service.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.dsfm.service.Context;
+import io.dsfm.service.Keys;
+import io.dsfm.service.OnReply;
+import io.dsfm.service.Outcome;
+import io.dsfm.service.Service;
+import io.dsfm.service.State;
+import io.dsfm.service.Table;
+import io.dsfm.service.fixture.Branches;
+import io.dsfm.service.fixture.BranchesProto;
+import io.dsfm.service.fixture.BranchesProto.Account;
+import io.dsfm.service.fixture.BranchesProto.CreditRequest;
+import io.dsfm.service.fixture.BranchesProto.NoteReply;
+import io.dsfm.service.fixture.BranchesProto.NoteRequest;
+import io.dsfm.statemachine.testkit.StateMachineTestKit;
+import io.dsfm.statemachine.testkit.TestKitFailure;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** {@link ServiceTestKit} on a service that sends calls. */
+@Tag("slow")
+final class LoopbackTest {
+
+    @Test
+    void aCorrectServicePassesAlsoInOtherJvms() {
+        ServiceTestReport report = kit(Branches.class).run();
+
+        assertThat(report.neverSucceeded()).isEmpty();
+        assertThat(report.checks().reverts()).isPositive();
+        assertThat(report.checks().notes()).isEmpty();
+    }
+
+    @Test
+    void findsAMissingRefundAndShrinksItToAFewSteps() {
+        TestKitFailure failure = catchThrowableOfType(TestKitFailure.class, quick(KeepsTheMoney.class)::run);
+
+        assertThat(failure).hasMessageContaining("money is conserved").hasMessageContaining("$DeliverReply");
+        assertThat(failure.recording().size()).isLessThan(12);
+        assertThatThrownBy(quick(KeepsTheMoney.class).replay(failure.recording())::run)
+                .hasMessageContaining("money is conserved");
+    }
+
+    @Test
+    void findsAReplyHandlerThatRejects() {
+        assertThatThrownBy(quick(GroupsTesterTest.RefundsToTheReceiver.class)::run)
+                .hasMessageContaining("no such account");
+    }
+
+    @Test
+    void findsAReplyHandlerThatOverlooksAnotherGroupsRejection() {
+        assertThatThrownBy(quick(Optimistic.class)::run).hasMessageContaining("$DeliverPeerRejection");
+    }
+
+    private static ServiceTestKit kit(Class<?> service) {
+        return ServiceTestKit.of(service).count(200).invariant("money is conserved", LoopbackTest::isConserved);
+    }
+
+    private static ServiceTestKit quick(Class<?> service) {
+        return kit(service).configure(StateMachineTestKit::inThisProcessOnly);
+    }
+
+    private static boolean isConserved(State state) {
+        Table<String, Account> books = state.table("books", Keys.STRING, Account.getDefaultInstance());
+        long balances = state.table("accounts", Keys.LONG, Account.getDefaultInstance()).scan().stream()
+                .mapToLong(row -> row.value().getCents())
+                .sum();
+        return balances + cents(books, Branches.IN_FLIGHT) == cents(books, Branches.DEPOSITED);
+    }
+
+    private static long cents(Table<String, Account> books, String name) {
+        Account book = books.get(name);
+        return book == null ? 0 : book.getCents();
+    }
+
+    @Service(application = "branches", version = 1, proto = BranchesProto.class, name = "Branches")
+    public static final class KeepsTheMoney extends Branches {
+        public KeepsTheMoney(State state) {
+            super(state);
+        }
+
+        @Override
+        @OnReply
+        public void onCredit(CreditRequest credit, Outcome<Account> outcome) {
+            if (!outcome.isOk()) {
+                book(IN_FLIGHT, -credit.getCents());
+            }
+        }
+    }
+
+    @Service(application = "branches", version = 1, proto = BranchesProto.class, name = "Branches")
+    public static final class Optimistic extends Branches {
+        public Optimistic(State state) {
+            super(state);
+        }
+
+        @Override
+        @OnReply
+        public void onNote(NoteRequest note, Outcome<NoteReply> outcome, Context context) {
+            context.emit(outcome.response());
+        }
+    }
+}
