@@ -30,6 +30,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.config.NodeConfigWriter;
 import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.network.access.Envelopes;
 import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.network.api.ApiPorts;
 import io.dsfm.ratis.node.DsfmNode;
@@ -327,6 +328,8 @@ final class CallersTest {
                 assertThat(seen)
                         .as("%s", hex)
                         .containsExactly(Envelope.decode(bytes).name());
+                assertThat(new Envelope(Envelopes.name(bytes), Envelopes.body(bytes)))
+                        .isEqualTo(Envelope.decode(bytes));
                 accepted++;
             } catch (Rejection malformed) {
                 // reaches no handler

@@ -5,6 +5,8 @@
  *
  * <p>The service library enforces order and exactly-once execution, so nothing here needs to be stored. A courier must only
  * never submit what is not committed.
+ *
+ * <p>{@link io.dsfm.ratis.node.calls.ShardOpener} uses the same links to found and open a shard.
  */
 @NullMarked
 package io.dsfm.ratis.node.calls;
