@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.tls.Caller;
+import io.dsfm.ratis.wire.Envelopes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Set;

@@ -5,12 +5,12 @@ import com.google.protobuf.Message;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.network.access.CallerPolicy;
-import io.dsfm.ratis.network.access.Envelopes;
 import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.proto.Calls;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.tls.Caller;
+import io.dsfm.ratis.wire.Envelopes;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

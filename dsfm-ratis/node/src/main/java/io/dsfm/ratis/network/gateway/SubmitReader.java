@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.UnknownFieldSet;
-import io.dsfm.ratis.network.access.Envelopes;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.SubmitBatch;
+import io.dsfm.ratis.wire.Envelopes;
 import io.dsfm.ratis.wire.FieldReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

@@ -2,7 +2,6 @@ package io.dsfm.ratis.node.release;
 
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.network.access.Envelopes;
 import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
@@ -12,6 +11,7 @@ import io.dsfm.ratis.node.instance.QueryWatch.AbandonedQueryException;
 import io.dsfm.ratis.node.instance.RunningQuery;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.wire.Envelopes;
 import io.dsfm.statemachine.internal.FrozenQueries;
 import java.nio.ByteBuffer;
 import java.util.List;

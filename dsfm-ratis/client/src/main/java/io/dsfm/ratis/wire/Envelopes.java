@@ -1,4 +1,4 @@
-package io.dsfm.ratis.network.access;
+package io.dsfm.ratis.wire;
 
 import static com.google.protobuf.WireFormat.WIRETYPE_FIXED32;
 import static com.google.protobuf.WireFormat.WIRETYPE_FIXED64;
@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Finds the reserved names, which start with {@code $}, in the envelope of a service's input or query: {@code {1: name, 2:
- * body}}.
+ * body}}. Internal: it may change in any version.
  *
  * <p>Every input of every state machine passes through {@link #isReserved}, so it neither allocates nor throws, as
  * Protobuf's reader would on arbitrary bytes.
