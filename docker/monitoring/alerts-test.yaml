@@ -19,6 +19,9 @@ tests:
       - {series: 'dsfm_disk_bytes{group="g", node="n1"}', values: '100x130'}
       - {series: 'dsfm_heap_live_ratio{group="g", node="n1"}', values: '0.74x80 0.86 0.74x49'}
       - {series: 'dsfm_heap_refusing{group="g", node="n1"}', values: '0x80 1 0x49'}
+      - {series: 'dsfm_calls_oldest_seconds{group="g", node="n1", peer="h"}', values: '0x78 50 60 70 0x49'}
+      - {series: 'dsfm_calls_stopped{group="g", node="n1", peer="h"}', values: '0x130'}
+      - {series: 'dsfm_calls_unresolved{group="g", node="n1", peer="h"}', values: '0x130'}
       - {series: 'dsfm_snapshot_failures_total{group="g", node="n1"}', values: '0x130'}
       - {series: 'dsfm_idempotency_protected_bytes{group="g", node="n1"}', values: '70x130'}
       - {series: 'dsfm_idempotency_max_bytes{group="g", node="n1"}', values: '100x130'}
@@ -50,6 +53,9 @@ tests:
       - {series: 'dsfm_disk_bytes{group="g", node="n1"}', values: '100x65'}
       - {series: 'dsfm_heap_live_ratio{group="g", node="n1"}', values: '0.5x5 0.75x60'}
       - {series: 'dsfm_heap_refusing{group="g", node="n1"}', values: '0x5 1x60'}
+      - {series: 'dsfm_calls_oldest_seconds{group="g", node="n1", peer="h"}', values: '0x5 10+10x60'}
+      - {series: 'dsfm_calls_stopped{group="g", node="n1", peer="h"}', values: '0x5 1x60'}
+      - {series: 'dsfm_calls_unresolved{group="g", node="n1", peer="h"}', values: '0x5 2x60'}
       - {series: 'dsfm_snapshot_failures_total{group="g", node="n1"}', values: '0x5 1x60'}
       - {series: 'dsfm_idempotency_protected_bytes{group="g", node="n1"}', values: '50x5 81x60'}
       - {series: 'dsfm_idempotency_max_bytes{group="g", node="n1"}', values: '100x65'}
@@ -73,6 +79,9 @@ tests:
           - {labels: '{alertname="DsfmDiskNearlyFull"}', value: 1}
           - {labels: '{alertname="DsfmHeapNearlyFull"}', value: 1}
           - {labels: '{alertname="DsfmHeapFull"}', value: 1}
+          - {labels: '{alertname="DsfmCallsBacklog"}', value: 1}
+          - {labels: '{alertname="DsfmCallsStopped"}', value: 1}
+          - {labels: '{alertname="DsfmCallsUnresolved"}', value: 1}
           - {labels: '{alertname="DsfmSnapshotsFail"}', value: 1}
           - {labels: '{alertname="DsfmKeyTableNearlyFull"}', value: 1}
           - {labels: '{alertname="DsfmCertificateExpires"}', value: 1}

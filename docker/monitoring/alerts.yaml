@@ -129,6 +129,31 @@ groups:
           runbook_url: docs/operating/runbooks.md#dsfmtimerslate
           description: More timers are due than the group can execute, or a slow method holds them up.
 
+      - alert: DsfmCallsBacklog
+        expr: max by (group, peer) (dsfm_calls_oldest_seconds) > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Calls from group {{ $labels.group }} to {{ $labels.peer }} have waited for {{ $value | humanizeDuration }}
+          runbook_url: docs/operating/runbooks.md#dsfmcallsbacklog
+          description: No call is lost, but commands that make one are rejected once the backlog is full. Run `dsfm status` for the cause.
+
+      - alert: DsfmCallsStopped
+        expr: max by (group, peer) (dsfm_calls_stopped) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: Group {{ $labels.group }} has stopped its calls with {{ $labels.peer }}
+          runbook_url: docs/operating/runbooks.md#dsfmcallsstopped
+          description: One of the two has lost history. Run `dsfm calls` to see the affected calls, and to continue.
+
+      - alert: DsfmCallsUnresolved
+        expr: max by (group, peer) (dsfm_calls_unresolved) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.group }} has unresolved calls to {{ $labels.peer }}
+          runbook_url: docs/operating/runbooks.md#dsfmcallsunresolved
+          description: Their reply handlers have had no effect, so a refund may be missing. Run `dsfm calls` to resolve them.
+
       - alert: DsfmDiskNearlyFull
         expr: dsfm_disk_free_bytes / dsfm_disk_bytes < 0.1
         for: 5m

@@ -275,7 +275,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule nodeKnowsNoCommand = knowsNothingOf("node", "cli..", "bench..");
 
-    /** The exceptions are clients themselves: the API port, whose options its host builds, the live page and the warm-up. */
+    /** The exceptions are clients themselves: the API port, whose options its host builds, the courier, the live page and the warm-up. */
     @ArchTest
     static final ArchRule nodeKnowsNoClient = noClasses()
             .that()
@@ -283,7 +283,7 @@ final class ArchitectureTest {
             .and()
             .haveSimpleNameNotEndingWith("ApiHost")
             .and()
-            .resideOutsideOfPackages(RATIS + "node.monitoring.live", RATIS + "node.warmup")
+            .resideOutsideOfPackages(RATIS + "node.calls", RATIS + "node.monitoring.live", RATIS + "node.warmup")
             .should()
             .dependOnClassesThat(resideInAPackage(RATIS + "client.."));
 

@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.network.http.HttpSite;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.monitoring.ApplicationMetrics;
+import io.dsfm.ratis.node.monitoring.CallReport;
 import io.dsfm.ratis.node.monitoring.LatestResults;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
 import io.dsfm.ratis.node.monitoring.NodePages;
@@ -27,7 +28,11 @@ import java.util.List;
  * @param stopNotices whether an operator is about to stop this node
  */
 record MonitoringParts(
-        NodeMetrics metrics, ApplicationMetrics application, Readiness readiness, StopNotices stopNotices) {
+        NodeMetrics metrics,
+        ApplicationMetrics application,
+        Readiness readiness,
+        StopNotices stopNotices,
+        CallReport calls) {
 
     /** With less free disk space, a node may soon fail, and so does not ask for leadership. */
     private static final long LEADER_FREE_BYTES_MIN = 256L << 20;

@@ -13,6 +13,7 @@ import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.recovery.GracefulShutdown;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.monitoring.ApplicationMetrics;
+import io.dsfm.ratis.node.monitoring.CallReport;
 import io.dsfm.ratis.node.monitoring.JvmMetrics;
 import io.dsfm.ratis.node.monitoring.LocalHealth;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
@@ -143,7 +144,9 @@ final class NodeParts {
                 shard::warning);
         Readiness readiness = new Readiness(
                 lifecycle, storage.log(), execution, snapshots, stored.recovery(), group.catchUp(), health);
-        monitoring = new MonitoringParts(metrics, new ApplicationMetrics(execution), readiness, new StopNotices());
+        CallReport callReport = new CallReport(config.group(), calls::pairs, surroundings.epochNanos());
+        monitoring = new MonitoringParts(
+                metrics, new ApplicationMetrics(execution), readiness, new StopNotices(), callReport);
 
         upgrade = new UpgradeParts(config, network, storage, execution, snapshots, group, versions);
     }
@@ -226,6 +229,7 @@ final class NodeParts {
             calls.run();
         }
         access.methods().run();
+        monitoring.calls().log();
         group.leaderReturn()
                 .tick(() -> monitoring.shouldLead(
                         stored.directory(), group.peers().heaps.decisive()));
@@ -242,6 +246,7 @@ final class NodeParts {
         metrics.ofPriority(config.network().priorities().of(config.node()));
         metrics.ofReadiness(monitoring.readiness());
         metrics.ofHeaps(group.peers().heaps, group.peers().heapNotices);
+        metrics.ofCalls(monitoring.calls());
         metrics.ofTls(surroundings.tls());
     }
 

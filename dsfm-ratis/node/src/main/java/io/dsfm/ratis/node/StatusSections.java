@@ -92,6 +92,7 @@ record StatusSections(
             status.addWarnings(difference);
         }
         status.addAllWarnings(group.leaderReturn().warnings());
+        status.addAllWarnings(monitoring.calls().warnings());
         MemberList list = group.members().list();
         list.all()
                 .map(member -> MemberStatus.newBuilder()

@@ -57,7 +57,7 @@ final class MonitoringTest {
             // Nodes of this test have neither a certificate nor a snapshot, and no faults, shadows, tokens or API port.
             documented.keySet().removeIf(name -> name.startsWith("dsfm_candidate_") || name.startsWith("dsfm_api_"));
             documented.keySet().removeIf(name -> name.matches("dsfm_(export|archive)_.*")); // not a node's
-            documented.keySet().removeIf(name -> name.matches("dsfm_(method|table)_.*")); // only a service's
+            documented.keySet().removeIf(name -> name.matches("dsfm_(method|table|calls)_.*")); // only a service's
             documented.remove(NodeMetric.SNAPSHOT_TIME.family().name());
             documented.remove(NodeMetric.CERTIFICATE.family().name());
             documented.remove(NodeMetric.HEAP_LIVE.family().name());

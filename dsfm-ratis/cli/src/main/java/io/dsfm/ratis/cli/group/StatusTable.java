@@ -57,6 +57,7 @@ final class StatusTable {
             lines.add("oldest data: " + String.join(", ", ages));
         }
         addPriorities(lines, answers);
+        lines.addAll(PairTable.lines(NodeAnswer.values(answers)));
         lines.addAll(problems(answers, ansi));
         return lines;
     }

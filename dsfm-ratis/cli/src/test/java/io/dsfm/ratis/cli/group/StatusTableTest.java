@@ -64,6 +64,26 @@ final class StatusTableTest {
     }
 
     @Test
+    void showsTheLeadersPairsOnlyIfItHasAny() {
+        Status calling = LEADER.value().toBuilder()
+                .putMetrics("calls.pending.bank-1", 12)
+                .putMetrics("calls.pendingBytes.bank-1", 600)
+                .putMetrics("calls.oldestMillis.bank-1", 61_500)
+                .putMetrics("calls.stopped.bank-1", 1)
+                .putMetrics("calls.pending.eu.audit", 0)
+                .putMetrics("calls.unresolved.eu.audit", 2)
+                .build();
+        NodeAnswer<Status> leader = new NodeAnswer<>(LEADER.address(), calling, "", ExitCode.OK);
+
+        assertThat(StatusTable.lines(List.of(leader, GONE), Ansi.OFF))
+                .containsSequence(
+                        "PEER      CALLS    PENDING  OLDEST  UNRESOLVED",
+                        "bank-1    stopped       12   61.5s           0",
+                        "eu.audit  running        0       -           2");
+        assertThat(StatusTable.lines(List.of(LEADER, GONE), Ansi.OFF)).noneMatch(line -> line.contains("PEER"));
+    }
+
+    @Test
     void showsEachNodeAndInstanceAndNamesWhatIsWrong() {
         List<String> lines = StatusTable.lines(List.of(LEADER, GONE), Ansi.OFF);
 

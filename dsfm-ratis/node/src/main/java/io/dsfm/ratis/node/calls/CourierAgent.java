@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.calls;
 
+import io.dsfm.ratis.config.NamedGroup;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ShardMap;
 import io.dsfm.ratis.node.release.Execution;
@@ -195,10 +196,19 @@ public final class CourierAgent {
     private Calls.Found found() {
         ShardMap shards = config.network().shards();
         return Calls.Found.newBuilder()
-                .setName(config.group())
+                .setName(firstName())
                 .setGroupId(groupId.get())
                 .addAllShards(shards == null ? List.of() : shards.names())
                 .build();
+    }
+
+    /** A group that was restored to before its founding must take the name by which its peers know it. */
+    private String firstName() {
+        return config.network().calls().stream()
+                .filter(entry -> entry.group().equals(config.group()))
+                .map(NamedGroup::name)
+                .findFirst()
+                .orElse(config.group());
     }
 
     private final class OwnNode implements Courier.Node {

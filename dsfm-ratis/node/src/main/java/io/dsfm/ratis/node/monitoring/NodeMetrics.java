@@ -48,6 +48,7 @@ public final class NodeMetrics extends MetricRegistry {
 
     private final Map<String, Function<Instance, Number>> perInstance = new ConcurrentHashMap<>();
     private volatile List<Instance> instances = List.of();
+    private volatile Supplier<Map<String, Long>> perPeer = Map::of;
 
     @Override
     public Map<String, Metric> getMetrics() {
@@ -56,6 +57,7 @@ public final class NodeMetrics extends MetricRegistry {
             String name = name(instances, instance);
             perInstance.forEach((prefix, gauge) -> all.put(prefix + name, (Gauge<Number>) () -> gauge.apply(instance)));
         }
+        perPeer.get().forEach((name, value) -> all.put(name, (Gauge<Long>) () -> value));
         return all;
     }
 
@@ -192,6 +194,10 @@ public final class NodeMetrics extends MetricRegistry {
     public void ofHeaps(NodeHeaps heaps, HeapProtocol notices) {
         register("heap.liveRatio", (Gauge<@Nullable Double>) heaps::liveRatio);
         add("heap.refusing", () -> notices.shortage() == null ? 0 : 1);
+    }
+
+    public void ofCalls(CallReport calls) {
+        perPeer = calls::gauges;
     }
 
     public void ofTls(@Nullable NodeTls tls) {

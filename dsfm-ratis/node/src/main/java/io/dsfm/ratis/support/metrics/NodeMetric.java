@@ -213,6 +213,28 @@ public enum NodeMetric {
     STREAM_GAPS("stream.gaps", "dsfm_stream_gaps_total", "Gaps in the retained results."),
     STREAM_OLDEST("stream.oldest", "dsfm_stream_oldest_sequence", "Sequence of the oldest retained result."),
     STREAM_NEWEST("stream.newest", "dsfm_stream_newest_sequence", "Sequence of the newest retained result."),
+    CALLS_PENDING(
+            "calls.pending.",
+            "dsfm_calls_pending",
+            "Calls to another group whose replies have not been handled.",
+            "peer"),
+    CALLS_BYTES("calls.pendingBytes.", "dsfm_calls_pending_bytes", "Size of the pending calls.", "peer"),
+    CALLS_AGE(
+            "calls.oldestMillis.",
+            "dsfm_calls_oldest_seconds",
+            1e-3,
+            "Age of the oldest pending call; 0 for none.",
+            "peer"),
+    CALLS_UNRESOLVED(
+            "calls.unresolved.",
+            "dsfm_calls_unresolved",
+            "Calls that wait for an operator, because their outcome is lost or their reply handler has failed.",
+            "peer"),
+    CALLS_STOPPED(
+            "calls.stopped.",
+            "dsfm_calls_stopped",
+            "1 while the pair is stopped because a group has lost history, else 0.",
+            "peer"),
     LEADER_CHANGES("election.changes", "dsfm_leader_changes_total", "Leader changes seen by the node."),
     ELECTIONS_WON("election.takeovers", "dsfm_takeovers_total", "Times the node became leader."),
     LEADERLESS(
@@ -291,7 +313,9 @@ public enum NodeMetric {
     /** Returns the metric for a registry name, or null if that name is not exported. */
     static @Nullable NodeMetric of(String registered) {
         NodeMetric exact = BY_SOURCE.get(registered);
-        return exact != null ? exact : BY_SOURCE.get(registered.substring(0, registered.lastIndexOf('.') + 1));
+        // A prefix has two parts, and the label value may have dots of its own.
+        int prefixEnd = registered.indexOf('.', registered.indexOf('.') + 1) + 1;
+        return exact != null ? exact : BY_SOURCE.get(registered.substring(0, prefixEnd));
     }
 
     /** Returns the registry name. A name that ends in a dot is a prefix, followed by the label value. */
