@@ -74,6 +74,9 @@ final class CallInputs {
             reply = delivery == null
                     ? ok(envelope, control(envelope, input))
                     : deliver(delivery, envelope, input, isFailed, outputs);
+            if (reply != null) {
+                invoker.effects.requireRoomFor(reply.length);
+            }
         } catch (Rejection rejection) {
             invoker.undo();
             reply = invoker.failures.rejected(envelope.name(), rejection);

@@ -196,6 +196,19 @@ final class DeliveryTest {
                 .containsExactly(10, 8, 12, 10);
     }
 
+    /** A node stops an instance whose output is too large. */
+    @Test
+    void anInputWhoseAnswerDoesNotFitIntoAnOutputIsRejected() throws IOException {
+        TellerGroup small = new TellerGroup("small", Teller.Small.class).found();
+        small.send(b, "one");
+        for (int restores = 0; restores < 100; restores++) {
+            small.restore(small.driver.snapshot());
+        }
+
+        assertThat(small.resume(b, small.history(), 1).code()).isEqualTo(Code.RESOURCE_EXHAUSTED);
+        assertThat(small.pair(b).getStopped()).isNotEmpty();
+    }
+
     @Test
     void keptRepliesGoOnceTheSenderHasSettledThemAFewAtATime() {
         a.send(b, IntStream.range(0, 1100).mapToObj(Integer::toString).toArray(String[]::new));

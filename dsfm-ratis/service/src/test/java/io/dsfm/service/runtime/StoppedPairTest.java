@@ -191,6 +191,19 @@ final class StoppedPairTest {
                         "one from dsfm:a", "one is done at dsfm:a", "two from dsfm:a", "two is done at dsfm:a");
     }
 
+    /** Other versions of the library read these rows, and must compute the same digest. */
+    @Test
+    void theRowsOfCallsKeepTheirFormat() throws IOException {
+        a.send(b, "unresolved", "pending");
+        Calls.Call call = a.calls(b).get(0);
+        a.driver.failInput("$Reply", TellerGroup.reply(call, b.receive(call)));
+        b.restore(b.driver.snapshot());
+        a.resume(b);
+
+        assertThat(Long.toHexString(a.driver.digest()) + " " + Long.toHexString(b.driver.digest()))
+                .isEqualTo("193142729d90c504 d81adb6a4f4abb17");
+    }
+
     private void resumeBoth() {
         a.resume(b);
         b.resume(a);
