@@ -38,9 +38,14 @@ final class ShadedJarsIT {
             package program;
 
             import io.dsfm.ratis.client.*;
+            import io.dsfm.ratis.config.*;
 
             public final class Program {
                 public static void main(String[] arguments) throws Exception {
+                    var map = ShardMap.of(new NamedGroup("only", java.util.List.of(HostPort.parse(arguments[0]))));
+                    try (ShardedClient shards = ShardedClient.connect(map)) {
+                        System.out.println(shards.submit(new byte[1]).handle((result, failure) -> "" + failure).get());
+                    }
                     System.out.println(io.dsfm.ratis.proto.Status.newBuilder().setTerm(7).build().toString());
                     var options = ClientOptions.builder(arguments[0]).deadline(java.time.Duration.ofMillis(300)).build();
                     try (GroupClient client = GroupClient.connect(options)) {
@@ -222,7 +227,7 @@ final class ShadedJarsIT {
 
         assertThat(workspace.java(
                         "-p", path(classes, api, client), "-m", "program/program.Program", "127.0.0.1:" + freePort()))
-                .contains("term: 7", "RefusedException", "connection refused")
+                .contains("term: 7", "malformed call", "RefusedException", "connection refused")
                 .doesNotContain("SLF4J");
     }
 
