@@ -2,6 +2,7 @@ package io.dsfm.ratis.cli.data;
 
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.TableView;
+import io.dsfm.ratis.network.api.TableFormat;
 import io.dsfm.ratis.proto.TableInfo;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
@@ -101,7 +102,10 @@ final class TableSet {
         Queue<Head> heads = new PriorityQueue<>(KEY_ORDER);
         for (int rank = 0; rank < sources.size(); rank++) {
             Source source = sources.get(rank);
-            if (source.view.tables().stream().anyMatch(info -> info.getName().equals(table))) {
+            boolean hasTable = table.equals(TableFormat.TIMERS) // which no view lists
+                    || source.view.tables().stream()
+                            .anyMatch(info -> info.getName().equals(table));
+            if (hasTable) {
                 advance(source, rank, read(source, source.view.rows(table, prefix)::iterator), heads);
             }
         }

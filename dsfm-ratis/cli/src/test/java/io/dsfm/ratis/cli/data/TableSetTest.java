@@ -10,6 +10,7 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.TableView;
 import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.network.api.TableFormat;
 import io.dsfm.ratis.proto.TableInfo;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRow;
@@ -34,6 +35,13 @@ final class TableSetTest {
                 new TableSet(List.of(shard("a", 1, 200), shard("b"), shard("c", 1, 2, 255)), TableSet.KEEP_ALIVE);
 
         assertThat(set.rows("t", ALL).map(TableSetTest::text)).containsExactly("a1", "c1", "c2", "a200", "c255");
+    }
+
+    @Test
+    void readsTheTimersAlthoughNoViewListsThem() {
+        TableSet set = new TableSet(List.of(shard("a", 2), shard("b", 1)), TableSet.KEEP_ALIVE);
+
+        assertThat(set.rows(TableFormat.TIMERS, ALL).map(TableSetTest::text)).containsExactly("b1", "a2");
     }
 
     @Test
