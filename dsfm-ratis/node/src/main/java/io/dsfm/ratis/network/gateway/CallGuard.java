@@ -82,7 +82,8 @@ final class CallGuard implements SubmitGate.Guard {
     @Override
     public Refusal explain(SubmitReader request, Refusal predecessorRefused) {
         // The refusal must not reveal whether another caller's key exists.
-        boolean mayLookUp = !request.hasKey() || checkKey(request) == null;
+        boolean isForged = request.hasVoucher() && !isOwn(request.voucher()) && !isFromShard(request);
+        boolean mayLookUp = !isForged && (!request.hasKey() || checkKey(request) == null);
         // Most reserved inputs are admitted while a heap is full.
         Refusal.Builder full = mayLookUp && !isReserved(request) ? node.refusalForHeap(request, guard.caller()) : null;
         return full == null || !full.getHeapFull()
