@@ -2,7 +2,9 @@ package io.dsfm.service.testkit;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.dsfm.service.Code;
+import io.dsfm.service.Rejection;
 import io.dsfm.service.schema.Schema;
+import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.internal.CallSource;
@@ -16,7 +18,7 @@ import java.util.Map;
  * none of the classes. Applications must not use it.
  *
  * <p>Failure: bytes that are not the schema or the reply of a service cause an {@link IllegalArgumentException}, except in
- * {@link #isService}.
+ * {@link #isService} and {@link #isReserved}.
  */
 public final class ServiceCalls {
 
@@ -44,6 +46,15 @@ public final class ServiceCalls {
             methods.put(method.getName(), Schema.isQuery(method));
         }
         return Collections.unmodifiableMap(methods);
+    }
+
+    /** Whether an input has one of the names that are reserved for calls between groups. Any bytes are accepted. */
+    public static boolean isReserved(byte[] input) {
+        try {
+            return Envelope.decode(ByteBuffer.wrap(input)).name().startsWith("$");
+        } catch (Rejection malformed) {
+            return false;
+        }
     }
 
     /** Whether the reply has a {@link Code}, even {@link Code#INTERNAL}. */

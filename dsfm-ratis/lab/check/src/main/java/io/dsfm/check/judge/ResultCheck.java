@@ -3,6 +3,7 @@ package io.dsfm.check.judge;
 import io.dsfm.check.observed.Call;
 import io.dsfm.ratis.application.version.OutputParts;
 import io.dsfm.ratis.stored.replay.ReplayedInput;
+import io.dsfm.service.testkit.ServiceCalls;
 import io.dsfm.statemachine.VersionDifference.Given;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -18,7 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Compares the clients' inputs with the log. Each acknowledged input must be there once, with the replay's result, in an
- * order that respects real time. The log may have no other inputs than those whose outcome stayed unknown.
+ * order that respects real time. The log may have no other inputs than those whose outcome stayed unknown, and
+ * those with which the leader delivers a service's calls.
  */
 record ResultCheck(List<Call> calls, Transcript replay, Culprits culprits) {
 
@@ -127,7 +129,9 @@ record ResultCheck(List<Call> calls, Transcript replay, Culprits culprits) {
             }
         }
         for (Transcript.Step step : requests()) {
-            if (known.contains(id(step))) {
+            if (known.contains(id(step))
+                    || ServiceCalls.isReserved(
+                            Objects.requireNonNull(input(step).bytes()))) {
                 continue;
             }
             Content content = Content.of(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.check.observed.Call;
 import io.dsfm.check.observed.Observations;
+import io.dsfm.service.wire.Envelope;
 import io.dsfm.statemachine.VersionDifference.Event;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,14 @@ final class GroupFaultsTest {
         run.log(0, 1);
 
         assertThat(run.judge("correct").findings().get(0).summary()).contains("more often than it was sent");
+    }
+
+    @Test
+    void acceptsTheInputsWithWhichTheLeaderDeliversCalls() throws Exception {
+        run.add(0, 1);
+        run.log(1, new Envelope("$Reply", new byte[0]).encode()); // eight bytes, like every input of the sums
+
+        assertPasses();
     }
 
     @Test

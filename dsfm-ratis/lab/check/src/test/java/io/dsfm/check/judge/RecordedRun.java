@@ -76,6 +76,10 @@ final class RecordedRun {
 
     /** Puts an input into the log without a client's knowledge, and returns what would acknowledge it. */
     Call.Acknowledged log(int client, long added) {
+        return log(client, Sums.bytes(added));
+    }
+
+    Call.Acknowledged log(int client, byte[] input) {
         long number = ++requestNumbers[client];
         Input submit = new Input.Submit(
                 client + 1L,
@@ -84,13 +88,12 @@ final class RecordedRun {
                 0,
                 false,
                 0,
-                Long.BYTES,
+                input.length,
                 ReleaseLevel.LOCAL,
                 Owner.NONE,
                 null,
                 "");
-        Response response =
-                Objects.requireNonNull(append(submit, Sums.bytes(added)).response());
+        Response response = Objects.requireNonNull(append(submit, input).response());
         return new Call.Acknowledged(
                 number, response.sequence(), OutputParts.read(response.output()).reply(), List.of());
     }
