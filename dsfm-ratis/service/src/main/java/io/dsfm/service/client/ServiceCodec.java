@@ -9,8 +9,11 @@ import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.schema.Schema;
+import io.dsfm.service.wire.CallMessages.Call;
+import io.dsfm.service.wire.CallMessages.Receipt;
 import io.dsfm.service.wire.Canonical;
 import io.dsfm.service.wire.Envelope;
+import io.dsfm.service.wire.Fields;
 import io.dsfm.service.wire.GeneratedTypes;
 import io.dsfm.service.wire.Reply;
 import java.nio.ByteBuffer;
@@ -99,7 +102,7 @@ public final class ServiceCodec {
     }
 
     /**
-     * Decodes the reply to a command, or the answer to a query.
+     * Decodes the reply to a command or to a call that another group has sent, or the answer to a query.
      *
      * @throws RejectedException if the call was rejected
      */
@@ -144,7 +147,7 @@ public final class ServiceCodec {
     }
 
     <R extends Message> R reply(byte[] bytes, R prototype, @Nullable Result result) {
-        Reply reply = Reply.decode(ByteBuffer.wrap(bytes));
+        Reply reply = handlersReply(Reply.decode(ByteBuffer.wrap(bytes)));
         Code code = reply.code();
         if (code != null) {
             throw new RejectedException(reply.method(), code, reply.message(), result);
@@ -152,6 +155,21 @@ public final class ServiceCodec {
         GeneratedTypes.requireType(
                 schema.requireMethod(reply.method()).getOutputType(), prototype, "response", reply.method());
         return GeneratedTypes.parse(prototype, reply.response());
+    }
+
+    /** Unwraps the result of a call from another group. A duplicate's must not look like a second execution. */
+    private static Reply handlersReply(Reply reply) {
+        if (reply.code() != null || !reply.method().startsWith("$")) {
+            return reply;
+        }
+        Receipt receipt = reply.method().equals(Call.NAME) ? Receipt.read(Fields.of(reply.response())) : null;
+        Reply inner = receipt == null || receipt.stream() == 0 ? null : receipt.asReply();
+        if (inner == null) {
+            throw new IllegalArgumentException(
+                    "the result has no response, because its input has executed no rpc: input=" + reply.method()
+                            + "; read only its events");
+        }
+        return inner;
     }
 
     private List<Message> decode(Stream<byte[]> payloads) {

@@ -5,7 +5,6 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.wire.CallMessages.Call;
 import io.dsfm.service.wire.CallMessages.CallReply;
-import io.dsfm.service.wire.CallMessages.EncodedOutcome;
 import io.dsfm.service.wire.CallMessages.Receipt;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Fields;
@@ -16,6 +15,7 @@ import io.dsfm.statemachine.VersionDifference.Intent;
 import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,11 +80,8 @@ public final class Intents {
         if (!reply.method().equals(Call.NAME)) {
             return reply;
         }
-        Receipt receipt = Receipt.read(Fields.of(reply.response()));
-        EncodedOutcome outcome = receipt.outcome();
-        return outcome == null
-                ? reply
-                : new Reply(receipt.method(), outcome.response(), outcome.code(), outcome.message());
+        return Objects.requireNonNullElse(
+                Receipt.read(Fields.of(reply.response())).asReply(), reply);
     }
 
     private static boolean haveEqualEvents(Given before, Given after, SharedFields shared) {

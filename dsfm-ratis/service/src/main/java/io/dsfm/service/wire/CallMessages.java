@@ -126,6 +126,11 @@ public final class CallMessages {
             this(kind, receiverHistory, receivedThrough, null, detail, "", 0);
         }
 
+        /** Returns the outcome as a client would have got it, or null if there is none. */
+        public @Nullable Reply asReply() {
+            return outcome == null ? null : new Reply(method, outcome.response(), outcome.code(), outcome.message());
+        }
+
         /** What has become of the input. */
         public enum Kind {
             DONE(0),

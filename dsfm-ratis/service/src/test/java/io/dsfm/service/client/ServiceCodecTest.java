@@ -10,6 +10,8 @@ import io.dsfm.service.fixture.Account;
 import io.dsfm.service.fixture.LedgerProto;
 import io.dsfm.service.testkit.OrderDesk;
 import io.dsfm.service.testkit.OrderDesk.Order;
+import io.dsfm.service.wire.CallMessages.EncodedOutcome;
+import io.dsfm.service.wire.CallMessages.Receipt;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
 import java.util.stream.Stream;
@@ -44,6 +46,22 @@ class ServiceCodecTest {
         assertThat(codec.events(result, Account.class)).hasSize(1);
         assertThat(ServiceCodec.eventType(Order.Note.class))
                 .isEqualTo(result.events().get(0).type());
+    }
+
+    @Test
+    void decodesTheResponseToACallFromAnotherGroupButNotToItsDuplicate() {
+        ServiceCodec codec = ServiceCodec.of(LedgerProto.class);
+        Account account = Account.newBuilder().setCents(5).build();
+        EncodedOutcome outcome = EncodedOutcome.ok(account.toByteArray());
+        Receipt executed = new Receipt(Receipt.Kind.DONE, 1, 1, outcome, "", "GetAccount", 9);
+        Receipt duplicate = new Receipt(Receipt.Kind.DONE, 1, 1, outcome, "duplicate", "GetAccount", 0);
+
+        assertThat(codec.reply(Reply.ok("$Call", executed.encode()).encode(), Account.class))
+                .isEqualTo(account);
+        assertThatIllegalArgumentException()
+                .isThrownBy(
+                        () -> codec.reply(Reply.ok("$Call", duplicate.encode()).encode(), Account.class))
+                .withMessageContaining("executed no rpc");
     }
 
     @Test
