@@ -17,6 +17,7 @@ import io.dsfm.ratis.cli.group.TransferCommand;
 import io.dsfm.ratis.cli.node.NodeCommand;
 import io.dsfm.ratis.cli.node.PrepareCommand;
 import io.dsfm.ratis.cli.node.WarmUpCommand;
+import io.dsfm.ratis.cli.pairs.CallsCommand;
 import io.dsfm.ratis.cli.project.DevCommand;
 import io.dsfm.ratis.cli.project.NewCommand;
 import io.dsfm.ratis.cli.recovery.ArchiveCommand;
@@ -55,6 +56,7 @@ final class BuiltInCommands {
         BY_NAME.put("transfer", TransferCommand.class);
         BY_NAME.put("safe-to-stop", SafeToStopCommand.class);
         BY_NAME.put("skip", SkipCommand.class);
+        BY_NAME.put("calls", CallsCommand.class);
         BY_NAME.put("member", MemberCommand.class);
         BY_NAME.put("replay", ReplayCommand.class);
         BY_NAME.put("backup", BackupCommand.class);

@@ -28,7 +28,9 @@ public enum ExitCode {
     /** The group's history is not the one that was exported, for example after a restore. */
     OTHER_HISTORY(8, "The group's history differs from the exported or loaded one"),
     /** A load reached the end of its file, but some rows were rejected or malformed. */
-    ROWS_REJECTED(9, "The file was loaded, except for rejected rows");
+    ROWS_REJECTED(9, "The file was loaded, except for rejected rows"),
+    /** Calls between groups wait for an operator. */
+    CALLS_WAITING(10, "A pair of groups is stopped, or a call is unresolved");
 
     private final int code;
     private final String meaning;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread.
  */
-final class LoggedRequests implements AutoCloseable {
+public final class LoggedRequests implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** In place of an index: only checks that a node answers and permits the request. */
@@ -44,14 +44,15 @@ final class LoggedRequests implements AutoCloseable {
     private record Id(long index, long clientId, long number) {}
 
     /** Asks a node at once, so that a missing right shows before the first result. */
-    LoggedRequests(GroupOptions group) throws ConfigException, CommandException, InterruptedException {
+    public LoggedRequests(GroupOptions group) throws ConfigException, CommandException, InterruptedException {
         this.group = group;
         nodes = new LinkedHashSet<>(group.addresses());
         fetch(PROBE, group.groupId(), "");
     }
 
     /** Returns the request, or the default instance if no reachable node still has its entry. */
-    LoggedInput of(StreamResult result, String groupId) throws ConfigException, CommandException, InterruptedException {
+    public LoggedInput of(StreamResult result, String groupId)
+            throws ConfigException, CommandException, InterruptedException {
         if (result.index() > throughIndex) {
             fetch(result.index(), groupId, "resume with --from " + result.sequence() + ", ");
         }

@@ -41,6 +41,8 @@ public final class GroupOptions {
     private static final String TOKEN_VARIABLE = "DSFM_TOKEN";
     private static final Duration LEAST = Duration.ofMillis(1);
 
+    private record Target(String group, List<HostPort> addresses) {}
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -122,7 +124,7 @@ public final class GroupOptions {
     private @Nullable NodeConfig config;
     private @Nullable ShardMap shardMap;
     /** A group that is not named by --config or --nodes. */
-    private @Nullable NamedGroup target;
+    private @Nullable Target target;
 
     private @Nullable ClientTls tls;
     private @Nullable ClientToken token;
@@ -185,7 +187,7 @@ public final class GroupOptions {
         return shards;
     }
 
-    /** Returns options for another group, with the same TLS settings, token and timeout. */
+    /** Returns options for another group, with the same TLS settings, token and timeout. An empty name accepts any. */
     public GroupOptions forGroup(String group, List<HostPort> addresses) throws ConfigException {
         GroupOptions other = new GroupOptions();
         other.spec = spec;
@@ -193,7 +195,7 @@ public final class GroupOptions {
         other.deadline = deadline;
         other.tls = tls();
         other.token = token();
-        other.target = new NamedGroup(group, addresses);
+        other.target = new Target(group, addresses);
         return other;
     }
 
@@ -209,7 +211,7 @@ public final class GroupOptions {
     }
 
     /** Returns null if the group comes from --config, --nodes or the environment. */
-    private @Nullable NamedGroup target() throws ConfigException {
+    private @Nullable Target target() throws ConfigException {
         if (target != null || !hasShardMap()) {
             return target;
         }
@@ -220,7 +222,8 @@ public final class GroupOptions {
                     : "no such shard in " + shardsFile + ": found '" + shardName + "'";
             throw new ParameterException(spec.commandLine(), problem + "; accepted: " + String.join(", ", names));
         }
-        target = shardMap().shards().get(names.indexOf(shardName));
+        NamedGroup shard = shardMap().shards().get(names.indexOf(shardName));
+        target = new Target(shard.group(), shard.addresses());
         return target;
     }
 
@@ -262,7 +265,7 @@ public final class GroupOptions {
 
     /** Returns the group name, or an empty string if it is unknown. */
     public String group() throws ConfigException {
-        NamedGroup chosen = target();
+        Target chosen = target();
         if (chosen != null) {
             return chosen.group();
         }
@@ -272,7 +275,7 @@ public final class GroupOptions {
 
     /** Returns the nodes given by the options or the environment; never empty. */
     public List<NodeAddress> nodes() throws ConfigException {
-        NamedGroup chosen = target();
+        Target chosen = target();
         if (chosen != null) {
             return chosen.addresses().stream().map(NodeAddress::unnamed).toList();
         }

@@ -81,5 +81,8 @@ public final class ForceRecoveryCommand extends DsfmCommand {
         LostHistory.mark(config, data.last().term());
         CleanShutdownFile.write(directory, Watermark.NONE);
         print(node + " will vote without waiting. Do the same on a majority of the group, then start the nodes.");
+        if (CallsAdvice.applies(config)) {
+            print(CallsAdvice.TEXT);
+        }
     }
 }

@@ -108,5 +108,9 @@ public final class RestoreCommand extends DsfmCommand {
                     "Before starting it, repeat this restore on at least a majority of the nodes. All must report the same digest, and the group id "
                             + hex.toHexDigits(restored.identity()) + ".");
         }
+        if (CallsAdvice.applies(config)) {
+            print("Give the new group name and addresses to its peers, in their keys 'shards' or 'calls'. "
+                    + CallsAdvice.TEXT);
+        }
     }
 }

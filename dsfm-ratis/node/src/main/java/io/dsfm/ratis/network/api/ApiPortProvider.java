@@ -44,6 +44,15 @@ public interface ApiPortProvider {
         return List.of();
     }
 
+    /**
+     * Parses a method's reply, in the form that {@link #textFormat} prints.
+     *
+     * @throws IllegalArgumentException if the text is invalid, or the schema has no such method
+     */
+    default byte[] parseReply(byte[] schema, String method, String text) {
+        throw new IllegalArgumentException("this port knows no schemas");
+    }
+
     default TableFormat tableFormat(TablePage description) {
         throw new IllegalArgumentException("this port knows no tables");
     }

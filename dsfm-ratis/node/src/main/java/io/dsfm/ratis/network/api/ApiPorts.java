@@ -101,6 +101,13 @@ public final class ApiPorts {
         return decode(schema, provider -> provider.commands(schema)).orElse(List.of());
     }
 
+    /** See {@link ApiPortProvider#parseReply}. */
+    public static byte[] parseReply(byte[] schema, String method, String text) {
+        return decode(schema, provider -> provider)
+                .orElseThrow(() -> new IllegalArgumentException("the service's schema is not available"))
+                .parseReply(schema, method, text);
+    }
+
     private static <T> Optional<T> decode(byte[] schema, Function<ApiPortProvider, T> decoder) {
         try {
             return schema.length == 0
