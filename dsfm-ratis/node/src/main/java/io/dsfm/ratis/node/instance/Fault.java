@@ -22,7 +22,7 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
     /** The service library's own exceptions. In any other message, {@code method=} may precede the application's data. */
     private static final Pattern METHOD = Pattern.compile("(?:io\\.dsfm\\.service\\.\\w+\\.(?:Aborted|Overrun): .*?"
             + "|java\\.lang\\.IllegalStateException: the (?:handler returned null|group failed the call[^:]*): )"
-            + "method=([\\w.$]{1,100})");
+            + "method=((?:reply:)?[\\w.$]{1,100})");
 
     /** A line of a printed stack trace, as opposed to one of a message that merely starts like it. */
     private static final Pattern FRAME =

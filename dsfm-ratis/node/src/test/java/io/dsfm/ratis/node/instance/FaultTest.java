@@ -43,6 +43,9 @@ final class FaultTest {
                 "io.dsfm.service.guard.Aborted: the call took too long: method=Open; advice")) {
             assertThat(fault(message, 0).method()).isEqualTo("Open");
         }
+        assertThat(fault("the group failed the call: method=reply:bank.Credit; see the log", 0)
+                        .method())
+                .isEqualTo("reply:bank.Credit");
         assertThat(fault("no name", 1)).hasToString("stalled in an input: method=Ledger.open, sequence=7, index=12");
     }
 
