@@ -127,6 +127,17 @@ final class FoundingTest {
         assertThat(describe(shard).getFounded()).isEqualTo(message("b", SHARDS));
     }
 
+    /** These rows are in snapshots, so a change needs a migration. */
+    @Test
+    void theStoredRowsArePinned() {
+        Driver audit = Driver.of(KeyedAudit.class, "heap");
+        start(audit);
+
+        assertThat(((ServiceMachine) audit.machine).sharedState().summary().rowCounts())
+                .containsOnlyKeys("$founding", "$key:Note=1", "$timer:$needs-a-newer-dsfm-service");
+        assertThat(audit.digest()).isEqualTo(-2072922127381126180L);
+    }
+
     @Test
     void aRollbackForgetsTheFounding() throws IOException {
         shard.revertible().mark(1);
