@@ -26,7 +26,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A client's transport, in which every frame passes through {@link MemoryLinks}. A host's name is its node's id. */
+/**
+ * The transport of a client, or of a node that calls other groups. Every frame of the connections that it opens passes through
+ * {@link MemoryLinks}. A host's name is its node's id.
+ */
 record ClientLinks(String client, LocalTransport nodes, MemoryLinks links) implements Transport {
 
     ClientLinks {
@@ -50,7 +53,7 @@ record ClientLinks(String client, LocalTransport nodes, MemoryLinks links) imple
 
     @Override
     public ServerBootstrap listening(EventLoopGroup eventLoops) {
-        throw new UnsupportedOperationException("a client does not listen");
+        return nodes.listening(eventLoops);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.dsfm.ratis.peer.MemoryNetwork;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.wire.LocalTransport;
 import io.dsfm.ratis.wire.Transport;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whole nodes in this process, with real files, over the in-memory network. They can be killed and restarted.
@@ -46,6 +48,9 @@ final class Cluster implements AutoCloseable {
     /** Small, so that a node allocates little and starts quickly. */
     private static final NodeConfig.Limits LIMITS =
             new NodeConfig.Limits(1 << 10, 1 << 10, 16 << 10, 64, 4, 1_024, 1_024, 100, 1 << 20);
+    /** With the output that a service needs by default. */
+    private static final NodeConfig.Limits SERVICE_LIMITS =
+            new NodeConfig.Limits(1 << 10, 256 << 10, 16 << 10, 64, 4, 1_024, 1_024, 100, 1 << 20);
     /** A node keeps one snapshot and no log before it, so that a lagging node needs the snapshot. */
     private static final NodeConfig.Snapshots SNAPSHOTS = new NodeConfig.Snapshots(200_000, 64L << 20, 1, 64 << 10);
 
@@ -73,7 +78,13 @@ final class Cluster implements AutoCloseable {
     private final Queue<CompletableFuture<Void>> closing = new ConcurrentLinkedQueue<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
-    private record Setup(List<String> members, boolean isJoining) {}
+    /** A group that runs a service instead of the journal. Its nodes' clients pass through the links too. */
+    record Service(String group, StateMachineProvider provider, Network network, NodeConfig.SessionLimits sessions) {}
+
+    private record Setup(
+            List<String> members,
+            boolean isJoining,
+            @Nullable Service service) {}
 
     /** {@code flushPause} is how long entries stay in memory at release level {@code covered}. */
     Cluster(Path directory, NodeConfig.Release release, Duration flushPause, Protocol protocol) {
@@ -102,6 +113,10 @@ final class Cluster implements AutoCloseable {
 
     Path file(String name) {
         return directory.resolve(name);
+    }
+
+    MemoryNetwork.Hub hub() {
+        return hub;
     }
 
     MemoryLinks links() {
@@ -141,32 +156,29 @@ final class Cluster implements AutoCloseable {
 
     /** Starts a node whose configuration lists {@code members}. */
     void start(String node, List<String> members, boolean isJoining) {
-        setups.put(node, new Setup(members, isJoining));
+        setups.put(node, new Setup(members, isJoining, null));
+        start(node);
+    }
+
+    /** Starts a node of one of several groups. */
+    void start(String node, List<String> members, Service service) {
+        setups.put(node, new Setup(members, false, service));
         start(node);
     }
 
     private void start(String node) {
         Setup setup = setups.get(node);
-        NodeConfig config = new NodeConfig(
-                        directory.getFileName().toString(), // names the case in the log
-                        node,
-                        directory.resolve(node),
-                        setup.members().stream().map(Cluster::member).toList(),
-                        Journal.APPLICATION,
-                        List.of("v1"),
-                        release,
-                        NodeConfig.Arbitration.DEFAULT,
-                        timeouts,
-                        LIMITS,
-                        SNAPSHOTS,
-                        NodeConfig.SessionLimits.DEFAULT)
-                .withInstances(instances)
-                .with(network.withPriorities(new LeaderPriorities(priorities, RETURN_DELAY)));
+        Service service = setup.service();
+        NodeConfig config = service == null ? configOfJournal(node, setup) : configOfService(node, setup, service);
+        StateMachineCatalog catalog =
+                service == null ? catalog(node) : new StateMachineCatalog(List.of(service.provider()));
         Surroundings surroundings = new Surroundings(
-                        hub.network(node, setup.members()), transport, Surroundings::machineNanos)
-                .withOnly(LIMITS);
+                        hub.network(node, setup.members()),
+                        service == null ? transport : transport(node),
+                        Surroundings::machineNanos)
+                .withOnly(config.limits());
         try {
-            DsfmNode started = DsfmNode.launch(config, setup.isJoining(), catalog(node), surroundings);
+            DsfmNode started = DsfmNode.launch(config, setup.isJoining(), catalog, surroundings);
             running.put(node, started);
             started.termination().whenComplete((done, failure) -> onExit(node, started, failure));
             synchronized (links()) {
@@ -178,6 +190,36 @@ final class Cluster implements AutoCloseable {
         } catch (Exception e) {
             failures.add(node + " does not start: " + e);
         }
+    }
+
+    private NodeConfig configOfJournal(String node, Setup setup) {
+        String group = directory.getFileName().toString(); // names the case in the log
+        return config(group, node, setup, Journal.APPLICATION, NodeConfig.SessionLimits.DEFAULT)
+                .withInstances(instances)
+                .with(network.withPriorities(new LeaderPriorities(priorities, RETURN_DELAY)));
+    }
+
+    private NodeConfig configOfService(String node, Setup setup, Service service) {
+        return config(service.group(), node, setup, service.provider().application(), service.sessions())
+                .withInstances(List.of(InstanceProfile.of(service.provider().variant())))
+                .with(service.network());
+    }
+
+    private NodeConfig config(
+            String group, String node, Setup setup, String application, NodeConfig.SessionLimits sessions) {
+        return new NodeConfig(
+                group,
+                node,
+                directory.resolve(node),
+                setup.members().stream().map(Cluster::member).toList(),
+                application,
+                List.of("v1"),
+                release,
+                NodeConfig.Arbitration.DEFAULT,
+                timeouts,
+                setup.service() == null ? LIMITS : SERVICE_LIMITS,
+                SNAPSHOTS,
+                sessions);
     }
 
     private StateMachineCatalog catalog(String node) {

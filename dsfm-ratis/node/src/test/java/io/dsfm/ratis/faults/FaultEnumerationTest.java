@@ -1,52 +1,17 @@
 package io.dsfm.ratis.faults;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.dsfm.ratis.faults.Trial.Outcome;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Interrupts each protocol at each of its messages, with each fault. A run without a fault finds the messages.
- *
- * <ul>
- *   <li>{@code -Ddsfm.cases=all} runs every case, and {@code -Ddsfm.cases=promote,remove/2} those that begin so. A whole
- *       case, as a failure prints it, runs alone. The default is a sample, and the cases that have found faults.
- *   <li>{@code -Ddsfm.seed=S} chooses the sample, and each case's release level and load.
- *   <li>{@code -Ddsfm.fault=cut-both} leaves out the other faults.
- * </ul>
- */
+/** The {@link Enumeration} of the protocols within one group. */
 @Tag("slow")
 @Tag("alone")
 final class FaultEnumerationTest {
-
-    private static final String CASES = System.getProperty("dsfm.cases", "");
-    private static final Fault FAULT = Optional.ofNullable(System.getProperty("dsfm.fault"))
-            .map(name -> Fault.valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_')))
-            .orElse(null);
-    private static final long SEED = Long.getLong("dsfm.seed", 1);
-    /** How many nodes run at a time. They mostly wait for timeouts, so several share a core. */
-    private static final int NODES =
-            Integer.getInteger("dsfm.nodes", 12 * Runtime.getRuntime().availableProcessors());
-
-    private static final int SAMPLE_PER_SIZE = 2;
-    /** Scheduling may let a run take another path, which misses its point. */
-    private static final int ATTEMPTS = 3;
 
     private static final List<String> REGRESSIONS = List.of(
             "promote-unseen/3/committed/idle/inputs/leader/subject/1/kill-sender",
@@ -70,124 +35,19 @@ final class FaultEnumerationTest {
             "late/3/committed/idle/report/leader/follower/1/cut-forward",
             "slow/3/committed/idle/question/follower/follower/1/kill-leader");
 
-    private final ExecutorService workers = Executors.newFixedThreadPool(NODES);
-    private final Semaphore nodes = new Semaphore(NODES, true);
-    private final AtomicInteger trials = new AtomicInteger();
-
-    @TempDir
-    private Path directory;
-
-    @AfterEach
-    void stop() {
-        workers.shutdownNow();
-    }
-
     @Test
-    void guaranteesHoldWhereverAProtocolIsInterrupted() {
-        List<String> selected = CASES.isEmpty() || CASES.equals("all") ? List.of("") : List.of(CASES.split(",", -1));
-        // Alone, because it loads the classes, which would stall many cases at the same time.
-        assertThat(run(Case.withoutFault(Protocol.ADD, 1)).failure()).isNull();
-        List<Outcome> outcomes = new ArrayList<>(runAll("without faults", withoutFaults(selected)));
-        List<Case> cases = new ArrayList<>();
-        outcomes.forEach(outcome -> cases.addAll(withFaults(outcome)));
-        Stream<String> named =
-                CASES.isEmpty() ? Stream.concat(REGRESSIONS.stream(), VOTES.stream()) : selected.stream();
-        named.filter(FaultEnumerationTest::isWhole).map(Case::parse).forEach(cases::add);
-        Collections.shuffle(cases, new Random(SEED)); // spreads the load
-        List<Outcome> faulty = runAll("with faults", cases);
-        outcomes.addAll(faulty);
-
-        List<Case> missed = faulty.stream()
-                .filter(outcome -> outcome.test().fault() != null && !outcome.isInjected())
-                .map(Outcome::test)
-                .toList();
-        report(outcomes.size() + " cases, of which " + missed.size() + " missed their message: " + missed);
-        assertThat(outcomes).as("the cases that match '%s'", CASES).isNotEmpty();
-        assertThat(outcomes.stream()
-                        .filter(outcome -> outcome.failure() != null)
-                        .map(FaultEnumerationTest::describe))
-                .isEmpty();
-        // A race, by design, has other messages each time that the other decision wins.
-        assertThat(missed.stream().filter(test -> test.protocol() != Protocol.LATE))
-                .as("cases that missed their message")
-                .hasSizeLessThanOrEqualTo(faulty.size() / 10);
-    }
-
-    private static boolean isWhole(String text) {
-        return text.split("/", -1).length > 2;
-    }
-
-    private static List<Case> withoutFaults(List<String> selected) {
-        return Stream.of(Protocol.values())
-                .flatMap(protocol -> protocol.sizes().stream().map(voters -> Case.withoutFault(protocol, voters)))
-                .filter(test -> !CASES.isEmpty() || isSampled(test))
-                .filter(test -> selected.stream()
-                        .anyMatch(start -> start.isEmpty()
-                                || !isWhole(start) && test.toString().startsWith(start + "/")))
-                .toList();
+    void guaranteesHoldWhereverAProtocolIsInterrupted(@TempDir Path directory) {
+        try (Enumeration enumeration = new Enumeration(directory, Trial::run)) {
+            enumeration.run(
+                    List.copyOf(EnumSet.complementOf(EnumSet.of(Protocol.CALL))),
+                    Case.withoutFault(Protocol.ADD, 1),
+                    FaultEnumerationTest::isSampled,
+                    Stream.concat(REGRESSIONS.stream(), VOTES.stream()).toList());
+        }
     }
 
     /** A vote waits for several time limits, so the sample leaves most of its runs to {@link #VOTES}. */
     private static boolean isSampled(Case run) {
         return !run.protocol().hasLimit() || run.protocol() == Protocol.HANG && run.voters() == 3;
-    }
-
-    private static List<Case> withFaults(Outcome run) {
-        List<Case> cases = new ArrayList<>();
-        for (Point point : run.passed()) {
-            Stream.of(Fault.values())
-                    .filter(fault -> fault.appliesTo(run.test().protocol(), point) && (FAULT == null || fault == FAULT))
-                    .forEach(fault -> cases.add(run.test().with(point, fault, SEED)));
-        }
-        if (!CASES.isEmpty()) {
-            return cases;
-        }
-        cases.sort((one, other) -> one.toString().compareTo(other.toString()));
-        Collections.shuffle(cases, new Random(SEED * 31 + run.test().toString().hashCode()));
-        return cases.subList(0, Math.min(SAMPLE_PER_SIZE, cases.size()));
-    }
-
-    private List<Outcome> runAll(String what, List<Case> cases) {
-        AtomicInteger ended = new AtomicInteger();
-        List<CompletableFuture<Outcome>> outcomes = cases.stream()
-                .map(test -> CompletableFuture.supplyAsync(() -> run(test), workers)
-                        .whenComplete((outcome, failure) -> {
-                            if (ended.incrementAndGet() % 50 == 0) {
-                                report(ended + " of " + cases.size() + " cases " + what);
-                            }
-                        }))
-                .toList();
-        return outcomes.stream().map(CompletableFuture::join).toList();
-    }
-
-    private Outcome run(Case test) {
-        for (int attempt = 1; ; attempt++) {
-            Outcome outcome = runOnce(test);
-            if (outcome.failure() != null) {
-                System.out.println(describe(outcome));
-                return outcome;
-            }
-            if (test.fault() == null || outcome.isInjected() || attempt == ATTEMPTS) {
-                return outcome;
-            }
-        }
-    }
-
-    private Outcome runOnce(Case test) {
-        int share = Math.min(test.voters() + 1, NODES);
-        nodes.acquireUninterruptibly(share);
-        try {
-            return Trial.run(test, directory.resolve("case-" + trials.incrementAndGet()));
-        } finally {
-            nodes.release(share);
-        }
-    }
-
-    private static String describe(Outcome failed) {
-        return "FAILED: .ci/enumerate-faults " + failed.test() + "  # " + failed.failure();
-    }
-
-    private static void report(String line) {
-        System.out.println("progress: " + line);
     }
 }

@@ -47,12 +47,29 @@ enum Kind {
     SESSION_OPENED,
     SUBMIT,
     RESULT,
+    /** A courier's first input to another group. */
+    GREETING,
+    /** The receipt with which the other group accepts a greeting. */
+    GREETING_RECEIPT,
+    CALL,
+    CALL_RECEIPT,
+    /** The greeting that lets the other group discard its kept replies. */
+    SETTLEMENT,
     INPUTS,
     SESSION_ENTRY,
     ACTIVATION,
     /** A configuration that is not joint: the end of a change, or a leader's first entry. */
     CONFIGURATION,
-    JOINT;
+    JOINT,
+    /** The command that makes a call. */
+    SEND_ENTRY,
+    FOUND_ENTRY,
+    GREETING_ENTRY,
+    /** The reply that records the other group's history id. */
+    HISTORY_ENTRY,
+    CALL_ENTRY,
+    REPLY_ENTRY,
+    SETTLEMENT_ENTRY;
 
     // The first byte of the messages that nodes exchange in addition to Raft's, and a poll's flag for joining.
     private static final byte POLL = 3;

@@ -37,10 +37,17 @@ final class Operator implements AutoCloseable {
 
     private final Cluster cluster;
     private final Console console;
+    private final Predicate<String> isMember;
     private volatile boolean isClosed;
     private volatile String lastRefusal = "none";
 
     Operator(Cluster cluster, Console console) {
+        this(cluster, console, node -> true);
+    }
+
+    /** The operator of one of several groups. */
+    Operator(Cluster cluster, Console console, Predicate<String> isMember) {
+        this.isMember = isMember;
         this.cluster = cluster;
         this.console = console;
     }
@@ -52,6 +59,7 @@ final class Operator implements AutoCloseable {
 
     List<Status> statuses(boolean isBrief) {
         return cluster.running().stream()
+                .filter(isMember)
                 .map(node -> console.status(node, isBrief).exceptionally(failure -> null))
                 .toList()
                 .stream()

@@ -25,6 +25,7 @@ record Point(Kind kind, String from, String to, int nth) {
     }
 
     private static boolean isNode(String role) {
-        return role.equals(LEADER) || role.equals(FOLLOWER) || role.equals(SUBJECT);
+        // If there are two groups, a role starts with its group.
+        return role.endsWith(LEADER) || role.endsWith(FOLLOWER) || role.equals(SUBJECT);
     }
 }

@@ -319,6 +319,18 @@ enum Protocol {
                     attempt -> Step.finishIf(
                             attempt.limits() > 2 || isOnLeader(stage, attempt) && !attempt.isAfterRestart()));
         }
+    },
+    /** One group calls another. It needs the service library, so {@code CallTrial} in the API port's module runs it. */
+    CALL(3, 3) {
+        @Override
+        Runnable prepare(Stage stage) {
+            throw new UnsupportedOperationException("a call needs two groups");
+        }
+
+        @Override
+        int nodes(int voters) {
+            return 2 * voters;
+        }
     };
 
     private static final long SHARED_CLIENT_ID = 2;
@@ -345,6 +357,11 @@ enum Protocol {
     /** Whether the state machine has a time limit, and the protocol is the vote on a {@link SlowCall}. */
     boolean hasLimit() {
         return this == HANG || this == ABORT || this == SLOW || this == LATE || this == COLD;
+    }
+
+    /** The most nodes that run at a time. */
+    int nodes(int voters) {
+        return voters + 1;
     }
 
     int fewestVoters(int voters) {

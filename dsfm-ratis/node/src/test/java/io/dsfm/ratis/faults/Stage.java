@@ -5,6 +5,7 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.peer.MemoryLinks.Cut;
+import io.dsfm.ratis.peer.MemoryLinks.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
  *
  * <p>Threading: any thread.
  */
-final class Stage implements AutoCloseable {
+final class Stage implements Scene, AutoCloseable {
 
     /** The id of the node that joins. */
     static final String NEW = "new";
@@ -63,7 +64,24 @@ final class Stage implements AutoCloseable {
         return IntStream.rangeClosed(1, count).mapToObj(number -> "n" + number).toList();
     }
 
-    String role(String endpoint) {
+    @Override
+    public Cluster cluster() {
+        return cluster;
+    }
+
+    @Override
+    public Kind kindOf(Protocol protocol, Message message) {
+        Kind kind = Kind.of(message);
+        return protocol.kinds.contains(kind) ? kind : Kind.OTHER;
+    }
+
+    @Override
+    public String leader() {
+        return leader;
+    }
+
+    @Override
+    public String role(String endpoint) {
         if (endpoint.equals(subject)) {
             return Point.SUBJECT;
         }
@@ -95,8 +113,8 @@ final class Stage implements AutoCloseable {
         cluster.start(node, Stream.concat(voters().stream(), Stream.of(node)).toList(), true);
     }
 
-    /** Cuts a node off from all nodes and clients. It hears nothing, and they meet {@code incoming}. */
-    void isolate(String node, Cut incoming) {
+    @Override
+    public void isolate(String node, Cut incoming) {
         unavailable.add(node);
         synchronized (cluster.links()) {
             endpoints().filter(other -> !other.equals(node)).forEach(other -> {

@@ -26,7 +26,7 @@ final class Trap implements Consumer<Message> {
     private static final long HOLD_MILLIS = 150;
 
     private final Case test;
-    private final Stage stage;
+    private final Scene scene;
     private final MemoryLinks links;
     private final Set<Point> passed = new LinkedHashSet<>();
     /** For each first point: the messages that have reached it, from its first sender to different receivers. */
@@ -38,10 +38,10 @@ final class Trap implements Consumer<Message> {
     /** The request whose receiver is killed when it replies. */
     private @Nullable Message fatal;
 
-    Trap(Case test, Stage stage) {
+    Trap(Case test, Scene scene) {
         this.test = test;
-        this.stage = stage;
-        this.links = stage.cluster.links();
+        this.scene = scene;
+        this.links = scene.cluster().links();
     }
 
     List<Point> passed() {
@@ -55,11 +55,11 @@ final class Trap implements Consumer<Message> {
     public void accept(Message message) {
         if (fatal != null && message.part() == Part.REPLY && message.body() == fatal.body()) {
             fatal = null;
-            stage.cluster.kill(message.from());
+            scene.cluster().kill(message.from());
             return;
         }
-        Kind kind = sprung.isDone() ? Kind.OTHER : Kind.of(message);
-        Point point = test.protocol().kinds.contains(kind) ? locate(kind, message) : null;
+        Kind kind = sprung.isDone() ? Kind.OTHER : scene.kindOf(test.protocol(), message);
+        Point point = kind == Kind.OTHER ? null : locate(kind, message);
         if (point != null && point.equals(test.point())) {
             inject(message);
             sprung.complete(message);
@@ -77,7 +77,7 @@ final class Trap implements Consumer<Message> {
         if (links.isCut(message.from(), message.to())) {
             return null;
         }
-        Point first = new Point(kind, stage.role(message.from()), stage.role(message.to()), 1);
+        Point first = new Point(kind, scene.role(message.from()), scene.role(message.to()), 1);
         List<Message> earlier = broadcasts.computeIfAbsent(first, unused -> new ArrayList<>());
         if (earlier.stream()
                 .anyMatch(one -> !one.from().equals(message.from()) || one.to().equals(message.to()))) {
@@ -122,28 +122,28 @@ final class Trap implements Consumer<Message> {
                 links.reset(message.connection());
             }
             case ISOLATE_SENDER -> {
-                stage.isolate(from, Cut.CLOSED);
+                scene.isolate(from, Cut.CLOSED);
                 links.pass(message); // held back: a connection that stays open loses nothing
             }
             case KILL_SENDER, KILL_SENDER_UNFLUSHED -> {
                 links.pass(message);
-                stage.cluster.kill(from);
+                scene.cluster().kill(from);
             }
             case KILL_RECEIVER -> {
                 links.pass(message);
                 if (message.type() != null && message.part() == Part.REQUEST) {
                     fatal = message;
                 } else {
-                    stage.cluster.kill(to);
+                    scene.cluster().kill(to);
                 }
             }
             case KILL_LEADER -> {
                 links.pass(message);
-                stage.cluster.kill(stage.leader);
+                scene.cluster().kill(scene.leader());
             }
             case KILL_ALL, POWER_CUT -> {
                 links.pass(message);
-                stage.cluster.killAll(test.fault() == Fault.POWER_CUT);
+                scene.cluster().killAll(test.fault() == Fault.POWER_CUT);
             }
         }
     }

@@ -24,10 +24,9 @@ final class Trial {
     /** Longer than it takes to send an entry and to kill its sender. */
     private static final Duration LONG_FLUSH_PAUSE = Duration.ofMillis(100);
     /** Long enough for every election timeout to expire, and for the election to end. */
-    private static final Duration FAULT_TIME =
-            Cluster.ELECTION_MAX.multipliedBy(5).dividedBy(2);
+    static final Duration FAULT_TIME = Cluster.ELECTION_MAX.multipliedBy(5).dividedBy(2);
     /** A protocol's last messages may follow its end. */
-    private static final Duration TRAILING_TIME = Duration.ofMillis(300);
+    static final Duration TRAILING_TIME = Duration.ofMillis(300);
 
     /** A leader follows up on inputs with a checkpoint. */
     private static final Duration CHECKPOINT_TIME = Duration.ofMillis(100);
@@ -61,11 +60,7 @@ final class Trial {
     }
 
     static Outcome run(Case test, Path directory) {
-        Cluster cluster = new Cluster(
-                directory,
-                test.release(),
-                test.fault() == Fault.KILL_SENDER_UNFLUSHED ? LONG_FLUSH_PAUSE : USUAL_FLUSH_PAUSE,
-                test.protocol());
+        Cluster cluster = new Cluster(directory, test.release(), flushPause(test), test.protocol());
         List<String> failures = new ArrayList<>();
         Trial trial;
         try (Stage stage = new Stage(cluster, Stage.nodes(test.protocol().grows() ? 1 : test.voters()))) {
@@ -84,6 +79,10 @@ final class Trial {
         }
         String failure = failures.isEmpty() ? null : String.join("; ", failures);
         return new Outcome(test, trial.trap.passed(), trial.trap.sprung.isDone(), failure);
+    }
+
+    static Duration flushPause(Case test) {
+        return test.fault() == Fault.KILL_SENDER_UNFLUSHED ? LONG_FLUSH_PAUSE : USUAL_FLUSH_PAUSE;
     }
 
     private void run() {

@@ -53,10 +53,21 @@ public final class MemoryNetwork implements PeerNetwork {
     public static final class Hub {
         private final Map<String, MemoryNetwork> all = new ConcurrentHashMap<>();
         private final MemoryLinks links = new MemoryLinks();
+        private final Map<String, FeatureLevel> featureLevels = new ConcurrentHashMap<>();
 
         /** The network of {@code node}, whose configuration lists {@code members}. */
         public PeerNetwork network(String node, Collection<String> members) {
             return new MemoryNetwork(this, node, members);
+        }
+
+        /** Makes the others take a node for another version. They still exchange messages with it. */
+        public void declare(String node, FeatureLevel level) {
+            featureLevels.put(node, level);
+        }
+
+        /** What a running node requires of its peers. */
+        public FeatureRequirement requirement(String node) {
+            return all.get(node).introduction.requirement().get();
         }
 
         public MemoryLinks links() {
@@ -83,6 +94,11 @@ public final class MemoryNetwork implements PeerNetwork {
     @Override
     public void introduce(Introduction node) {
         introduction = node;
+    }
+
+    @Override
+    public Optional<FeatureLevel> featureLevel(String node) {
+        return Optional.of(hub.featureLevels.getOrDefault(node, FeatureLevel.LATEST));
     }
 
     @Override
