@@ -6,8 +6,10 @@ import static io.dsfm.ratis.faults.Journals.TAKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Empty;
+import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.faults.Groups.Group;
 import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.FeatureRequirement;
@@ -126,7 +128,8 @@ final class CallDeliveryTest {
         Group a = groups.add("a", 1);
         Group b = groups.add("b", 1);
         a.start(b);
-        b.start(new NodeConfig.SessionLimits(Duration.ofSeconds(1), 100, 100, 1 << 20));
+        b.sessions = new NodeConfig.SessionLimits(Duration.ofSeconds(1), 100, 100, 1 << 20);
+        b.start();
         a.send("b:1");
         a.awaitReplies(1);
         MemoryLinks links = groups.cluster().links();
@@ -140,15 +143,32 @@ final class CallDeliveryTest {
 
         a.send("b:2");
         Operator.require("the loss of the receipt", lost);
-        // The test's own client remains. Its keep-alives advance the log's time.
-        Operator.require(
-                "the courier's session expires", () -> b.operator.awaitLeader().getSessions() <= 1);
+        b.client.close();
+        Operator.require("the courier's session expires", () -> {
+            try (GroupClient only = b.connect()) { // sessions expire by the log's time, which this one advances
+                Operator.require("a session", only.ready());
+                return b.operator.awaitLeader().getSessions() <= 1;
+            }
+        });
         assertThat(a.journal(REPLIES)).containsExactly("b:1=1");
         links.heal();
         a.send("b:3");
 
         a.awaitReplies(3);
         assertThat(a.journal(REPLIES)).containsExactly("b:1=1", "b:2=2", "b:3=3");
+    }
+
+    @Test
+    void anInstanceInAHostProcessSendsAndTakesCalls() {
+        createGroups();
+        Group a = groups.add("a", 1);
+        a.process = ProcessOptions.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m");
+        a.start();
+
+        a.send("a:1 a:2! a:3");
+
+        a.awaitReplies(3);
+        assertThat(a.journal(REPLIES)).containsExactly("a:1=1", "a:2!=FAILED_PRECONDITION", "a:3=2");
     }
 
     @Test

@@ -11,9 +11,11 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NamedGroup;
 import io.dsfm.ratis.config.Network;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.peer.MemoryLinks;
 import io.dsfm.ratis.peer.MemoryLinks.Cut;
 import io.dsfm.ratis.peer.MemoryLinks.Message;
@@ -33,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Several groups that run {@link Journals} in one {@link Cluster}. A group's name is a letter, and its nodes are {@code a1},
@@ -53,16 +56,26 @@ final class Groups implements Scene, AutoCloseable {
         /** The node that led when {@link #awaitSettled} returned. */
         volatile String leader = "";
 
+        // Set these before the start.
+        NodeConfig.SessionLimits sessions = NodeConfig.SessionLimits.DEFAULT;
+
+        @Nullable
+        ProcessOptions process;
+
         private Group(String name, int voters) {
             this.name = name;
             nodes = IntStream.rangeClosed(1, voters)
                     .mapToObj(number -> name + number)
                     .toList();
             operator = new Operator(cluster, console, nodes::contains);
+            client = connect();
+        }
+
+        GroupClient connect() {
             ClientOptions options = ClientOptions.builder(addresses())
                     .deadline(Stage.BOUND.multipliedBy(3))
                     .build();
-            client = GroupClient.connect(options, cluster.transport(Stage.WRITER));
+            return GroupClient.connect(options, cluster.transport(Stage.WRITER));
         }
 
         private List<HostPort> addresses() {
@@ -72,18 +85,19 @@ final class Groups implements Scene, AutoCloseable {
         }
 
         /** Starts the nodes, whose configuration has the addresses of {@code peers}. */
-        void start(NodeConfig.SessionLimits sessions, Group... peers) {
+        void start(Group... peers) {
             List<NamedGroup> calls = new ArrayList<>();
             for (Group peer : peers) {
                 calls.add(new NamedGroup(peer.name, peer.addresses()));
             }
-            Cluster.Service service = new Cluster.Service(name, PROVIDER, Network.DEFAULT.withCalls(calls), sessions);
+            Cluster.Service service = new Cluster.Service(
+                    name,
+                    PROVIDER,
+                    InstanceProfile.of(PROVIDER.variant()).in(process),
+                    Network.DEFAULT.withCalls(calls),
+                    sessions);
             nodes.forEach(node -> cluster.start(node, nodes, service));
             assertThat(cluster.failures()).isEmpty();
-        }
-
-        void start(Group... peers) {
-            start(NodeConfig.SessionLimits.DEFAULT, peers);
         }
 
         void awaitSettled() {

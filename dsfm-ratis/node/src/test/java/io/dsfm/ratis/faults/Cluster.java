@@ -79,7 +79,12 @@ final class Cluster implements AutoCloseable {
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
     /** A group that runs a service instead of the journal. Its nodes' clients pass through the links too. */
-    record Service(String group, StateMachineProvider provider, Network network, NodeConfig.SessionLimits sessions) {}
+    record Service(
+            String group,
+            StateMachineProvider provider,
+            InstanceProfile instance,
+            Network network,
+            NodeConfig.SessionLimits sessions) {}
 
     private record Setup(
             List<String> members,
@@ -201,7 +206,7 @@ final class Cluster implements AutoCloseable {
 
     private NodeConfig configOfService(String node, Setup setup, Service service) {
         return config(service.group(), node, setup, service.provider().application(), service.sessions())
-                .withInstances(List.of(InstanceProfile.of(service.provider().variant())))
+                .withInstances(List.of(service.instance()))
                 .with(service.network());
     }
 

@@ -31,8 +31,10 @@ final class Delivery {
 
     /** The most calls between the outbox and the commit of their replies. */
     static final int WINDOW_CALLS = 2_048;
-    /** No further calls are read while the requests in the window have this size. */
+    /** No further calls are sent while the requests in the window have this size, or its responses are expected to. */
     static final long WINDOW_BYTES = 2 << 20;
+    /** The size that a response is expected to have before the first one has arrived. */
+    static final int FIRST_RESPONSE_BYTES = 8 << 10;
 
     static final long RETRY_NANOS_MIN = MILLISECONDS.toNanos(20);
     static final long RETRY_NANOS_MAX = SECONDS.toNanos(2);
@@ -78,6 +80,9 @@ final class Delivery {
 
     private int windowCalls;
     private long windowBytes;
+    /** The largest recent response. It shrinks by a sixteenth with each smaller one. */
+    private int responseBytes = FIRST_RESPONSE_BYTES;
+
     private boolean isDraining;
     /** After a failure only one call is in flight, so that a peer that keeps failing it does not log a whole window each time. */
     private boolean isProbing;
@@ -192,7 +197,8 @@ final class Delivery {
         if (!isGreeted || isDraining || isStopped() || windowBytes >= WINDOW_BYTES) {
             return 0;
         }
-        return Math.max(0, (isProbing ? 1 : WINDOW_CALLS) - windowCalls);
+        int callsMax = (int) Math.min(WINDOW_CALLS, 1 + (WINDOW_BYTES - 1) / responseBytes);
+        return Math.max(0, (isProbing ? 1 : callsMax) - windowCalls);
     }
 
     private void greetAgain() {
@@ -292,6 +298,8 @@ final class Delivery {
                 return;
             } else if (hasOutcome(next.receipt)) {
                 window.remove();
+                responseBytes =
+                        Math.max(next.receipt.getOutcome().getResponse().size(), responseBytes - responseBytes / 16);
                 passOn(next.item, next.receipt);
             } else {
                 fail(explain(next.receipt));

@@ -18,11 +18,6 @@ public final class RejectedException extends IOException {
         this.code = code;
     }
 
-    /** The gRPC status code. */
-    public int code() {
-        return code;
-    }
-
     /** Whether the service library is older than the protocol. */
     public boolean isUnimplemented() {
         return code == UNIMPLEMENTED;
