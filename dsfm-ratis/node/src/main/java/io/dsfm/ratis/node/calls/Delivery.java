@@ -84,7 +84,7 @@ final class Delivery {
     private int responseBytes = FIRST_RESPONSE_BYTES;
 
     private boolean isDraining;
-    /** After a failure only one call is in flight, so that a peer that keeps failing it does not log a whole window each time. */
+    /** After a call has failed, only one is in flight, so that a peer that keeps failing it does not log a whole window each time. */
     private boolean isProbing;
 
     private String problem = "";
@@ -369,7 +369,7 @@ final class Delivery {
         drain();
         if (!isConsequence) {
             problem = why;
-            isProbing = true;
+            isProbing |= windowCalls > 0;
             backoffNanos = Math.min(Math.max(RETRY_NANOS_MIN, 2 * backoffNanos), GREETING_INTERVAL_NANOS);
             failedNanos = nanoClock.getAsLong();
             greetingNanos = failedNanos + backoffNanos;
