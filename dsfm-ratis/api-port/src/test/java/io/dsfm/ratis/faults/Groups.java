@@ -1,5 +1,6 @@
 package io.dsfm.ratis.faults;
 
+import java.util.concurrent.atomic.AtomicReference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -71,7 +72,7 @@ final class Groups implements Scene, AutoCloseable {
             client = connect();
         }
 
-        GroupClient connect() {
+        private GroupClient connect() {
             ClientOptions options = ClientOptions.builder(addresses())
                     .deadline(Stage.BOUND.multipliedBy(3))
                     .build();
@@ -118,6 +119,18 @@ final class Groups implements Scene, AutoCloseable {
 
         void send(String calls) {
             Operator.require("sending " + calls, send(calls, Release.GROUP));
+        }
+
+        /** Executes an input without effect, and returns its timestamp. Its session is new, since an earlier one may have expired. */
+        long advanceLogTime() {
+            AtomicReference<@Nullable Result> result = new AtomicReference<>();
+            Operator.require("an input of " + name, () -> {
+                try (GroupClient fresh = connect()) {
+                    result.set(fresh.submit(request("Send", StringValue.of(""))).exceptionally(failure -> null).join());
+                }
+                return result.get() != null;
+            });
+            return result.get().timestampNanos();
         }
 
         List<String> journal(String journal) {
