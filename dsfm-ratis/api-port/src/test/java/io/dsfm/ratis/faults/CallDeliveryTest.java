@@ -6,7 +6,6 @@ import static io.dsfm.ratis.faults.Journals.TAKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Empty;
-import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.faults;
 
-import java.util.concurrent.atomic.AtomicReference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -34,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +126,9 @@ final class Groups implements Scene, AutoCloseable {
             AtomicReference<@Nullable Result> result = new AtomicReference<>();
             Operator.require("an input of " + name, () -> {
                 try (GroupClient fresh = connect()) {
-                    result.set(fresh.submit(request("Send", StringValue.of(""))).exceptionally(failure -> null).join());
+                    result.set(fresh.submit(request("Send", StringValue.of("")))
+                            .exceptionally(failure -> null)
+                            .join());
                 }
                 return result.get() != null;
             });

@@ -132,9 +132,9 @@ final class Courier {
     }
 
     private PairStatus statusWhileWatching(Calls.Pair pair) {
-        boolean isSelf = pair.getPeer().isEmpty() || pair.getPeer().equals(watched.getName());
-        String peer = pair.getPeer().isEmpty() ? node.group() : pair.getPeer();
-        return Delivery.status(pair, peer, isSelf || routes.hasAddress(peer), problem);
+        String own = watched.getName().isEmpty() ? node.group() : watched.getName();
+        String peer = pair.getPeer().isEmpty() ? own : pair.getPeer();
+        return Delivery.status(pair, peer, peer.equals(own) || routes.hasAddress(peer), problem);
     }
 
     private long untilRead(long nowNanos, boolean hasUnreadCalls) {
