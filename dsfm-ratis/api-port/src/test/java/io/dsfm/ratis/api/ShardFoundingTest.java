@@ -135,7 +135,7 @@ final class ShardFoundingTest {
         CompletableFuture<String> stored = store(nodes.client(b), nodes.key(1, ""));
 
         eventually("a waits", () -> says(first, "waiting for shard b"));
-        eventually("b waits", () -> says(second, "waiting for shard a: the first shard opens first"));
+        eventually("b waits", () -> says(second, "waiting for shard a: it has not recorded"));
         assertThat(stored).isNotDone();
 
         first.close();
@@ -156,9 +156,30 @@ final class ShardFoundingTest {
         DsfmNode second = nodes.start(twinOfB, map(a, twinOfB));
         CompletableFuture<String> again = store(nodes.client(twinOfB), key);
 
-        eventually("the twin of a waits", () -> says(first, "has opened with another group as a"));
-        eventually("the twin of b waits", () -> says(second, "has opened with another group as b"));
+        eventually("the twin of a waits", () -> says(first, "has recorded another group as a"));
+        eventually("the twin of b waits", () -> says(second, "has recorded another group as b"));
         assertThat(again).isNotDone();
+    }
+
+    @Test
+    void ofTwoNewGroupsThatClaimToBeTheFirstShardOnlyOneOpens() throws Exception {
+        NodeConfig twin = nodes.group("a");
+        DsfmNode undecided = nodes.start(b, map(nodes.group("a"), b)); // which reaches neither
+        DsfmNode first = nodes.start(a, map(a, b));
+        DsfmNode second = nodes.start(twin, map(twin, b));
+        String key = nodes.key(0, "");
+        CompletableFuture<String> atFirst = store(nodes.client(a), key);
+        CompletableFuture<String> atTwin = store(nodes.client(twin), key);
+
+        eventually("a waits or has opened", () -> says(first, "b: it has not recorded") || atFirst.isDone());
+        eventually("its twin too", () -> says(second, "b: it has not recorded") || atTwin.isDone());
+        assertThat(List.of(atFirst, atTwin)).noneMatch(CompletableFuture::isDone);
+
+        undecided.close();
+        nodes.start(b, map(a, b));
+        assertThat(atFirst.join()).isEqualTo(ONCE);
+        eventually("the twin waits for good", () -> says(second, "has recorded another group as a"));
+        assertThat(atTwin).isNotDone();
     }
 
     @Test

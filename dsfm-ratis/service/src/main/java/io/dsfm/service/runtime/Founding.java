@@ -19,6 +19,7 @@ import java.util.Set;
  * <pre>
  * UNNAMED --$Found without shards--> NAMED                     both own every key
  * UNNAMED --$Found with shards--> WAITING --$Open--> OPEN      a waiting shard rejects every request
+ * WAITING --$Found with group ids--> WAITING                   it can then open with those ids only
  * </pre>
  *
  * <p>Older nodes lack {@link ShardHash}, so only a shard may reach it.
@@ -166,10 +167,11 @@ final class Founding {
 
     /** The description tells the node why a group has not become a shard. */
     private void found(byte[] body) {
+        Founded next = Founded.decode(body);
         if (!name().isEmpty()) {
+            recordIds(next.groupIds());
             return;
         }
-        Founded next = Founded.decode(body);
         PairTable.requireValidName(next.name());
         next.shards().forEach(PairTable::requireValidName);
         boolean isListedOnce = next.place() >= 0
@@ -183,9 +185,18 @@ final class Founding {
         if (next.isShard() && (keys.routes().isEmpty() || hasRows())) {
             return;
         }
-        rows.put(table, FOUND_KEY, next.encode());
+        rows.put(table, FOUND_KEY, next.withGroupIds(List.of()).encode());
         system.mark();
         rememberKeys();
+    }
+
+    /** Other shards open because of the recorded ids, so these never change. */
+    private void recordIds(List<String> ids) {
+        Founded founded = founded();
+        if (!ids.isEmpty() && !isOpen() && founded.groupIds().isEmpty()) {
+            requireValidIds(ids, founded);
+            rows.put(table, FOUND_KEY, founded.withGroupIds(ids).encode());
+        }
     }
 
     private void open(byte[] body) {
@@ -198,13 +209,21 @@ final class Founding {
             return;
         }
         List<String> ids = Fields.of(body).strings(1);
+        requireValidIds(ids, founded);
+        if (!founded.groupIds().isEmpty() && !founded.groupIds().equals(ids)) {
+            throw new Rejection(
+                    Code.INVALID_ARGUMENT, "invalid group ids: ids=" + ids + ", accepted: " + founded.groupIds());
+        }
+        rows.put(table, OPEN_KEY, body);
+    }
+
+    private static void requireValidIds(List<String> ids, Founded founded) {
         if (ids.size() != founded.shards().size() || !ids.get(founded.place()).equals(founded.groupId())) {
             throw new Rejection(
                     Code.INVALID_ARGUMENT,
                     "invalid group ids: ids=" + ids + ", accepted: one for each of " + founded.shards() + ", with "
                             + founded.groupId() + " for " + founded.name());
         }
-        rows.put(table, OPEN_KEY, body);
     }
 
     /** Whether anything is stored that another shard might own. Counters and the status of indexes are not. */

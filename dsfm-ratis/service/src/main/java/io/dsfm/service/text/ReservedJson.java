@@ -130,7 +130,8 @@ final class ReservedJson {
         JsonObject json = new JsonObject();
         json.addProperty("name", found.string(1));
         json.addProperty("group_id", found.string(2));
-        return withStrings(json, "shards", found.strings(3));
+        withStrings(json, "shards", found.strings(3));
+        return found.strings(4).isEmpty() ? json : withStrings(json, "recorded_ids", found.strings(4));
     }
 
     private static JsonObject description(Fields description) {

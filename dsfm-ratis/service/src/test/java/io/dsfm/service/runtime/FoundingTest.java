@@ -90,6 +90,24 @@ final class FoundingTest {
     }
 
     @Test
+    void aShardRecordsIdsOnceAndOpensWithNoOthers() throws IOException {
+        List<String> others = List.of("twin", "id-b", "id-c");
+        found(shard, "b", SHARDS);
+        for (List<String> ids : List.of(List.of("id-a", "twin", "id-c"), IDS, others)) {
+            submit(
+                    shard,
+                    "$Found",
+                    message("b", SHARDS).toBuilder().addAllGroupIds(ids).build().toByteArray());
+        }
+
+        assertThat(describe(shard).getFounded().getGroupIdsList()).isEqualTo(IDS);
+        assertThat(openAccount(shard, OF_B).message()).contains("waits for the other shards");
+        assertThat(open(shard, others).code()).isEqualTo(Code.INVALID_ARGUMENT);
+        assertThat(open(shard, IDS).code()).isNull();
+        assertThat(openAccount(shard, OF_B).code()).isNull();
+    }
+
+    @Test
     void aShardRejectsTheKeysOfOthersInCommandsQueriesAndCalls() throws IOException {
         start(shard);
 

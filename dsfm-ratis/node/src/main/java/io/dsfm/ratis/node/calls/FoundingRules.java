@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class FoundingRules {
 
+    static final String NOT_RECORDED = "it has not recorded the shards' group ids yet; its status says why";
+
+    private static final String START_OVER =
+            "; or, if no shard has ever opened, delete the data directories of all shards";
+
     private final String group;
     /** Empty if the node has no shard map. */
     private final List<String> names;
@@ -106,7 +111,7 @@ final class FoundingRules {
         return new ConfigException(new ConfigException.Problem("configuration", "shards", found, accepted));
     }
 
-    /** Returns why another shard's description keeps the own shard from opening, or null if it does not. */
+    /** Returns why another shard's description keeps the own shard from its next step, or null if it does not. */
     @Nullable
     String objection(String shard, Calls.Description other, Calls.Description own) {
         Calls.Found founded = other.getFounded();
@@ -117,15 +122,22 @@ final class FoundingRules {
             return "the group at its addresses was founded as " + founded.getName() + " of " + founded.getShardsList()
                     + ", not as " + shard + " of " + names + "; correct the file that is wrong";
         }
-        if (!isOpen(other)) {
-            // Otherwise two groups with the same name could both open, if they started at the same time.
-            return shard.equals(names.get(0)) ? "the first shard opens first" : null;
+        List<String> ownIds = own.getFounded().getGroupIdsList();
+        List<String> otherIds = founded.getGroupIdsList();
+        if (otherIds.isEmpty()) {
+            // The others copy the first shard's ids, so that one wrong address does not make them disagree for good.
+            boolean isNeeded = !ownIds.isEmpty() || shard.equals(names.get(0));
+            return isNeeded ? NOT_RECORDED : null;
         }
-        String recorded = other.getGroupIds(names.indexOf(name));
-        return recorded.equals(own.getFounded().getGroupId())
+        String recorded = otherIds.get(names.indexOf(name));
+        if (!recorded.equals(own.getFounded().getGroupId())) {
+            return "it has recorded another group as " + name + ", so this one cannot open with it: groupId="
+                    + own.getFounded().getGroupId() + ", accepted: " + recorded
+                    + "; start that group's nodes, or restore its backup" + (isOpen(other) ? "" : START_OVER);
+        }
+        return ownIds.isEmpty() || ownIds.equals(otherIds)
                 ? null
-                : "it has opened with another group as " + name + ", so this one will never open: groupId="
-                        + own.getFounded().getGroupId() + ", accepted: " + recorded
-                        + "; start that group's nodes, or restore its backup";
+                : "it has recorded other groups: groupIds=" + otherIds + ", accepted: " + ownIds
+                        + "; correct the addresses" + START_OVER;
     }
 }

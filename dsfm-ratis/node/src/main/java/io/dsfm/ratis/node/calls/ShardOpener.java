@@ -7,6 +7,7 @@ import com.google.protobuf.MessageLite;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.proto.Calls;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +26,13 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * not founded   the leader submits $Found
- * founded       the leader asks all other shards, and submits $Open if none has an objection
+ * founded       once all shards are founded with the same names, the leader records their group ids by another $Found
+ * recorded      once all shards have recorded the same ids, the leader submits $Open
  * open          every node opens its {@link ShardGate}, and does nothing more
  * </pre>
+ *
+ * <p>A shard records ids only once, and they include its own. Two groups with one name therefore cannot both open with the
+ * same other shard.
  *
  * <p>A node without a shard map takes one round, once it knows that its group is founded. Until it stops, the service still
  * checks the keys.
@@ -176,6 +181,7 @@ public final class ShardOpener {
     private void submit(String name, MessageLite request) {
         links.own().submit(name, request, (response, failure) -> {
             if (failure == null) {
+                pauseMillis = PAUSE_MILLIS_MIN;
                 var unused = links.loop().schedule(this::startRound, PAUSE_MILLIS_MIN, TimeUnit.MILLISECONDS);
             } else {
                 await("the input " + name + " has failed: " + failure.getMessage());
@@ -250,27 +256,33 @@ public final class ShardOpener {
         }
 
         private void proceed() {
-            // The last one, since the first shard also objects while it waits for another.
+            // A shard that has not recorded the ids may itself wait for another, which is then the one to name.
             rules.names().stream()
                     .filter(shard -> !objections.getOrDefault(shard, "").isEmpty())
-                    .reduce((earlier, later) -> later)
+                    .min(Comparator.comparing(shard -> FoundingRules.NOT_RECORDED.equals(objections.get(shard))))
                     .ifPresent(shard -> await("waiting for shard " + shard + ": " + objections.get(shard)));
             if (unanswered > 0) {
                 return;
             }
             if (agreeing.size() < rules.names().size()) {
                 endRoundSlowly();
+            } else if (own.getFounded().getGroupIdsCount() == 0) {
+                submit(
+                        "$Found",
+                        own.getFounded().toBuilder().addAllGroupIds(groupIds()).build());
             } else {
                 submit(
                         "$Open",
-                        Calls.Open.newBuilder().addAllGroupIds(groupIds()).build());
+                        Calls.Open.newBuilder()
+                                .addAllGroupIds(own.getFounded().getGroupIdsList())
+                                .build());
             }
         }
 
         /** The first shard's ids apply to all, whichever groups this node's addresses lead to. */
         private List<String> groupIds() {
-            Calls.Description first = agreeing.get(rules.names().get(0));
-            return FoundingRules.isOpen(first)
+            Calls.Found first = agreeing.get(rules.names().get(0)).getFounded();
+            return first.getGroupIdsCount() > 0
                     ? first.getGroupIdsList()
                     : rules.names().stream()
                             .map(shard -> agreeing.get(shard).getFounded().getGroupId())
