@@ -1,10 +1,13 @@
 package io.dsfm.check.run;
 
+import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.harness.fault.Partition;
 import io.dsfm.ratis.wire.Transport;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,9 +45,21 @@ final class Links implements AutoCloseable {
     Links(List<String> nodes) throws IOException {
         this.nodes = nodes;
         for (String node : nodes) {
-            raftRelays.put(node, new Relay(this, null, node, () -> member(node).map(NodeConfig.Member::raftAddress)));
+            raftRelays.put(
+                    node,
+                    new Relay(
+                            this::awaitOpen,
+                            freeAddress(),
+                            null,
+                            node,
+                            () -> member(node).map(NodeConfig.Member::raftAddress)));
             for (String side : nodes) {
-                Relay relay = new Relay(this, side, node, () -> member(node).map(NodeConfig.Member::clientAddress));
+                Relay relay = new Relay(
+                        this::awaitOpen,
+                        freeAddress(),
+                        side,
+                        node,
+                        () -> member(node).map(NodeConfig.Member::clientAddress));
                 clientRelays.put(new Partition.Link(side, node), relay);
             }
         }
@@ -56,6 +71,11 @@ final class Links implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    private static InetSocketAddress freeAddress() {
+        return new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), FreePorts.find(1).get(0));
     }
 
     private List<Relay> relays() {
@@ -119,8 +139,7 @@ final class Links implements AutoCloseable {
         return down.contains(node) || (isPartitionClosed && isIsolated);
     }
 
-    /** Waits while a link is silent, and throws if it is closed. */
-    synchronized void awaitOpen(String source, String destination) throws IOException, InterruptedException {
+    private synchronized void awaitOpen(String source, String destination) throws IOException, InterruptedException {
         while (partition.cuts(source, destination)) {
             if (isPartitionClosed) {
                 throw new IOException("the link is closed: from=" + source + ", to=" + destination);

@@ -1,13 +1,11 @@
 package io.dsfm.check.run;
 
-import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.harness.fault.Partition;
 import io.dsfm.ratis.network.peer.Greeting;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -19,13 +17,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards the TCP connections to one port of a node, as far as the {@link Links} allow.
+ * Forwards the TCP connections to one port of a node, as far as a {@link Gate} allows.
  *
- * <p>Threading: {@link Links} calls it under its lock. A thread accepts connections, and each has two more, one per direction.
+ * <p>Threading: its owner calls it under a lock. A thread accepts connections, and each has two more, one per direction.
  */
-final class Relay {
+public final class Relay {
 
     private static final int BUFFER_BYTES = 16 << 10;
+
+    /** Decides which links are open. */
+    public interface Gate {
+
+        /** Waits while a link is silent, and throws if it is closed. */
+        void awaitOpen(String source, String destination) throws IOException, InterruptedException;
+    }
 
     private record Connection(String source, Socket caller, Socket callee) {
 
@@ -35,11 +40,11 @@ final class Relay {
         }
     }
 
-    private final Links links;
+    private final Gate gate;
+    private final InetSocketAddress listenAddress;
     private final @Nullable String side;
     private final String node;
     private final Supplier<Optional<HostPort>> address;
-    private final int port = FreePorts.find(1).get(0);
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private @Nullable ServerSocket listener;
     private CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
@@ -50,34 +55,40 @@ final class Relay {
      * @param side the side of the clients that use it; null if nodes do, which name themselves in their first frame
      * @param address where the node listens, once that is known
      */
-    Relay(Links links, @Nullable String side, String node, Supplier<Optional<HostPort>> address) {
-        this.links = links;
+    public Relay(
+            Gate gate,
+            InetSocketAddress listenAddress,
+            @Nullable String side,
+            String node,
+            Supplier<Optional<HostPort>> address) {
+        this.gate = gate;
+        this.listenAddress = listenAddress;
         this.side = side;
         this.node = node;
         this.address = address;
     }
 
     int port() {
-        return port;
+        return listenAddress.getPort();
     }
 
-    void listen() throws IOException {
+    public void listen() throws IOException {
         if (listener != null) {
             return;
         }
         ServerSocket socket = new ServerSocket();
         try {
             socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            socket.bind(listenAddress);
         } catch (IOException e) {
             socket.close();
-            throw new IOException("another process has taken a port of the check, so repeat it: port=" + port, e);
+            throw new IOException("another process has taken a port of the check, so repeat it: port=" + port(), e);
         }
         listener = socket;
         stopped = CompletableFuture.runAsync(() -> accept(socket), task -> Daemons.start("relay-accept", task));
     }
 
-    void stopListening() {
+    public void stopListening() {
         if (listener != null) {
             closeQuietly(listener);
             listener = null;
@@ -86,13 +97,13 @@ final class Relay {
     }
 
     /** Ends the connections that a partition cuts. */
-    void closeConnections(Partition partition) {
+    public void closeConnections(Partition partition) {
         connections.stream()
                 .filter(connection -> partition.cuts(connection.source(), node))
                 .forEach(Connection::close);
     }
 
-    void close() {
+    public void close() {
         stopListening();
         connections.forEach(Connection::close);
     }
@@ -125,7 +136,7 @@ final class Relay {
     }
 
     private void forward(Connection connection, byte[] first) throws IOException, InterruptedException {
-        links.awaitOpen(connection.source(), node);
+        gate.awaitOpen(connection.source(), node);
         HostPort target = address.get().orElseThrow(() -> new IOException("the node has no address yet"));
         connection.callee().connect(new InetSocketAddress(target.host(), target.port()));
         connection.callee().setTcpNoDelay(true);
@@ -142,7 +153,7 @@ final class Relay {
                 to) {
             while (true) {
                 int length = read(from, buffer);
-                links.awaitOpen(source, destination);
+                gate.awaitOpen(source, destination);
                 if (length < 0) {
                     return;
                 }
