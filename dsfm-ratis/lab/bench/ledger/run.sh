@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds and runs the ledger benchmark. JAVA_HOME selects the JDK.
-#   dsfm-ratis/lab/bench/ledger/run.sh throughput|pause|scan|restart|grpc|postgres|sustain|keys [--help]
+#   dsfm-ratis/lab/bench/ledger/run.sh throughput|pause|scan|restart|grpc|postgres|sustain|keys|shards [--help]
 set -euo pipefail
 unset CDPATH # otherwise `cd` may pick another directory, and prints it
 

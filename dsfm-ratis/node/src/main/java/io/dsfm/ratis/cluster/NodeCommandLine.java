@@ -96,6 +96,13 @@ public final class NodeCommandLine {
         return of(TetheredNode.class, heapMegabytes, flags, arguments);
     }
 
+    /** Internal: returns the command that runs several nodes in one process, without a warm-up, until this process exits. */
+    public static List<String> ofNodes(List<Path> configs, int heapMegabytes) {
+        List<String> arguments = new ArrayList<>(List.of(NODE_COMMAND, "--no-warm-up"));
+        configs.forEach(config -> arguments.addAll(List.of("--config", config.toString())));
+        return of(TetheredNode.class, heapMegabytes, arguments);
+    }
+
     /** Returns the command that runs the {@code main} method of {@code program}. */
     public static List<String> of(Class<?> program, int heapMegabytes, List<String> arguments) {
         return of(program, heapMegabytes, List.of(), arguments);

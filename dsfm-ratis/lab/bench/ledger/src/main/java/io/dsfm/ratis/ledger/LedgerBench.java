@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
             GrpcComparison.class,
             PostgresComparison.class,
             SustainedKeys.class,
-            KeyRetention.class
+            KeyRetention.class,
+            ShardCost.class
         },
         mixinStandardHelpOptions = true,
         showDefaultValues = true,

@@ -53,6 +53,11 @@ public final class ProcessUsage {
         return statusBytes(pid, "VmHWM");
     }
 
+    /** The number of threads of one process, or {@link #UNKNOWN}. */
+    public static long threads(long pid) {
+        return statusNumber(pid, "Threads", "");
+    }
+
     private static Optional<Duration> cpuTime(long pid) {
         return ProcessHandle.of(pid).flatMap(handle -> handle.info().totalCpuDuration());
     }
@@ -64,10 +69,15 @@ public final class ProcessUsage {
     }
 
     private static long statusBytes(long pid, String field) {
+        long kilobytes = statusNumber(pid, field, " kB");
+        return kilobytes == UNKNOWN ? UNKNOWN : kilobytes << 10;
+    }
+
+    private static long statusNumber(long pid, String field, String unit) {
         try {
-            Matcher kilobytes = Pattern.compile("(?m)^" + field + ":\\s+([0-9]+) kB$")
+            Matcher number = Pattern.compile("(?m)^" + field + ":\\s+([0-9]+)" + unit + "$")
                     .matcher(Files.readString(Path.of("/proc", Long.toString(pid), "status")));
-            return kilobytes.find() ? Long.parseLong(kilobytes.group(1)) << 10 : UNKNOWN;
+            return number.find() ? Long.parseLong(number.group(1)) : UNKNOWN;
         } catch (IOException e) {
             return UNKNOWN;
         }
