@@ -3,6 +3,7 @@ package io.dsfm.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.harness.process.Polling;
 import io.dsfm.system.Workspace.Program;
 import java.io.IOException;
 import java.net.URI;
@@ -11,7 +12,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -22,16 +25,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds the listings of the embedding and sharding guides with Maven, and runs them without JVM flags. */
+/** Builds the listings of the embedding and sharding guides with Maven, and runs them as the guides say. */
 @Timeout(300)
 final class EmbeddingGuidesIT {
 
     private static final Path EMBEDDING = Path.of("../../../docs/guides/embedding.md");
     private static final Path SHARDING = Path.of("../../../docs/guides/sharding.md");
-    private static final Pattern FILE = Pattern.compile("(?ms)^`([\\w./]+)`:\\n\\n```\\w+\\n(.*?)^```$");
+    private static final Pattern FILE = Pattern.compile("(?ms)^`([\\w./-]+)`:\\n\\n```\\w+\\n(.*?)^```$");
     private static final Pattern CURL = Pattern.compile("(?m)^\\$ curl (?:-X (\\w+) )?'localhost:8080(.*)'\\n(.*)$");
+    private static final Pattern CONSOLE = Pattern.compile("(?s)```console\\n(.*?)```");
+    private static final Pattern NODE = Pattern.compile("(?m)^    (\\./dsfm node .*)$");
+    private static final Pattern PORT = Pattern.compile(":[78][12]0[123]\\b");
     private static final String JAR = "target/ledger-1.jar";
-    private static final String LAUNCHER = "org.springframework.boot.loader.launch.PropertiesLauncher";
 
     private static Workspace workspace;
 
@@ -116,20 +121,68 @@ final class EmbeddingGuidesIT {
         }
     }
 
-    /** The program ends only if its nodes leave no thread behind. */
     @Test
-    void twoShardsShareAProcessAndAPaymentArrivesOnce() throws Exception {
-        List<Integer> range = FreePorts.find(4);
-        while (range.get(3) != range.get(0) + 3) {
-            range = FreePorts.find(4);
+    void theShardedBankPaysOnceAndRefundsARefusedCredit() throws Exception {
+        List<Program> nodes = new ArrayList<>();
+        try {
+            startShards(nodes);
+            List<String> session =
+                    find(CONSOLE, SHARDING).get(0).group(1).lines().toList();
+            List<String> commands = session.stream()
+                    .filter(line -> line.startsWith("$ "))
+                    .map(line -> line.substring(2))
+                    .toList();
+            for (String command : commands.subList(0, commands.size() - 1)) {
+                shell(command + " --deadline 2m").finish();
+            }
+            List<String> expected = session.subList(commands.size(), session.size());
+            String dump = commands.get(commands.size() - 1) + " --deadline 2m";
+            // The credit and the refund follow the responses.
+            List<String> rows = new ArrayList<>();
+            Polling.until(Duration.ofMinutes(1), 100, () -> {
+                rows.clear();
+                rows.addAll(shell(dump).finish().replace("\uFEFF", "").lines().toList());
+                return rows.containsAll(expected);
+            });
+            assertThat(rows).containsSequence(expected);
+        } finally {
+            nodes.forEach(Program::close);
         }
+    }
 
-        assertThat(workspace.java("-Dport=" + range.get(0), "-Dloader.main=bank.Shards", "-cp", JAR, LAUNCHER))
-                .contains(find(Pattern.compile("(?s)```text\\n(.*?)```"), SHARDING)
-                        .get(0)
-                        .group(1)
-                        .lines()
-                        .toList());
+    /** Writes the guide's files with free ports, and derives the second shard's as the guide says. */
+    private static void startShards(List<Program> nodes) throws IOException, InterruptedException {
+        Path directory = workspace.directory();
+        String second = Files.readString(directory.resolve("bank-0.yaml"))
+                .replace("bank-0", "bank-1")
+                .replaceAll(":([78])10", ":$120")
+                .replace(", leader-priority: 1", "")
+                .replace(":8202'", ":8202', leader-priority: 1");
+        workspace.write("bank-1.yaml", second);
+        Map<String, Integer> free = new HashMap<>();
+        for (String file : List.of("shards.yaml", "bank-0.yaml", "bank-1.yaml")) {
+            workspace.write(
+                    file,
+                    PORT.matcher(Files.readString(directory.resolve(file)))
+                            .replaceAll(
+                                    port -> ":" + free.computeIfAbsent(port.group(), unused -> Workspace.freePort())));
+        }
+        workspace.write("bank/META-INF/dsfm/services", "bank.Bank");
+        Installation.linkInto(directory);
+        String command = find(NODE, SHARDING).get(0).group(1);
+        for (String node : List.of("n1", "n2", "n3")) {
+            nodes.add(shell(command.replace("n1", node) + " --no-warm-up"));
+        }
+    }
+
+    /** Runs a command with the bank on its class path, as a project's own script does. */
+    private static Program shell(String command) throws IOException {
+        List<Path> classPath = new ArrayList<>(List.of(Path.of("bank"), Path.of("target/classes")));
+        classPath.addAll(Workspace.jars(Workspace.LIB, "protobuf-java-.*"));
+        classPath.addAll(Workspace.jars(Workspace.LIB.resolve("api"), "(dsfm-service|protobuf-java-util|gson)-.*"));
+        Map<String, String> environment = new HashMap<>(Installation.ENVIRONMENT);
+        environment.put("DSFM_CLASSPATH", Workspace.path(classPath.toArray(Path[]::new)));
+        return workspace.start(environment, "bash", "-c", command);
     }
 
     private Program start(String jar, String... settings) throws IOException {
