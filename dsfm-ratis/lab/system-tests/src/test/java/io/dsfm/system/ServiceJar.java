@@ -13,7 +13,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
-/** Packs a service with its libraries, as a project's build does. */
+/** Packs the package of a service with its libraries, as a project's build does. */
 final class ServiceJar {
 
     private static final Path CLASSES = Path.of("target/test-classes");
@@ -22,7 +22,8 @@ final class ServiceJar {
 
     static Path write(Class<?> service, Path jar) throws IOException {
         try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar));
-                Stream<Path> classes = Files.list(CLASSES.resolve("com/example/ticketing"))) {
+                Stream<Path> classes =
+                        Files.list(CLASSES.resolve(service.getPackageName().replace('.', '/')))) {
             for (Path file : classes.toList()) {
                 out.putNextEntry(new ZipEntry(CLASSES.relativize(file).toString()));
                 Files.copy(file, out);
