@@ -18,6 +18,7 @@ import java.util.Set;
  *
  * <pre>
  * UNNAMED --$Found without shards--> NAMED                     both own every key
+ * NAMED   --$Found with another name, before any pair--> NAMED
  * UNNAMED --$Found with shards--> WAITING --$Open--> OPEN      a waiting shard rejects every request
  * WAITING --$Found with group ids--> WAITING                   it can then open with those ids only
  * </pre>
@@ -168,7 +169,7 @@ final class Founding {
     /** The description tells the node why a group has not become a shard. */
     private void found(byte[] body) {
         Founded next = Founded.decode(body);
-        if (!name().isEmpty()) {
+        if (!name().isEmpty() && !isRenaming(next)) {
             recordIds(next.groupIds());
             return;
         }
@@ -197,6 +198,16 @@ final class Founding {
             requireValidIds(ids, founded);
             rows.put(table, FOUND_KEY, founded.withGroupIds(ids).encode());
         }
+    }
+
+    /**
+     * A group that was restored to before its founding may have taken a name that its callers do not use. No peer has recorded
+     * that name while the group has no pair.
+     */
+    private boolean isRenaming(Founded next) {
+        boolean hasShards = founded().isShard() || next.isShard();
+        boolean hasPairs = rows.table(PairTable.PAIRS_TABLE).rowCount() > 0;
+        return !hasShards && !hasPairs && !next.name().equals(name());
     }
 
     private void open(byte[] body) {

@@ -97,7 +97,8 @@ final class Inbox {
             return "the group is not founded yet";
         }
         if (!name.equals(call.to())) {
-            return "the call is addressed to another group: receiver=" + name + "; check the sender's addresses";
+            return "the call is addressed to another group: receiver=" + name
+                    + "; check the sender's addresses, or after a restore, the receiver's own entry under 'calls'";
         }
         return founding.isOpen() ? null : "the shard waits for the other shards";
     }

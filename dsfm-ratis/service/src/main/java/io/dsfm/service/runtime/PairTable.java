@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class PairTable {
 
     static final String HISTORY_TABLE = SystemTables.CALLS_PREFIX + "history";
+    static final String PAIRS_TABLE = SystemTables.CALLS_PREFIX + "pairs";
     static final int PAIRS_MAX = 1024;
 
     /** The peer of the calls that a group makes to itself before it is founded. */
@@ -38,7 +39,7 @@ final class PairTable {
         this.system = system;
         this.founding = founding;
         this.history = rows.table(HISTORY_TABLE);
-        this.pairs = rows.table(SystemTables.CALLS_PREFIX + "pairs");
+        this.pairs = rows.table(PAIRS_TABLE);
     }
 
     static void requireValidName(String group) {

@@ -246,6 +246,22 @@ final class DeliveryTest {
     }
 
     @Test
+    void aReceiverWithAWrongNameCanBeRenamedOnlyUntilItHasAPair() {
+        TellerGroup c = new TellerGroup("c", Teller.First.class);
+        Calls.Found wrong = Calls.Found.newBuilder().setName("c-restored").build();
+        c.driver.submit("$Found", wrong);
+        a.send(c, "one");
+        assertThat(a.greet(c).getDetail()).contains("receiver=c-restored");
+
+        a.deliver(c.found());
+        c.driver.submit("$Found", wrong);
+        a.send(c, "two");
+        a.deliver(c);
+
+        assertThat(c.diary()).containsExactly("one from dsfm:a", "two from dsfm:a");
+    }
+
+    @Test
     void aReceiverAsksToBeFoundedByTakingAHistoryId() {
         TellerGroup c = new TellerGroup("c", Teller.First.class);
         a.send(c, "one");

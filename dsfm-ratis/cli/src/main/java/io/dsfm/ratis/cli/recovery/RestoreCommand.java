@@ -66,6 +66,7 @@ public final class RestoreCommand extends DsfmCommand {
     @Override
     public Integer call() throws Exception {
         NodeConfig config = overrides.read(configFile);
+        CallsAdvice.requireFirstName(config, configFile.toString());
         VariantCheck.Chosen chosen = VariantCheck.choose(
                 config, configFile.toString(), StateMachineCatalog.load().providers());
         Restore restore =
@@ -109,8 +110,9 @@ public final class RestoreCommand extends DsfmCommand {
                             + hex.toHexDigits(restored.identity()) + ".");
         }
         if (CallsAdvice.applies(config)) {
-            print("Give the new group name and addresses to its peers, in their keys 'shards' or 'calls'. "
-                    + CallsAdvice.TEXT);
+            print(
+                    "Unless this is a drill, give the new group name and addresses to its peers, in their keys 'shards' or 'calls'. "
+                            + CallsAdvice.TEXT);
         }
     }
 }

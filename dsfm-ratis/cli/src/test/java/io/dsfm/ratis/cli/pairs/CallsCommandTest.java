@@ -217,6 +217,17 @@ final class CallsCommandTest {
         }
     }
 
+    @Test
+    void refusesToRestoreAGroupWithPeersUnlessItsFileHasItsFirstName() throws Exception {
+        try (Tellers groups = new Tellers(folder, false, "a", "b")) {
+            CommandRun restore =
+                    CommandRun.of("restore", "a.backup", "--config=" + groups.config("a"), "--set=group=a-drill");
+
+            assertThat(restore.exitCode()).isEqualTo(2);
+            assertThat(restore.err()).contains("{name: FIRST, group: a-drill}");
+        }
+    }
+
     /** Abbreviates the listed calls and ranges. A question mark stands for a request or outcome that is not shown. */
     private static List<String> calls(CommandRun run) throws IOException {
         List<String> calls = new ArrayList<>();
