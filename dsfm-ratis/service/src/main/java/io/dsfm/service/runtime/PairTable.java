@@ -26,6 +26,9 @@ final class PairTable {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
     private static final int SHOWN_NAME_LENGTH_MAX = 128;
     private static final byte[] HISTORY_KEY = {0};
+    /** The row of {@link #UNNAMED}, since a snapshot cannot hold an empty key. */
+    private static final byte[] UNNAMED_KEY = {0};
+
     private static final long NANOS_PER_MICRO = 1_000;
 
     private final Rows rows;
@@ -71,7 +74,7 @@ final class PairTable {
     @Nullable
     PairState get(String peer) {
         byte[] key = peer.getBytes(StandardCharsets.UTF_8);
-        byte[] row = rows.get(pairs, key);
+        byte[] row = rows.get(pairs, rowKey(key));
         return row == null ? null : PairState.decode(peer, key, row);
     }
 
@@ -98,11 +101,15 @@ final class PairTable {
     }
 
     void put(PairState pair) {
-        rows.put(pairs, pair.key, pair.encode());
+        rows.put(pairs, rowKey(pair.key), pair.encode());
     }
 
     void remove(PairState pair) {
-        rows.put(pairs, pair.key, null);
+        rows.put(pairs, rowKey(pair.key), null);
+    }
+
+    private static byte[] rowKey(byte[] name) {
+        return name.length == 0 ? UNNAMED_KEY : name;
     }
 
     /** Returns all pairs, ordered by the peer's name. */
@@ -116,7 +123,8 @@ final class PairTable {
             }
             for (int i = 0; i < found.size(); i += 2) {
                 byte[] key = found.get(i);
-                all.add(PairState.decode(new String(key, StandardCharsets.UTF_8), key, found.get(i + 1)));
+                byte[] name = Arrays.equals(key, UNNAMED_KEY) ? new byte[0] : key;
+                all.add(PairState.decode(new String(name, StandardCharsets.UTF_8), name, found.get(i + 1)));
                 from = Arrays.copyOf(key, key.length + 1);
             }
         }

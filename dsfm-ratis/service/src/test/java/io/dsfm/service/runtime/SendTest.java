@@ -199,10 +199,14 @@ final class SendTest {
     }
 
     @Test
-    void callsToTheOwnGroupWaitForItsName() {
+    void callsToTheOwnGroupWaitForItsNameEvenInASnapshot() throws IOException {
         TellerGroup own = new TellerGroup("own", Teller.First.class);
         own.send(own, "by name");
         own.command(context -> context.send("Run", note("before")));
+        own.driver.restore(own.driver.snapshot());
+        assertThat(own.outbox(Calls.OutboxRequest.newBuilder().setAll(true)).getPairsList())
+                .extracting(Calls.Pair::getPeer)
+                .contains("");
 
         own.found().command(context -> context.send("Run", note("after")));
         own.deliver(own);
