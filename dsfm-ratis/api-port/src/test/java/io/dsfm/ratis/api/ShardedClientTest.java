@@ -176,6 +176,17 @@ final class ShardedClientTest {
     }
 
     @Test
+    void aWrongFileIsStillTheReasonIfOneOfItsShardsNeverAnswers() throws Exception {
+        shards.stop(2);
+        List<NamedGroup> right = shards.map.shards();
+        Int64Value key = shards.newKey(0);
+        try (ShardedClient client = connect(ShardMap.of(right.get(1), right.get(0), right.get(2)))) {
+            assertRefused(client.shard("till-0").submit(call("Visit", key)), INVALID, "wrong shard map");
+            assertRefused(api(client).visitAsync(key, BRIEF), INVALID, "wrong shard map");
+        }
+    }
+
+    @Test
     void aWrongFileIsRefusedBeforeAnyCallIsSent() {
         NamedGroup first = shards.map.shards().get(0);
         NamedGroup second = shards.map.shards().get(1);

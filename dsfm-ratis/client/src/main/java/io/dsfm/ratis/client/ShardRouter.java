@@ -222,6 +222,9 @@ final class ShardRouter {
 
     private RefusedException expired() {
         RefusedException failure = survey.failure();
+        if (failure != null && failure.reason() == RefusedException.Reason.INVALID) {
+            return failure; // a wrong map may name a shard that does not exist, and a retry would not help
+        }
         String state = failure == null ? client(0).agent().state() : failure.getMessage();
         return new RefusedException(
                 RefusedException.Reason.DEADLINE,
