@@ -161,7 +161,12 @@ public final class ServiceTestKit implements TestKit {
         return configure(kit -> kit.replay(recording));
     }
 
-    /** Changes other settings of the underlying kit, as in {@code configure(StateMachineTestKit::inThisProcessOnly)}. */
+    /**
+     * Changes other settings of the underlying kit, as in {@code configure(StateMachineTestKit::inThisProcessOnly)}.
+     *
+     * <p>{@code previousBuild} does not work for a service with shard keys or reply handlers, because the kit cannot deliver that
+     * build's calls. Use {@link #beside}.
+     */
     public ServiceTestKit configure(Consumer<StateMachineTestKit> setting) {
         settings.add(setting);
         return this;

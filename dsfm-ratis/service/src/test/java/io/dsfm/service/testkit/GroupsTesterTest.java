@@ -158,6 +158,22 @@ final class GroupsTesterTest {
         assertThatThrownBy(() -> GroupsTester.ofShards("b", Branches.class, 0)).hasMessageContaining("count=0");
     }
 
+    @Test
+    void theGuidesExamplePasses() {
+        try (GroupsTester bank =
+                GroupsTester.ofShards("bank", Branches.class, 3).add("audit", Audit.class)) {
+            bank.call("Open", "{\"id\": 1, \"cents\": 500}");
+            bank.hold(bank.shardOf(1), bank.shardOf(42));
+            bank.call("Transfer", "{\"from\": 1, \"to\": 42, \"cents\": 100}");
+            assertThat(bank.pendingCalls().get(0).method()).isEqualTo("Credit");
+
+            bank.releaseAll();
+
+            assertThat(bank.call("Get", "{\"id\": 1}", Account.class).getCents())
+                    .isEqualTo(500);
+        }
+    }
+
     private static GroupsTester opened(Class<?> service) {
         GroupsTester shards = GroupsTester.ofShards("bank", service, 3);
         List.of(ZERO, ONE, TWO).forEach(id -> shards.call("Open", "{\"id\": " + id + ", \"cents\": 100}"));
