@@ -23,8 +23,8 @@ final class Failures {
     private static final int UNKNOWN_NAME_BYTES_MAX = 100;
     /** The tags, the lengths and the code of a reply. */
     private static final int REPLY_OVERHEAD_BYTES = 16;
-    /** Everything in the reply to {@code $Call} but the rejection's message. */
-    private static final int RECEIPT_OVERHEAD_BYTES = 96 + UNKNOWN_NAME_BYTES_MAX;
+    /** Everything in the reply to {@code $Call} but the response or the rejection's message. */
+    static final int RECEIPT_OVERHEAD_BYTES = 96 + UNKNOWN_NAME_BYTES_MAX;
 
     private static final String ELLIPSIS = "...";
 

@@ -58,6 +58,8 @@ final class IncomingCall implements Delivery {
                     "the response is too large for a call from a group: method=" + handler.name() + ", bytes="
                             + response.length + ", accepted: up to " + Outbox.MESSAGE_BYTES_MAX);
         }
+        // The receipt of a duplicate is longer than this one, and must fit too.
+        invoker.effects.requireRoomFor(response.length + Failures.RECEIPT_OVERHEAD_BYTES);
         return keep(EncodedOutcome.ok(response));
     }
 

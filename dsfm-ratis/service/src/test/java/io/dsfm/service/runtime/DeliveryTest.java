@@ -196,6 +196,26 @@ final class DeliveryTest {
                 .containsExactly(10, 8, 12, 10);
     }
 
+    /** A duplicate's receipt is longer than the first. If it were rejected, the pair would wait for ever. */
+    @Test
+    void theLargestResponseStillFitsWhenItsCallIsRepeated() {
+        TellerGroup small = new TellerGroup("small", Teller.Small.class).found();
+        a.send(
+                small,
+                IntStream.range(810, 1000)
+                        .mapToObj(size -> "echo" + "x".repeat(size))
+                        .toArray(String[]::new));
+        List<Calls.Call> calls = a.calls(small);
+
+        List<Calls.Outcome> first =
+                calls.stream().map(call -> small.receive(call).getOutcome()).toList();
+        List<Calls.Outcome> repeated =
+                calls.stream().map(call -> small.receive(call).getOutcome()).toList();
+
+        assertThat(first).map(Calls.Outcome::getCode).contains(0, Code.RESOURCE_EXHAUSTED.number());
+        assertThat(repeated).isEqualTo(first);
+    }
+
     /** A node stops an instance whose output is too large. */
     @Test
     void anInputWhoseAnswerDoesNotFitIntoAnOutputIsRejected() throws IOException {

@@ -37,6 +37,9 @@ abstract class Teller {
 
     public Note run(Note request, Context context) {
         write(request.getText() + " from " + context.caller(), context);
+        if (request.getText().startsWith("echo")) {
+            return request;
+        }
         return note(request.getText().equals("large") ? "x".repeat(Outbox.MESSAGE_BYTES_MAX) : "done");
     }
 
