@@ -5,8 +5,10 @@ import io.dsfm.ratis.support.metrics.NodeMetric;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -89,13 +91,15 @@ public final class CallReport {
         return pair.pendingCalls() > 0 && (!pair.isConfigured() || pair.ageNanos(nowNanos) >= LATE_NANOS);
     }
 
-    /** Logs the most urgent warning, ever more rarely. */
+    /** Logs the first warning of each kind, rate-limited. */
     public void log() {
-        List<String> warnings = warnings();
-        if (!warnings.isEmpty()) {
-            String first = warnings.get(0);
-            String kind = first.substring(0, first.indexOf(':'));
-            logged.log(LOG, Level.WARN, kind, kind + ": group=" + group + "," + first.substring(kind.length() + 1));
+        Set<String> kinds = new HashSet<>();
+        for (String warning : warnings()) {
+            String kind = warning.substring(0, warning.indexOf(':'));
+            if (kinds.add(kind)) {
+                logged.log(
+                        LOG, Level.WARN, kind, kind + ": group=" + group + "," + warning.substring(kind.length() + 1));
+            }
         }
     }
 }

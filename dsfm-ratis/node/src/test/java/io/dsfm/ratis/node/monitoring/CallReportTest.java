@@ -4,11 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.dsfm.ratis.node.calls.PairStatus;
 import io.dsfm.ratis.support.metrics.Exposition;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 final class CallReportTest {
 
@@ -53,6 +58,30 @@ final class CallReportTest {
                 .containsExactly(
                         "calls to another group are delayed: peer=late, pending=3; why",
                         "calls to another group are delayed: peer=typo, pending=3; why");
+    }
+
+    @Test
+    void anUnresolvedCallDoesNotKeepADelayOutOfTheLog() {
+        pairs.addAll(List.of(waiting("dead", true, 60), waiting("down", true, 60)));
+        pairs.add(new PairStatus("z", true, 0, 0, 0, 1, "", ""));
+        Logger logger = (Logger) LoggerFactory.getLogger(CallReport.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.WARN);
+        try {
+            report.log();
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
+
+        assertThat(log.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .filteredOn(line -> line.contains("group=own,"))
+                .containsExactly(
+                        "calls to another group are unresolved: group=own, peer=z, unresolved=1; run 'dsfm calls'",
+                        "calls to another group are delayed: group=own, peer=dead, pending=3; why");
     }
 
     @Test
