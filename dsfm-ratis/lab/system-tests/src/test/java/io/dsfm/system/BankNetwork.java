@@ -7,10 +7,8 @@ import io.dsfm.ratis.harness.fault.Partition.Link;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -38,10 +36,12 @@ final class BankNetwork implements AutoCloseable {
         }
     }
 
+    private record Route(String caller, Port port, Relay relay) {}
+
     private final List<String> machines;
     private final List<Port> ports;
-    /** By the machine that they lead to. */
-    private final Map<String, List<Relay>> relays = new HashMap<>();
+    private final List<Route> routes = new ArrayList<>();
+    private final Set<String> up = new HashSet<>();
 
     /** Its links connect a machine and a port's name. */
     private Partition partition = Partition.NONE;
@@ -55,8 +55,8 @@ final class BankNetwork implements AutoCloseable {
             Optional<HostPort> target = Optional.of(new HostPort(DIRECT_HOST, port.number()));
             for (String caller : machines) {
                 InetSocketAddress address = new InetSocketAddress(relayHost(caller), port.number());
-                relays.computeIfAbsent(port.machine(), machine -> new ArrayList<>())
-                        .add(new Relay(this::awaitOpen, address, caller, port.name(), () -> target));
+                routes.add(new Route(
+                        caller, port, new Relay(this::awaitOpen, address, caller, port.name(), () -> target)));
             }
         }
     }
@@ -70,19 +70,30 @@ final class BankNetwork implements AutoCloseable {
         return relayHost(machine) + " " + HOST + "\n";
     }
 
-    /** A machine that is down refuses connections. */
     synchronized void setUp(String machine, boolean isUp) throws IOException {
-        for (Relay relay : relays.get(machine)) {
-            if (isUp) {
-                relay.listen();
+        if (isUp) {
+            up.add(machine);
+        } else {
+            up.remove(machine);
+        }
+        updateListeners();
+    }
+
+    /** A machine that is down refuses connections, and so does a closed link. */
+    private void updateListeners() throws IOException {
+        for (Route route : routes) {
+            boolean isClosed = isPartitionClosed
+                    && partition.cuts(route.caller(), route.port().name());
+            if (up.contains(route.port().machine()) && !isClosed) {
+                route.relay().listen();
             } else {
-                relay.stopListening();
+                route.relay().stopListening();
             }
         }
     }
 
     /** Applies a partition of the machines to all their ports. */
-    void partition(Partition ofMachines, boolean isClosed) {
+    void partition(Partition ofMachines, boolean isClosed) throws IOException {
         cut(
                 (machine, port) -> ofMachines.cuts(machine, port.machine()),
                 (machine, port) -> ofMachines.cuts(port.machine(), machine),
@@ -90,21 +101,22 @@ final class BankNetwork implements AutoCloseable {
     }
 
     /** Closes the connections from all machines to these ports, even from a port's own machine. */
-    void block(Predicate<Port> blocked) {
+    void block(Predicate<Port> blocked) throws IOException {
         cut((machine, port) -> blocked.test(port), (machine, port) -> blocked.test(port), true);
     }
 
     /** Lets requests reach these ports, but holds their responses back. */
-    void mute(Predicate<Port> muted) {
+    void mute(Predicate<Port> muted) throws IOException {
         cut((machine, port) -> false, (machine, port) -> muted.test(port), false);
     }
 
-    void heal() {
+    void heal() throws IOException {
         block(port -> false);
     }
 
     private synchronized void cut(
-            BiPredicate<String, Port> requests, BiPredicate<String, Port> responses, boolean isClosed) {
+            BiPredicate<String, Port> requests, BiPredicate<String, Port> responses, boolean isClosed)
+            throws IOException {
         Set<Link> links = new HashSet<>();
         for (Port port : ports) {
             for (String machine : machines) {
@@ -118,8 +130,9 @@ final class BankNetwork implements AutoCloseable {
         }
         partition = new Partition("of ports", links);
         isPartitionClosed = isClosed;
+        updateListeners();
         if (isClosed) {
-            relays.values().forEach(toMachine -> toMachine.forEach(relay -> relay.closeConnections(partition)));
+            routes.forEach(route -> route.relay().closeConnections(partition));
         }
         notifyAll();
     }
@@ -135,7 +148,8 @@ final class BankNetwork implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        heal();
-        relays.values().forEach(toMachine -> toMachine.forEach(Relay::close));
+        partition = Partition.NONE;
+        notifyAll();
+        routes.forEach(route -> route.relay().close());
     }
 }
