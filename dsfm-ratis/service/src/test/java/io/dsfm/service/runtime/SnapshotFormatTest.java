@@ -76,7 +76,7 @@ class SnapshotFormatTest {
         try (Rows rows = new Rows(HeapStore::new)) {
             SystemTables system =
                     new SystemTables(rows, Definition.of(Probe.class).handlers().timers());
-            system.nextId();
+            system.takeId(1);
             system.addTimer("probe.Alarm", Probe.alarm("t").toByteArray());
             rows.put(rows.table("longs"), new byte[] {2}, new byte[0]);
             rows.put(rows.table("longs"), new byte[] {1}, note("a").toByteArray());

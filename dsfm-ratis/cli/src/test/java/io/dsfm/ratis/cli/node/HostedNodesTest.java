@@ -67,6 +67,7 @@ final class HostedNodesTest {
         node(2, 1).fail("injected", new IllegalStateException());
         assertThatThrownBy(lastHost::get).cause().isInstanceOf(NodeFailedException.class);
         hosts.get(2).close();
+        node(2, 1).close(); // the host does not wait for a node that has failed
         assertThat(folder.resolve("2-2/stopped-in-order")).exists();
         assertThat(folder.resolve("2-1/stopped-in-order")).doesNotExist();
     }
