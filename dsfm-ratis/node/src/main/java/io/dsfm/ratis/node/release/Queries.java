@@ -99,7 +99,7 @@ record Queries(
     /** Chooses the most advanced trusted instance. If there is none, it refuses the query and returns null. */
     private @Nullable Asked begin(byte[] query, CompletableFuture<byte[]> reply) {
         // If every instance bans the query, one is asked anyway, and gives the reason.
-        Instance allowed = furthest(each -> bans.refusal(each, query) == null);
+        Instance allowed = furthest(each -> banOf(each, query) == null);
         Instance chosen = allowed == null ? furthest(each -> true) : allowed;
         if (chosen == null) {
             reply.completeExceptionally(new RefusedException(RefusalReason.BUSY, "this node has no healthy instance"));
@@ -116,6 +116,12 @@ record Queries(
         ByteBuffer call = ByteBuffer.wrap(query);
         String method = Envelopes.isReserved(call) ? Envelopes.name(call) : "";
         return "$Outbox".equals(method) || "$Describe".equals(method);
+    }
+
+    /** The reads of calls and shards run no application code. A ban on them, as after a stalled disk, would stop all calls. */
+    private @Nullable String banOf(Instance instance, byte[] query) {
+        String ban = bans.refusal(instance, query);
+        return ban == null || needsCommit(query) ? null : ban;
     }
 
     /** Runs {@code onLong} if the reader returns no answer. */
@@ -185,7 +191,7 @@ record Queries(
 
     private void requireAnswerable(Asked asked, Replica replica) throws Exception {
         Instance instance = asked.instance;
-        String ban = bans.refusal(instance, asked.query); // only now: it may have queued behind its twin
+        String ban = banOf(instance, asked.query); // only now: it may have queued behind its twin
         if (ban != null) {
             throw new RefusedException(RefusalReason.FAILED, ban);
         }
