@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,9 +58,8 @@ public final class GroupLinks {
         loop = gateway.eventLoop();
         others = new OneLoop(transport, loop);
         Transport inProcess = gateway.inProcess(config.self().clientAddress(), others);
-        Supplier<GroupClient> ownClients = () -> connect(config.group(), members.get(), inProcess);
-        own = new GroupLink(loop, ownClients, voucher);
-        self = new GroupLink(loop, ownClients, voucher);
+        own = new GroupLink(loop, clients(config.group(), members, inProcess), voucher);
+        self = new GroupLink(loop, clients(config.group(), members, inProcess), voucher);
     }
 
     public EventLoop loop() {
@@ -86,7 +86,7 @@ public final class GroupLinks {
         if (group == null || group.addresses().isEmpty()) {
             return null;
         }
-        GroupLink link = new GroupLink(loop, () -> connect(group.group(), group.addresses(), others), "");
+        GroupLink link = new GroupLink(loop, clients(group.group(), group::addresses, others), "");
         if (isClosed) {
             link.close();
         }
@@ -110,9 +110,16 @@ public final class GroupLinks {
         peers.values().forEach(GroupLink::close);
     }
 
-    private GroupClient connect(String group, List<HostPort> addresses, Transport transport) {
+    /** A link keeps its client id, because a group remembers each closed session, and an idle link reconnects every minute. */
+    private Supplier<GroupClient> clients(String group, Supplier<List<HostPort>> addresses, Transport transport) {
+        long clientId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        return () -> connect(group, addresses.get(), clientId, transport);
+    }
+
+    private GroupClient connect(String group, List<HostPort> addresses, long clientId, Transport transport) {
         ClientOptions options = ClientOptions.builder(addresses)
                 .group(group)
+                .clientId(clientId)
                 .window(WINDOW)
                 .deadline(GroupLink.DEADLINE)
                 .tls(tls)
