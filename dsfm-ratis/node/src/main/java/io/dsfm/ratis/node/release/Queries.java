@@ -99,29 +99,23 @@ record Queries(
     /** Chooses the most advanced trusted instance. If there is none, it refuses the query and returns null. */
     private @Nullable Asked begin(byte[] query, CompletableFuture<byte[]> reply) {
         // If every instance bans the query, one is asked anyway, and gives the reason.
-        Instance allowed = furthest(each -> banOf(each, query) == null);
+        Instance allowed = furthest(each -> bans.refusal(each, query) == null);
         Instance chosen = allowed == null ? furthest(each -> true) : allowed;
         if (chosen == null) {
             reply.completeExceptionally(new RefusedException(RefusalReason.BUSY, "this node has no healthy instance"));
             return null;
         }
-        return new Asked(chosen, readIndex.getAsLong(), query, held.begin(reply, needsCommit(query)), reply);
+        return new Asked(chosen, readIndex.getAsLong(), query, held.begin(reply, isProtocolRead(query)), reply);
     }
 
     /**
-     * Another group acts on these answers, and cannot roll back. If the bytes are another state machine's query, its answer is
-     * merely later.
+     * Another group acts on these answers, and cannot roll back, so they wait for the commit. If the bytes are another
+     * state machine's query, its answer is merely later.
      */
-    private static boolean needsCommit(byte[] query) {
+    static boolean isProtocolRead(byte[] query) {
         ByteBuffer call = ByteBuffer.wrap(query);
         String method = Envelopes.isReserved(call) ? Envelopes.name(call) : "";
         return "$Outbox".equals(method) || "$Describe".equals(method);
-    }
-
-    /** The reads of calls and shards run no application code. A ban on them, as after a stalled disk, would stop all calls. */
-    private @Nullable String banOf(Instance instance, byte[] query) {
-        String ban = bans.refusal(instance, query);
-        return ban == null || needsCommit(query) ? null : ban;
     }
 
     /** Runs {@code onLong} if the reader returns no answer. */
@@ -191,7 +185,7 @@ record Queries(
 
     private void requireAnswerable(Asked asked, Replica replica) throws Exception {
         Instance instance = asked.instance;
-        String ban = banOf(instance, asked.query); // only now: it may have queued behind its twin
+        String ban = bans.refusal(instance, asked.query); // only now: it may have queued behind its twin
         if (ban != null) {
             throw new RefusedException(RefusalReason.FAILED, ban);
         }

@@ -95,10 +95,13 @@ public final class QueryBans {
         return bans;
     }
 
-    /** Returns why the query is refused, or null. */
+    /**
+     * Returns why the query is refused, or null. The reads of calls and shards are never refused. They run no application
+     * code, and a ban after a stalled disk would stop all calls.
+     */
     @Nullable
     String refusal(Instance instance, byte[] query) {
-        if (renewedNanos.isEmpty()) {
+        if (renewedNanos.isEmpty() || Queries.isProtocolRead(query)) {
             return null;
         }
         long nowNanos = nanoClock.getAsLong();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.node.instance.IdleInstance;
 import io.dsfm.ratis.node.instance.Instance;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +38,14 @@ final class QueryBansTest {
         assertThat(bans.refusal(instance, QUERY)).isNotNull();
         assertThat(bans.refusal(instance, OTHER)).isNull();
         assertThat(bans.refusal(second, QUERY)).isNull();
+    }
+
+    @Test
+    void neverRefusesTheReadsThatDeliverCalls() {
+        byte[] outbox = "\n\7$Outbox".getBytes(StandardCharsets.US_ASCII); // field 1, of 7 bytes
+        bans.onAbandoned(instance, outbox, () -> false);
+
+        assertThat(bans.refusal(instance, outbox)).isNull();
     }
 
     @Test
