@@ -14,6 +14,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NamedGroup;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ShardMap;
+import io.dsfm.ratis.embedded.EmbeddedNode;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.stored.backup.RestorePoint;
@@ -55,6 +56,36 @@ final class ShardFoundingTest {
     @AfterEach
     void stop() {
         nodes.close();
+    }
+
+    @Test
+    void embeddedShardsCallEachOther() throws Exception {
+        ShardMap map = map(a, b);
+        String foreign = nodes.key(1, "");
+        try (EmbeddedNode first = embed(a, map);
+                EmbeddedNode second = embed(b, map);
+                GroupClient toFirst = first.connect();
+                GroupClient toSecond = second.connect()) {
+            assertThat(store(nodes.client(a), nodes.key(0, ">" + foreign)).join())
+                    .isEqualTo(ONCE);
+
+            eventually("the reply", () -> row(toFirst, "reply " + foreign).equals("OK;"));
+            assertThat(row(toSecond, foreign)).isEqualTo("wiped by dsfm:a;");
+        }
+    }
+
+    private static EmbeddedNode embed(NodeConfig config, ShardMap map) throws Exception {
+        NodeConfig.Member self = config.self();
+        return EmbeddedNode.builder()
+                .group(config.group())
+                .dataDirectory(config.dataDirectory())
+                .member(
+                        config.node(),
+                        self.raftAddress().toString(),
+                        self.clientAddress().toString())
+                .variants(LockerNodes.LOCKERS)
+                .shards(map)
+                .start();
     }
 
     @Test
