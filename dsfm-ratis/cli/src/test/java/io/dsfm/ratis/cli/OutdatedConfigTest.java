@@ -88,6 +88,8 @@ final class OutdatedConfigTest {
             assertThat(run("table " + read).err()).contains("the application is not a service");
             covered.add(read.replaceFirst(" .*", ""));
         }
+        assertThat(run("calls").err()).contains("it runs no service");
+        covered.add("calls");
         assertThat(succeed("member remove n3")).isEqualTo("n3 is no longer a member");
         assertThat(succeed("member remove n3"))
                 .isEqualTo("nothing to do: n3 is not a member; the members are [n1, n2]");
