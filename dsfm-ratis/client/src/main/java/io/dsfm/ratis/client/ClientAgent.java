@@ -100,7 +100,7 @@ final class ClientAgent implements NodeLink.Listener {
         afterEvent();
     }
 
-    /** Stops connecting for good, and refuses all requests. */
+    /** Stops connecting permanently, and refuses all requests. */
     void abandon(RefusedException.Reason reason, String why) {
         if (!isUsable()) {
             return;

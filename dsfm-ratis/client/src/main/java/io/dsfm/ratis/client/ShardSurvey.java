@@ -73,7 +73,7 @@ final class ShardSurvey implements ShardLink.Listener {
         return isRoundDescribed ? null : failure;
     }
 
-    /** Starts a round, unless one is under way. */
+    /** Starts a round, unless one is in progress. */
     void startRound() {
         if (!awaited.isEmpty()) {
             return;

@@ -116,7 +116,7 @@ public final class ShardedClient implements AutoCloseable {
      * within that shard.
      *
      * <p>Blocks while the shard's window is full. Once the shard has not responded for two seconds, such an input is refused
-     * as {@link RefusedException.Reason#OVERLOADED} instead, so that the thread can go on to other shards.
+     * as {@link RefusedException.Reason#OVERLOADED} instead, so that the thread can continue with other shards.
      */
     public CompletableFuture<Result> submit(byte[] input, SubmitOptions submit) {
         Duration deadline = requireNonNullElse(submit.deadline(), options.deadline());

@@ -121,7 +121,7 @@ public final class SubmitCommand extends GroupCommand {
         }
     }
 
-    /** A line without an owner fails by itself, like one that cannot be parsed. */
+    /** A line without an owner fails alone, like one that cannot be parsed. */
     private void route(ShardRouting routing, byte[] input, ResultPrinter printer) throws Exception {
         try {
             GroupOptions owner = routing.ownerOf(input);

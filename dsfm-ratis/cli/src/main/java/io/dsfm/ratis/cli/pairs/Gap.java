@@ -14,7 +14,7 @@ import java.util.Map;
  * @param first inclusive
  * @param last inclusive
  * @param isOld whether a pair has been continued since the stream was current. No counter is ever lowered, so calls that a
- *     sender has lost remain a gap for good
+ *     sender has lost remain a permanent gap
  */
 record Gap(Kind kind, long stream, long first, long last, boolean isOld) {
 

@@ -56,7 +56,7 @@ final class ReservedGuard {
         };
     }
 
-    /** Only a call can make the state grow, so the other inputs are admitted while a heap is full. */
+    /** A full heap refuses only calls. Replies must pass, because they drain the backlog. */
     Refusal.@Nullable Builder checkInput(SubmitReader request) {
         String voucher = request.voucher();
         Refusal.Builder refusal = switch (Envelopes.name(request.input())) {

@@ -72,7 +72,7 @@ public final class ShardOpener {
     private final GroupLinks links;
     private final LocalReads reads;
     private final Node node;
-    /** Set during a round and the pause after it, and for good after the last round. */
+    /** Set during a round and the pause after it, and permanently after the last round. */
     private final AtomicBoolean isBusy = new AtomicBoolean();
     /** Why each shard has objected, or has not answered, when it was last asked; empty if it has agreed. */
     private final Map<String, String> objections = new HashMap<>();
@@ -216,7 +216,7 @@ public final class ShardOpener {
         }
     }
 
-    /** Asks every other shard once. No answer is kept for a later round, because an unopened shard may be founded anew. */
+    /** Asks every other shard once. No answer is kept for a later round, because an unopened shard may be founded again. */
     private final class Poll {
 
         private final Calls.Description own;
