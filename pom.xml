@@ -72,23 +72,23 @@
         <failsafe.timeout>1800</failsafe.timeout>
 
         <!-- Libraries -->
-        <agrona.version>2.6.0</agrona.version>
+        <agrona.version>2.6.1</agrona.version>
         <asm.version>9.10.1</asm.version>
         <grpc.version>1.86.0</grpc.version>
         <guava.version>33.7.2-jre</guava.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <fastcsv.version>4.4.0</fastcsv.version>
         <jackson.version>2.22.4</jackson.version>
-        <jgrapht.version>1.5.2</jgrapht.version>
+        <jgrapht.version>1.5.3</jgrapht.version>
         <nimbus.version>10.10</nimbus.version>
         <jctools.version>4.0.7</jctools.version>
         <jspecify.version>1.0.1</jspecify.version>
         <jose4j.version>0.9.7</jose4j.version>
         <kafka.version>4.3.2</kafka.version>
         <kerby.version>2.1.2</kerby.version>
-        <logback.version>1.6.8</logback.version>
+        <logback.version>1.6.10</logback.version>
         <metrics.version>4.2.40</metrics.version>
-        <netty.version>4.2.21.Final</netty.version>
+        <netty.version>4.2.22.Final</netty.version>
         <opentelemetry.version>1.68.0</opentelemetry.version>
         <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
         <picocli.version>4.7.7</picocli.version>
@@ -104,12 +104,12 @@
         <uplot.version>1.6.30</uplot.version>
 
         <!-- Test libraries -->
-        <archunit.version>1.5.0</archunit.version>
+        <archunit.version>1.5.1</archunit.version>
         <assertj.version>3.27.7</assertj.version>
         <aws.version>2.59.7</aws.version>
         <exchange-core.version>0.5.3</exchange-core.version>
         <jmh.version>1.37</jmh.version>
-        <junit.version>5.14.4</junit.version>
+        <junit.version>5.14.5</junit.version>
         <kubernetes.version>24.0.0</kubernetes.version>
 
         <!-- Build tools. Error Prone 2.42 is the last version that runs on JDK 17; the newer-error-prone profile overrides it.
@@ -122,7 +122,7 @@
         <dependency-plugin.version>3.11.0</dependency-plugin.version>
         <deploy-plugin.version>3.1.4</deploy-plugin.version>
         <enforcer-plugin.version>3.6.3</enforcer-plugin.version>
-        <exec-plugin.version>3.5.0</exec-plugin.version>
+        <exec-plugin.version>3.5.1</exec-plugin.version>
         <install-plugin.version>3.1.4</install-plugin.version>
         <jar-plugin.version>3.5.1</jar-plugin.version>
         <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
