@@ -5,12 +5,29 @@ import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 
-/** Describes a failed connection attempt in plain words. The caller adds the address. */
+/** Tells why a connection attempt has failed. */
 public final class ConnectFailure {
+
+    /** Precedes the error number in the messages of Netty's native transport. The text after it is localized. */
+    private static final String NATIVE_ERROR = "failed with error(";
+    /** Linux's {@code ECONNREFUSED}. Netty's own constant cannot be read without the native library. */
+    private static final String NATIVE_REFUSAL = NATIVE_ERROR + "-111)";
 
     private ConnectFailure() {}
 
-    /** Returns the reason, starting with "cannot connect". */
+    /**
+     * Whether nothing listens at the address. The type of the exception does not tell: the native transport throws a
+     * {@link ConnectException} for most errors, even if the peer has accepted the connection and then reset it.
+     */
+    public static boolean isRefused(Throwable cause) {
+        if (!(cause instanceof ConnectException) || cause instanceof ConnectTimeoutException) {
+            return false;
+        }
+        String message = String.valueOf(cause.getMessage());
+        return !message.contains(NATIVE_ERROR) || message.contains(NATIVE_REFUSAL);
+    }
+
+    /** Returns the reason in plain words, starting with "cannot connect". The caller adds the address. */
     public static String describe(Throwable cause) {
         if (cause instanceof UnknownHostException || cause instanceof UnresolvedAddressException) {
             return "cannot connect: unknown host";

@@ -9,6 +9,7 @@ import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerReceiver;
 import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.tls.TlsFailure;
+import io.dsfm.ratis.wire.ConnectFailure;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.ratis.wire.SocketTransport;
 import io.netty.buffer.ByteBuf;
@@ -16,13 +17,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -231,9 +230,7 @@ final class PeerLink {
         }
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
-                boolean isRefused =
-                        done.cause() instanceof ConnectException && !(done.cause() instanceof ConnectTimeoutException);
-                if (wasUp && isRefused) {
+                if (wasUp && ConnectFailure.isRefused(done.cause())) {
                     wasUp = false; // report only once
                     // The peer will not be back soon, and the failover needs the CPU.
                     retryMillis = RETRY_MILLIS_MAX;

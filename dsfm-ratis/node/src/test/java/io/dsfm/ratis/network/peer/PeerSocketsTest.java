@@ -19,6 +19,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +80,51 @@ final class PeerSocketsTest {
             }
             assertThat(first.isConnected("n2")).isFalse();
             assertThat(events.all).isEmpty();
+        }
+    }
+
+    /** The test runs on the link's event loop, so that the reset comes before the link learns that it has connected. */
+    @Test
+    void aNodeThatAcceptsAConnectionAndResetsItIsNotGone() throws Exception {
+        EventLoopGroup loop = SocketTransport.INSTANCE.eventLoops(1, "n1");
+        Map<String, InetSocketAddress> others = Map.of("n2", address(1));
+        Events events = new Events();
+        try (ServerSocketChannel other = ServerSocketChannel.open().bind(address(1));
+                PeerSockets first = new PeerSockets("g", "n1", "same", address(0), others, ANSWER, null, loop)) {
+            first.start(events);
+            CompletableFuture<Void> isReset = new CompletableFuture<>();
+            try (Socket link = other.socket().accept()) {
+                link.getOutputStream().write(frame(Frame.WELCOME, new byte[0]));
+                assertThat(events.next()).isEqualTo("up n2");
+                other.configureBlocking(false);
+                loop.execute(() -> {
+                    var unused = first.reconnect();
+                    resetNextConnection(other, loop, isReset);
+                });
+                isReset.get(30, TimeUnit.SECONDS);
+            }
+
+            other.configureBlocking(true);
+            try (Socket link = other.socket().accept()) {
+                link.getOutputStream().write(frame(Frame.WELCOME, new byte[0]));
+                assertThat(events.next()).isEqualTo("down n2");
+                assertThat(events.next()).isEqualTo("up n2");
+            }
+        }
+    }
+
+    /** Polls between the loop's other tasks, which all run before it looks at its sockets again. */
+    private static void resetNextConnection(
+            ServerSocketChannel server, EventLoopGroup loop, CompletableFuture<Void> isReset) {
+        try (SocketChannel accepted = server.accept()) {
+            if (accepted == null) {
+                loop.execute(() -> resetNextConnection(server, loop, isReset));
+            } else {
+                accepted.socket().setSoLinger(true, 0);
+                isReset.complete(null);
+            }
+        } catch (IOException e) {
+            isReset.completeExceptionally(e);
         }
     }
 
