@@ -1,0 +1,36 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    container:
+      image: debian:12 # .ci/run installs Debian's packages, including the JDK and Maven
+      # The deployment tests create containers, network namespaces and loop devices.
+      options: --privileged --init --volume /dev:/dev --volume /tmp
+    steps:
+      - name: Install what the next steps need
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git procps python3
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the upgrade tests build earlier commits
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2 # .ci/run takes Helm and a few other programs from conda-forge
+      - name: Build and test
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          .ci/run
+      - name: Keep the test reports
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports
+          path: '**/target/*-reports/'
