@@ -20,6 +20,7 @@ import io.dsfm.ratis.cli.node.WarmUpCommand;
 import io.dsfm.ratis.cli.pairs.CallsCommand;
 import io.dsfm.ratis.cli.project.DevCommand;
 import io.dsfm.ratis.cli.project.NewCommand;
+import io.dsfm.ratis.cli.project.UpdateCommand;
 import io.dsfm.ratis.cli.recovery.ArchiveCommand;
 import io.dsfm.ratis.cli.recovery.BackupCommand;
 import io.dsfm.ratis.cli.recovery.ForceRecoveryCommand;
@@ -68,6 +69,7 @@ final class BuiltInCommands {
         BY_NAME.put("prepare", PrepareCommand.class);
         BY_NAME.put(WarmUpCommand.NAME, WarmUpCommand.class);
         BY_NAME.put("new", NewCommand.class);
+        BY_NAME.put("update", UpdateCommand.class);
         BY_NAME.put("dev", DevCommand.class);
     }
 

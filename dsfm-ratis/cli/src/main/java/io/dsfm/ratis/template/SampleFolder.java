@@ -81,7 +81,7 @@ public record SampleFolder(Sample sample, String application, String packageName
         return new ProjectRepository(sample, versions().getProperty(VERSION));
     }
 
-    private static Properties versions() throws IOException {
+    static Properties versions() throws IOException {
         Properties versions = new Properties();
         versions.load(new StringReader(OwnArtifacts.text("versions.properties")));
         return versions;

@@ -32,7 +32,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class NewCommand extends DsfmCommand {
 
     /** Set by the launcher. */
-    private static final String HOME_PROPERTY = "dsfm.home";
+    static final String HOME_PROPERTY = "dsfm.home";
 
     private static final String LABEL = "[a-z0-9-]{1,64}";
 

@@ -1,4 +1,4 @@
-/** Developing an application: {@code new} and {@code dev}. */
+/** Developing an application: {@code new}, {@code update} and {@code dev}. */
 @NullMarked
 package io.dsfm.ratis.cli.project;
 

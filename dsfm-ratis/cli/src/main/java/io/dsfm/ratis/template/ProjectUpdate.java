@@ -1,0 +1,266 @@
+package io.dsfm.ratis.template;
+
+import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.template.PomText.Element;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Updates a project that any version of {@code dsfm new} created to this version. It writes only DSFM's libraries in
+ * {@code repository/}, the launcher, and single values in {@code pom.xml}.
+ *
+ * <p>Failure: the POM changes last, and the previous libraries are deleted only then. The project therefore builds even if
+ * the process is killed, and another run completes the update.
+ *
+ * <p>Threading: not thread-safe.
+ */
+public final class ProjectUpdate {
+
+    private static final String LIBRARIES = "repository/io/dsfm";
+    private static final String VERSION_REFERENCE = "${dsfm.version}";
+    private static final String LOCAL_URL = ".*\\$\\{(project\\.)?base(dir|Uri)}/?repository/?";
+
+    private final Path directory;
+    private final PomText pom;
+    private final Element versionProperty;
+    /** The artifact ids that this update provides. */
+    private final Set<String> artifacts = new TreeSet<>();
+
+    private final List<String> changes = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    /**
+     * What an update did.
+     *
+     * @param changes one line for each change; empty if the project was up to date
+     * @param warnings what the user must check or change
+     * @param hasNewLibraries whether the project must be built again
+     */
+    public record Report(
+            String version, boolean isService, boolean hasNewLibraries, List<String> changes, List<String> warnings) {}
+
+    private ProjectUpdate(Path directory) throws IOException, NotAProjectException {
+        this.directory = directory;
+        if (!Files.isRegularFile(directory.resolve("pom.xml"))) {
+            throw new NotAProjectException(Files.isDirectory(directory) ? "it has no pom.xml" : "no such directory");
+        }
+        pom = new PomText(Files.readAllBytes(directory.resolve("pom.xml")));
+        versionProperty = pom.first("project/properties/dsfm\\.version")
+                .orElseThrow(() -> new NotAProjectException("pom.xml has no property dsfm.version"));
+        if (!Files.isRegularFile(directory.resolve("dsfm")) && !Files.isDirectory(directory.resolve(LIBRARIES))) {
+            throw new NotAProjectException("it has neither the launcher dsfm nor " + LIBRARIES);
+        }
+    }
+
+    /**
+     * Updates the project in a directory.
+     *
+     * @param home DSFM's installation directory, for the launcher; empty if unknown
+     */
+    public static Report run(Path directory, String home) throws IOException, NotAProjectException {
+        return new ProjectUpdate(directory).apply(home);
+    }
+
+    private Report apply(String home) throws IOException {
+        boolean isService = Files.isDirectory(directory.resolve(LIBRARIES).resolve("dsfm-service"))
+                || ownDependencies().stream()
+                        .anyMatch(one -> pom.value(one, "artifactId").equals("dsfm-service"));
+        Properties versions = SampleFolder.versions();
+        ProjectRepository repository =
+                new ProjectRepository(isService ? Sample.LEDGER : Sample.COUNTER, versions.getProperty("version"));
+        String previous = pom.value(versionProperty);
+        String version = repository.version();
+        boolean hasNewLibraries;
+        try (FileChanges files = new FileChanges()) {
+            hasNewLibraries = stageLibraries(repository, files);
+            stageLauncher(home, files);
+            setVersion(previous, version);
+            if (isService) {
+                raiseProtobuf(versions.getProperty("protobuf"));
+            }
+            addRepository();
+            hasNewLibraries |= files.stage(directory.resolve("pom.xml"), pom.bytes());
+            files.commit();
+        }
+        makeLauncherExecutable();
+        if (!previous.equals(version)) {
+            deleteLibraries(previous);
+        }
+        return new Report(version, isService, hasNewLibraries, List.copyOf(changes), List.copyOf(warnings));
+    }
+
+    private List<Element> ownDependencies() {
+        return pom.all(".*/dependencies/dependency").stream()
+                .filter(dependency -> pom.value(dependency, "groupId").equals("io.dsfm"))
+                .toList();
+    }
+
+    private boolean stageLibraries(ProjectRepository repository, FileChanges files) throws IOException {
+        Path scratch = Files.createTempDirectory("dsfm-update");
+        boolean isChanged = false;
+        try {
+            repository.write(scratch.resolve("repository"));
+            for (Path artifact : FileTree.list(scratch.resolve(LIBRARIES), "*")) {
+                artifacts.add(artifact.getFileName().toString());
+            }
+            for (Path file : FileTree.files(scratch)) {
+                isChanged |= files.stage(directory.resolve(scratch.relativize(file)), Files.readAllBytes(file));
+            }
+        } finally {
+            FileTree.delete(scratch);
+        }
+        if (isChanged) {
+            changes.add("repository/: added the libraries of " + repository.version());
+        }
+        return isChanged;
+    }
+
+    /** Keeps other versions and other artifacts, which the user has put there. */
+    private void deleteLibraries(String version) throws IOException {
+        boolean isDeleted = false;
+        for (String artifact : artifacts) {
+            for (Path folder : FileTree.list(directory.resolve(LIBRARIES).resolve(artifact), "*")) {
+                if (folder.getFileName().toString().equals(version)) {
+                    FileTree.delete(folder);
+                    isDeleted = true;
+                }
+            }
+        }
+        if (isDeleted) {
+            changes.add("repository/: deleted the libraries of " + version);
+        }
+    }
+
+    private void stageLauncher(String home, FileChanges files) throws IOException {
+        Path file = directory.resolve("dsfm");
+        if (home.isEmpty()) {
+            warnings.add("the launcher dsfm is unchanged, because this command was not started by DSFM's own launcher");
+        } else if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            files.stage(file, LauncherText.current(jarName(), home));
+            changes.add("dsfm: created; it runs the DSFM in " + home);
+        } else {
+            stageExistingLauncher(file, home, files);
+        }
+    }
+
+    private void stageExistingLauncher(Path file, String home, FileChanges files) throws IOException {
+        LauncherText launcher = new LauncherText(Files.isRegularFile(file) ? Files.readAllBytes(file) : new byte[0]);
+        Optional<String> jarName = launcher.jarNameIfUnedited();
+        if (jarName.isPresent()) {
+            if (files.stage(file, LauncherText.current(jarName.get(), home))) {
+                changes.add("dsfm: replaced; it runs the DSFM in " + home);
+            }
+            return;
+        }
+        Optional<byte[]> redirected = launcher.withHome(home);
+        if (redirected.isEmpty()) {
+            warnings.add("the launcher dsfm is your own, and is unchanged; make sure that it runs the DSFM in " + home);
+        } else if (files.stage(file, redirected.get())) {
+            changes.add("dsfm: kept with your edits; it runs the DSFM in " + home
+                    + ". To get this version's launcher instead, delete the file and repeat this command");
+        }
+    }
+
+    /** A new file is not executable, and neither is one from a ZIP file or from Windows. */
+    private void makeLauncherExecutable() {
+        Path file = directory.resolve("dsfm");
+        if (Files.isRegularFile(file)
+                && !Files.isExecutable(file)
+                && !file.toFile().setExecutable(true, false)) {
+            warnings.add("the launcher dsfm is not executable; run: chmod +x dsfm");
+        }
+    }
+
+    private String jarName() {
+        return pom.all("project/build/finalName").stream()
+                .map(pom::value)
+                .filter(ProjectUpdate::isPlainName)
+                .findFirst()
+                .or(() -> pom.first("project/artifactId").map(pom::value).filter(ProjectUpdate::isPlainName))
+                .orElse("application");
+    }
+
+    private static boolean isPlainName(String name) {
+        return name.matches("[\\w.-]+");
+    }
+
+    private void setVersion(String previous, String version) {
+        if (!previous.equals(version)) {
+            set(versionProperty, "dsfm.version", version);
+        }
+        for (Element dependency : ownDependencies()) {
+            String artifact = pom.value(dependency, "artifactId");
+            Optional<Element> own = pom.child(dependency, "version");
+            String value = own.map(pom::value).orElse(VERSION_REFERENCE);
+            if (!value.equals(VERSION_REFERENCE) && !value.equals(version)) {
+                if (own.isPresent() && value.equals(previous)) {
+                    set(own.get(), "the version of " + artifact, VERSION_REFERENCE);
+                } else {
+                    warnings.add(
+                            "pom.xml keeps " + artifact + " at " + value + "; change that to " + VERSION_REFERENCE);
+                }
+            }
+            if (!artifacts.contains(artifact)) {
+                warnings.add("repository/ does not provide " + artifact + "; Maven must find " + version
+                        + " of it in another repository, see docs/reference/public-api.md");
+            }
+        }
+    }
+
+    /** The library's generated code refuses to run on an older Protobuf. A newer one is the user's choice. */
+    private void raiseProtobuf(String required) {
+        Optional<Element> property = pom.first("project/properties/protobuf\\.version")
+                .filter(element -> pom.value(element).matches("\\d{1,9}(\\.\\d{1,9})*"));
+        if (property.isEmpty()) {
+            warnings.add(
+                    "pom.xml has no plain protobuf.version; make sure that protobuf-java is " + required + " or newer");
+        } else if (Arrays.compare(numbers(pom.value(property.get())), numbers(required)) < 0) {
+            set(property.get(), "protobuf.version", required);
+        }
+    }
+
+    private static int[] numbers(String version) {
+        return Arrays.stream(version.split("\\.", -1))
+                .mapToInt(Integer::parseInt)
+                .toArray();
+    }
+
+    private void set(Element element, String name, String value) {
+        changes.add("pom.xml: changed " + name + " from " + pom.value(element) + " to " + value);
+        pom.setValue(element, value);
+    }
+
+    /** The first projects had no repository of their own. */
+    private void addRepository() throws IOException {
+        List<Element> repositories = pom.all(".*/repositories/repository");
+        if (repositories.stream().anyMatch(one -> pom.value(one, "url").matches(LOCAL_URL))) {
+            return;
+        }
+        if (repositories.stream().anyMatch(one -> pom.value(one, "id").equals("dsfm-api"))) {
+            warnings.add("the repository dsfm-api in pom.xml has another URL; copy the contents of repository/ there");
+            return;
+        }
+        String template = OwnArtifacts.text("common/pom.xml");
+        Optional<Element> list = pom.first("project/repositories");
+        if (list.isPresent()) {
+            pom.append(list.get(), linesOf(template, "repository"));
+        } else {
+            pom.append(pom.first("project").orElseThrow(), "\n" + linesOf(template, "repositories"));
+        }
+        changes.add("pom.xml: added the repository dsfm-api");
+    }
+
+    private static String linesOf(String template, String element) {
+        int start = template.lastIndexOf('\n', template.indexOf("<" + element + ">")) + 1;
+        return template.substring(start, template.indexOf('\n', template.indexOf("</" + element + ">")));
+    }
+}
