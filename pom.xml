@@ -1,12 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
     <modelVersion>4.0.0</modelVersion>
 
     <groupId>io.dsfm</groupId>
     <artifactId>dsfm-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <packaging>pom</packaging>
 
     <name>DSFM</name>
@@ -25,7 +26,7 @@
             <organizationUrl>https://dsfm.io</organizationUrl>
         </developer>
     </developers>
-    <scm>
+    <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
         <connection>scm:git:https://dsfm.io/dsfm.git</connection>
         <url>https://dsfm.io</url>
     </scm>
@@ -55,6 +56,9 @@
     </modules>
 
     <properties>
+        <!-- The version of DSFM. VersionTest names the pages and the chart that must follow it. -->
+        <revision>1.0.0</revision>
+
         <maven.compiler.release>17</maven.compiler.release>
         <!-- javac's -Werror; while experimenting: -Dmaven.compiler.failOnWarning=false -->
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
@@ -123,6 +127,7 @@
         <deploy-plugin.version>3.1.4</deploy-plugin.version>
         <enforcer-plugin.version>3.6.3</enforcer-plugin.version>
         <exec-plugin.version>3.5.1</exec-plugin.version>
+        <flatten-plugin.version>1.8.0</flatten-plugin.version>
         <install-plugin.version>3.1.4</install-plugin.version>
         <jar-plugin.version>3.5.1</jar-plugin.version>
         <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
@@ -594,6 +599,26 @@
                     <artifactId>maven-deploy-plugin</artifactId>
                     <version>${deploy-plugin.version}</version>
                 </plugin>
+                <!-- Installed and deployed POMs have a literal version, and no parent, test dependencies or build settings. -->
+                <plugin>
+                    <groupId>org.codehaus.mojo</groupId>
+                    <artifactId>flatten-maven-plugin</artifactId>
+                    <version>${flatten-plugin.version}</version>
+                    <configuration>
+                        <flattenMode>ossrh</flattenMode>
+                        <outputDirectory>${project.build.directory}</outputDirectory>
+                        <flattenedPomFilename>flattened.pom</flattenedPomFilename>
+                    </configuration>
+                    <executions>
+                        <execution>
+                            <id>flatten</id>
+                            <phase>install</phase>
+                            <goals>
+                                <goal>flatten</goal>
+                            </goals>
+                        </execution>
+                    </executions>
+                </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-install-plugin</artifactId>
@@ -850,7 +875,20 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-javadoc-plugin</artifactId>
             </plugin>
-            <!-- Listed after the Javadoc plugin, so that it installs that plugin's jar. -->
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>flatten-maven-plugin</artifactId>
+            </plugin>
+            <!-- No published POM has a parent. -->
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-deploy-plugin</artifactId>
+                <inherited>false</inherited>
+                <configuration>
+                    <skip>true</skip>
+                </configuration>
+            </plugin>
+            <!-- Listed after the Javadoc and flatten plugins, so that it installs their files. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-install-plugin</artifactId>

@@ -2,4 +2,5 @@ apiVersion: v2
 name: dsfm
 description: A DSFM group, which replicates a state machine with Raft
 type: application
-version: 0.1.0
+version: 1.0.0
+appVersion: 1.0.0

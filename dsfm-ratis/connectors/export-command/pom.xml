@@ -7,7 +7,7 @@
     <parent>
         <groupId>io.dsfm</groupId>
         <artifactId>dsfm-parent</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>${revision}</version>
         <relativePath>../../../pom.xml</relativePath>
     </parent>
 
@@ -17,6 +17,8 @@
 
     <properties>
         <java.module.name>io.dsfm.export.command</java.module.name>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+        <maven.deploy.skip>true</maven.deploy.skip>
     </properties>
 
     <dependencies>

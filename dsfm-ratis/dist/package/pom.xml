@@ -7,7 +7,7 @@
     <parent>
         <groupId>io.dsfm</groupId>
         <artifactId>dsfm-parent</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>${revision}</version>
         <relativePath>../../../pom.xml</relativePath>
     </parent>
 
@@ -98,7 +98,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-clean-plugin</artifactId>
                 <executions>
-                    <!-- The launcher loads every jar in lib, so stale ones must go. -->
+                    <!-- The launcher loads every jar in lib, so stale ones must go. So must the archives of other versions. -->
                     <execution>
                         <id>remove-stale-jars</id>
                         <phase>prepare-package</phase>
@@ -113,7 +113,11 @@
                                     <includes>
                                         <include>lib.txt</include>
                                         <include>lib/**</include>
+                                        <include>dsfm-*.tar.gz</include>
                                     </includes>
+                                    <excludes>
+                                        <exclude>dsfm-${project.version}.tar.gz</exclude>
+                                    </excludes>
                                 </fileset>
                             </filesets>
                         </configuration>

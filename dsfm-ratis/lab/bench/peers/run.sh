@@ -165,7 +165,7 @@ readonly OPENS=(--add-opens=java.base/{java.lang,java.nio,sun.nio.ch,jdk.interna
 
 # Prints the main jar among the given ones.
 main_jar() {
-    printf '%s\n' "$@" | grep -vE -e '-(sources|javadoc|tests)\.jar$' | head -n 1
+    ls -t "$@" | grep -vE -e '-(sources|javadoc|tests)\.jar$' | head -n 1 # the newest: earlier versions may remain
 }
 
 # The nodes are started by the launcher, with the benchmark's state machines as the application.

@@ -7,7 +7,7 @@
     <parent>
         <groupId>io.dsfm</groupId>
         <artifactId>dsfm-peers</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>${revision}</version>
     </parent>
 
     <artifactId>dsfm-peers-jgroups</artifactId>

@@ -17,7 +17,7 @@ import java.util.zip.ZipEntry;
 /**
  * Reads the jars and POMs of this build of DSFM. The build copies the POMs, the libraries of a service, the sources and
  * the Javadoc into this package as resources, so every form of the command line has them, and no node can load classes
- * from them.
+ * from them. The release build also copies the published POM and Javadoc of each library.
  *
  * <p>Threading: stateless.
  */
@@ -27,6 +27,16 @@ final class OwnArtifacts {
 
     static boolean isShaded() {
         return OwnArtifacts.class.getResource("/io/dsfm/shaded/io/netty/util/Version.class") != null;
+    }
+
+    /** Whether this program has the published files of all libraries. The shaded command line lacks the shaded client's. */
+    static boolean isRelease() {
+        return !isShaded() && OwnArtifacts.class.getResource("artifacts/dsfm-service.pom") != null;
+    }
+
+    /** Returns the POM that the release has published, which has no parent. */
+    static String publishedPom(String artifact) throws IOException {
+        return text("artifacts/" + artifact + ".pom");
     }
 
     /** Returns the POM of a module, given its directory with a trailing slash, or the empty string for the root. */
@@ -54,9 +64,9 @@ final class OwnArtifacts {
         return bundledJar((artifact.equals("dsfm-client") ? "dsfm-client-unshaded" : artifact) + "-sources");
     }
 
-    /** Returns the one Javadoc jar that covers all libraries of a project. */
-    static Optional<byte[]> javadoc() throws IOException {
-        return bundledJar("dsfm-javadoc");
+    /** Returns the published Javadoc jar of an artifact, or else the one jar that covers all libraries of a project. */
+    static Optional<byte[]> javadoc(String artifact) throws IOException {
+        return bundledJar(isRelease() ? artifact + "-javadoc" : "dsfm-javadoc");
     }
 
     /** Returns nothing if this program runs from classes that were compiled but not packaged, as in an IDE. */

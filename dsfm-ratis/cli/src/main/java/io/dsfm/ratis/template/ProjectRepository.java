@@ -43,10 +43,12 @@ final class ProjectRepository {
 
     ProjectRepository(Sample sample, String ownVersion) throws IOException {
         this.ownVersion = ownVersion;
-        poms.put(API, API_POM.formatted(API, ownVersion));
+        poms.put(API, OwnArtifacts.isRelease() ? OwnArtifacts.publishedPom(API) : API_POM.formatted(API, ownVersion));
         addJars(API, "io/dsfm/statemachine/StateMachine.class");
         if (sample.isService()) {
-            poms.put("dsfm-parent", OwnArtifacts.pom(""));
+            if (!OwnArtifacts.isRelease()) {
+                poms.put("dsfm-parent", OwnArtifacts.pom(""));
+            }
             add("dsfm-service", "dsfm-ratis/service/", "io/dsfm/service/Rejection.class");
             add("dsfm-service-disk", "dsfm-ratis/connectors/service-disk/", "io/dsfm/service/disk/DiskEngine.class");
             add("dsfm-export", "dsfm-ratis/connectors/export/", "io/dsfm/export/Exporter.class");
@@ -59,14 +61,14 @@ final class ProjectRepository {
     }
 
     private void add(String artifact, String module, String classFile) throws IOException {
-        poms.put(artifact, OwnArtifacts.pom(module));
+        poms.put(artifact, OwnArtifacts.isRelease() ? OwnArtifacts.publishedPom(artifact) : OwnArtifacts.pom(module));
         addJars(artifact, classFile);
     }
 
     private void addJars(String artifact, String classFile) throws IOException {
         jars.add(new Jar(artifact, "", OwnArtifacts.jar(artifact, classFile)));
         OwnArtifacts.sources(artifact).ifPresent(content -> jars.add(new Jar(artifact, "-sources", content)));
-        OwnArtifacts.javadoc().ifPresent(content -> jars.add(new Jar(artifact, "-javadoc", content)));
+        OwnArtifacts.javadoc(artifact).ifPresent(content -> jars.add(new Jar(artifact, "-javadoc", content)));
     }
 
     /** Returns the artifact id of the client that this program runs with, which is the only one that it can copy. */
@@ -75,11 +77,11 @@ final class ProjectRepository {
     }
 
     /**
-     * Returns the version to publish the artifacts under. A snapshot version gets a checksum suffix, because Maven caches
-     * artifacts and would otherwise use outdated ones for later projects.
+     * Returns the version to publish the artifacts under. Maven caches a version for good, so only the released files
+     * have the plain version. Any other build adds a checksum.
      */
     String version() {
-        if (!ownVersion.endsWith("-SNAPSHOT")) {
+        if (OwnArtifacts.isRelease()) {
             return ownVersion;
         }
         CRC32 checksum = new CRC32();

@@ -192,7 +192,7 @@ final class LauncherTest {
     void showsHowFarTheBuildIsAndWhatIsWrong() throws Exception {
         tool("mvn", """
                 cat <<'END'
-                [INFO] Building DSFM client 0.1.0-SNAPSHOT                               [3/7]
+                [INFO] Building DSFM client 1.0.0                               [3/7]
                 [INFO] Building jar: some.jar
                 [WARNING] something old
                   that takes two lines
@@ -205,7 +205,7 @@ final class LauncherTest {
 
         assertThat(dsfm(Map.of(), "status").err.lines().skip(1).limit(3))
                 .containsExactly(
-                        "  [3/7] DSFM client 0.1.0-SNAPSHOT",
+                        "  [3/7] DSFM client 1.0.0",
                         "[ERROR] Some.java:[3,7] cannot find symbol",
                         "  symbol: class Other");
     }

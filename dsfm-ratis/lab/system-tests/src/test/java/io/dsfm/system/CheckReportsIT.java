@@ -24,7 +24,7 @@ final class CheckReportsIT {
                 <parent>
                     <groupId>io.dsfm</groupId>
                     <artifactId>dsfm-parent</artifactId>
-                    <version>%s</version>
+                    <version>${revision}</version>
                     <relativePath>%s</relativePath>
                 </parent>
                 <artifactId>skips</artifactId>
@@ -77,9 +77,7 @@ final class CheckReportsIT {
     void rejectsFailedTestsAndSkippedOnesThatAreNotListed() throws Exception {
         Workspace module = new Workspace(directory.toRealPath());
         Path parent = ROOT.resolve("pom.xml");
-        module.write(
-                "pom.xml",
-                POM.formatted(MavenProject.version(), module.directory().relativize(parent)));
+        module.write("pom.xml", POM.formatted(module.directory().relativize(parent)));
         runTests(module, SKIPPING);
 
         assertThat(problems(module, "# nothing"))

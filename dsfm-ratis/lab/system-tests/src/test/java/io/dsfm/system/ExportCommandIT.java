@@ -156,7 +156,7 @@ final class ExportCommandIT {
         List<Path> path = new ArrayList<>(List.of(jar));
         path.addAll(Workspace.jars(Workspace.LIB, "dsfm-statemachine-api.*|slf4j-api.*"));
         path.addAll(Workspace.jars(Workspace.LIB.resolve("export"), "dsfm-export-\\d.*|postgresql.*"));
-        path.addAll(Workspace.jars(Path.of("../../dist/shaded/client/target"), "dsfm-.*(?<!sources|javadoc)"));
+        path.add(MavenProject.shadedJar("client"));
         String libraries = Workspace.path(path.toArray(Path[]::new));
         Path classes = workspace.compile(
                 "-cp", libraries, workspace.write("Sent.java", listing.replace("127.0.0.1:8101", address)));

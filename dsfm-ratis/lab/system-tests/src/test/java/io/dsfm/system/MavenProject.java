@@ -24,13 +24,18 @@ final class MavenProject {
             "dsfm-ratis/dist/shaded/client",
             "dsfm-ratis/dist/shaded/node");
     private static final Pattern ARTIFACT = Pattern.compile("(?m)^    <artifactId>(.*)</artifactId>");
-    private static final Pattern VERSION = Pattern.compile("<version>(.*)</version>");
+    private static final Pattern VERSION = Pattern.compile("<revision>(.*)</revision>");
 
     private MavenProject() {}
 
     /** Returns the version of this build. */
     static String version() throws IOException {
         return first(VERSION, Files.readString(ROOT.resolve("pom.xml")));
+    }
+
+    /** Returns this build's shaded jar of a module. Its directory may still hold the jars of other versions. */
+    static Path shadedJar(String module) throws IOException {
+        return ROOT.resolve("dsfm-ratis/dist/shaded/" + module + "/target/dsfm-" + module + "-" + version() + ".jar");
     }
 
     /** Runs {@code mvn package} in the workspace. */
@@ -63,9 +68,9 @@ final class MavenProject {
     }
 
     private static void install(Path module, Path repository) throws IOException {
-        String pom = Files.readString(module.resolve("pom.xml"));
+        String version = version();
+        String pom = Files.readString(module.resolve("pom.xml")).replace("${revision}", version);
         String artifact = first(ARTIFACT, pom);
-        String version = first(VERSION, pom);
         Path directory = Files.createDirectories(repository.resolve(Path.of("io", "dsfm", artifact, version)));
         String name = artifact + "-" + version;
         Files.writeString(directory.resolve(name + ".pom"), pom);

@@ -147,15 +147,10 @@ final class ShadedJarsIT {
     void findJars(@TempDir Path directory) throws IOException {
         workspace = new Workspace(directory);
         api = Workspace.jars(Workspace.LIB, "dsfm-statemachine-api.*").get(0);
-        client = shaded("client");
-        node = shaded("node");
-        cli = shaded("cli");
-        port = shaded("api-port");
-    }
-
-    private static Path shaded(String module) throws IOException {
-        return Workspace.jars(Path.of("../../dist/shaded", module, "target"), "dsfm-.*(?<!sources|javadoc)")
-                .get(0);
+        client = MavenProject.shadedJar("client");
+        node = MavenProject.shadedJar("node");
+        cli = MavenProject.shadedJar("cli");
+        port = MavenProject.shadedJar("api-port");
     }
 
     @Test

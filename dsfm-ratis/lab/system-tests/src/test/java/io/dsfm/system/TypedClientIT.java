@@ -290,10 +290,7 @@ final class TypedClientIT {
     @Test
     void worksWithTheShadedClient() throws Exception {
         List<URL> path = new ArrayList<>();
-        path.add(Workspace.jars(Path.of("../../dist/shaded/client/target"), "dsfm-.*(?<!sources|javadoc)")
-                .get(0)
-                .toUri()
-                .toURL());
+        path.add(MavenProject.shadedJar("client").toUri().toURL());
         Stream.of(StateMachine.class, ServiceClient.class, Message.class, LedgerProto.class, Program.class)
                 .forEach(type ->
                         path.add(type.getProtectionDomain().getCodeSource().getLocation()));

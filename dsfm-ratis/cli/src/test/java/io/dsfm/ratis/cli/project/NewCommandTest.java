@@ -98,6 +98,7 @@ final class NewCommandTest {
         String version =
                 Files.readString(directory.resolve("pom.xml")).replaceAll("(?s).*<dsfm.version>(.*?)<.*", "$1");
 
+        assertThat(version).as("only a release has no checksum").matches(".+-\\p{XDigit}{8}");
         for (String artifact :
                 List.of("statemachine-api", "service", "service-disk", "export", "client-unshaded", "parent")) {
             Path folder =
@@ -106,7 +107,7 @@ final class NewCommandTest {
             assertThat(folder.resolve(name + ".pom"))
                     .content()
                     .contains("<artifactId>dsfm-" + artifact + "<", "<version>" + version + "<")
-                    .doesNotContain("-SNAPSHOT<");
+                    .doesNotContain("<version>${revision}<");
             assertThat(Files.exists(folder.resolve(name + ".jar"))).isEqualTo(!artifact.equals("parent"));
         }
     }
