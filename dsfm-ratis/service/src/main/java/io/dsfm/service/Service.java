@@ -28,7 +28,7 @@ import java.lang.annotation.Target;
  * <p>The class has a public constructor that takes a {@link State}, and one public method, the <em>handler</em>, for each
  * rpc. A handler has the rpc's name in lower camel case; append an underscore to a Java keyword. It takes the request and
  * optionally a {@link Context}, and returns the response. An rpc with {@code idempotency_level = NO_SIDE_EFFECTS} is a
- * <em>query</em>, which takes no context and cannot write. Every other rpc is a <em>command</em>.
+ * <em>query</em>, which cannot write. Every other rpc is a <em>command</em>.
  *
  * <p>Threading: DSFM calls one handler of an object at a time. Handlers need no locks, and must not start threads. A long
  * query runs on an object of its own, beside other calls, so whatever static fields refer to must be thread-safe.

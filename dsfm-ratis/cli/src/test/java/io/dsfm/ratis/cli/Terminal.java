@@ -196,6 +196,7 @@ final class Terminal implements AutoCloseable {
         Map<String, Integer> ports = choosePorts();
         for (int i = 0; i < commands.size(); i++) {
             String line = PORT.matcher(commands.get(i).line()).replaceAll(port -> "" + ports.get(port.group()));
+            line = line.replace("bin/dsfm new ", "./dsfm new "); // this home has the launcher where a clone has it
             line = line.replace(
                     "./dsfm dev ",
                     "./dsfm dev --port %d --client-port %d ".formatted(ports.get("6100"), ports.get("8100")));
