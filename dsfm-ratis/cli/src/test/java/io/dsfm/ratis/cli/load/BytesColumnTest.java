@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The forms of bytes in docs/guides/loading.md. */
+/** The forms of bytes that a load accepts. */
 final class BytesColumnTest {
 
     /** Returns the bytes of the column's first cell, in hexadecimal. */

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import org.junit.jupiter.api.Test;
 
-/** The table of ambiguous files in docs/guides/loading.md. Every file here has a header and two columns. */
+/** Which dialect a file has, and when that is ambiguous. Every file here has a header and two columns. */
 final class DialectDetectorTest {
 
     private static Dialect detect(String text) throws IOException {

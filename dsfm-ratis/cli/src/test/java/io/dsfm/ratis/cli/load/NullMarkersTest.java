@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What words such as NULL mean in a text column, by docs/guides/loading.md. */
+/** What words such as NULL mean in a text column. */
 final class NullMarkersTest {
 
     /** Whether an unquoted word in a text column is a marker, if other columns mark missing values as given. */

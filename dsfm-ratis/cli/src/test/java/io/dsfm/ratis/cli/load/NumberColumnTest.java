@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules for the decimal mark and for integers in docs/guides/loading.md. */
+/** The rules for the decimal mark and for integers. */
 final class NumberColumnTest {
 
     private static Cell cell(String text) {

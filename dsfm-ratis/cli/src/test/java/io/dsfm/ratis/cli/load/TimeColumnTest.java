@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules for times and durations in docs/guides/loading.md. */
+/** The rules for times and durations. */
 final class TimeColumnTest {
 
     private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
