@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A property-based test of an application's variants. It feeds them the same inputs, and checks after every input that each
@@ -56,6 +57,7 @@ public final class StateMachineTestKit implements TestKit {
     private final List<StateMachineProvider> previous = new ArrayList<>();
     private final List<Path> previousJars = new ArrayList<>();
     private final List<Invariant> invariants = new ArrayList<>();
+    private UnaryOperator<StateMachineProvider> previousWrapper = UnaryOperator.identity();
     private boolean isInThisProcessOnly;
     private long seed = 1;
     private long count = DEFAULT_COUNT;
@@ -202,6 +204,12 @@ public final class StateMachineTestKit implements TestKit {
         return this;
     }
 
+    /** For a kit that is built on this one and wraps the variants: wraps the providers of the previous builds too. */
+    public StateMachineTestKit wrapPreviousBuilds(UnaryOperator<StateMachineProvider> wrapper) {
+        previousWrapper = wrapper;
+        return this;
+    }
+
     /** Sets a command line that reruns the test, to be included in failure messages. */
     public StateMachineTestKit repeatedBy(String commandLine) {
         repeatedBy = commandLine;
@@ -264,7 +272,9 @@ public final class StateMachineTestKit implements TestKit {
                             + "; lower their minSpecificationVersion");
         }
         List<Variant> variants = new ArrayList<>();
-        builds.forEach(build -> variants.add(new Variant(build.variant() + "/previous", build, outputBytes)));
+        for (StateMachineProvider build : builds) {
+            variants.add(new Variant(build.variant() + "/previous", previousWrapper.apply(build), outputBytes));
+        }
         providers.forEach(provider -> variants.add(new Variant(provider.variant(), provider, outputBytes).at(version)));
         prepare(variants, true).executeEarlier();
     }

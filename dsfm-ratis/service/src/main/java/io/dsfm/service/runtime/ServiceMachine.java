@@ -326,7 +326,10 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         return dispatcher.service;
     }
 
-    /** For a test kit: makes {@code isLocal} false for half of all keys, so that handlers send calls to their own group. */
+    /**
+     * For a test kit: makes {@code isLocal} false for half of all keys, so that handlers send calls to their own group.
+     * Later kits call it by name on a previous build.
+     */
     public void pretendToBeShard() {
         dispatcher.founding.pretendsToBeShard = true;
     }

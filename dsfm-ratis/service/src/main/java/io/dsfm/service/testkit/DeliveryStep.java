@@ -1,13 +1,13 @@
 package io.dsfm.service.testkit;
 
 import io.dsfm.service.Code;
-import io.dsfm.service.runtime.ServiceMachine;
 import io.dsfm.service.wire.CallMessages.EncodedOutcome;
 import io.dsfm.service.wire.CallMessages.Receipt;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -52,7 +52,7 @@ enum DeliveryStep {
     }
 
     /** Executes the protocol's inputs as one. At most one of them runs a handler, and the last one's reply counts. */
-    void execute(ServiceMachine machine, String group, InputContext context, Outputs outputs) {
+    void execute(StateMachine machine, String group, InputContext context, Outputs outputs) {
         Combined combined = new Combined(outputs, Reply.ok(inputName, EMPTY).encode());
         CallPort port = new CallPort(
                 group,
@@ -100,7 +100,7 @@ enum DeliveryStep {
             this.reply = reply;
         }
 
-        Reply execute(ServiceMachine machine, InputContext context, byte[] input) {
+        Reply execute(StateMachine machine, InputContext context, byte[] input) {
             machine.execute(context, ByteBuffer.wrap(input), this);
             return isAborted
                     ? Reply.ok("aborted", new Receipt(Receipt.Kind.RETRY, 0, 0, "").encode())

@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A variant of a service whose machines also execute {@link DeliveryStep}s, and send calls to themselves where a shard would send
  * them to another. All rows stay in one machine, so an invariant sees them all.
+ *
+ * <p>A previous build has its own copy of the service library, so this class uses a machine only through the API and reflection.
  */
 final class Loopback implements StateMachineProvider {
 
-    private record Interceptor(ServiceMachine machine, String group) implements InvocationHandler {
+    private record Interceptor(StateMachine machine, String group) implements InvocationHandler {
         @Override
         public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
             DeliveryStep step = method.getName().equals("execute") ? DeliveryStep.of((ByteBuffer) arguments[1]) : null;
@@ -37,9 +39,9 @@ final class Loopback implements StateMachineProvider {
         }
     }
 
-    private final ServiceProvider service;
+    private final StateMachineProvider service;
 
-    private Loopback(ServiceProvider service) {
+    Loopback(StateMachineProvider service) {
         this.service = service;
     }
 
@@ -51,25 +53,32 @@ final class Loopback implements StateMachineProvider {
                 .orElseThrow());
     }
 
-    static StateMachineProvider of(StateMachineProvider service) {
-        return new Loopback((ServiceProvider) service);
-    }
-
-    /** Returns the service's own machine, which this one is or wraps. */
+    /** Returns the service's own machine, which this one is or wraps. It must not be of a previous build. */
     static ServiceMachine unwrap(StateMachine machine) {
         return machine instanceof ServiceMachine own
                 ? own
-                : ((Interceptor) Proxy.getInvocationHandler(machine)).machine();
+                : (ServiceMachine) ((Interceptor) Proxy.getInvocationHandler(machine)).machine();
     }
 
     @Override
     public StateMachine create() {
-        ServiceMachine machine = service.create();
-        machine.pretendToBeShard();
+        StateMachine machine = service.create();
+        pretendToBeShard(machine);
         return (StateMachine) Proxy.newProxyInstance(
                 ServiceMachine.class.getClassLoader(),
-                ServiceMachine.class.getInterfaces(),
+                machine.getClass().getInterfaces(),
                 new Interceptor(machine, application()));
+    }
+
+    private void pretendToBeShard(StateMachine machine) {
+        try {
+            machine.getClass().getMethod("pretendToBeShard").invoke(machine);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException(
+                    "the previous build cannot send calls: class="
+                            + hostedClass().getName() + ", accepted: a service whose library has shards",
+                    e);
+        }
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A property-based test of a service, with calls that it generates from the .proto file.
@@ -164,8 +165,7 @@ public final class ServiceTestKit implements TestKit {
     /**
      * Changes other settings of the underlying kit, as in {@code configure(StateMachineTestKit::inThisProcessOnly)}.
      *
-     * <p>{@code previousBuild} does not work for a service with shard keys or reply handlers, because the kit cannot deliver that
-     * build's calls. Use {@link #beside}.
+     * <p>{@code previousBuild} needs a build of the same version, because a service executes only its own version.
      */
     public ServiceTestKit configure(Consumer<StateMachineTestKit> setting) {
         settings.add(setting);
@@ -209,9 +209,10 @@ public final class ServiceTestKit implements TestKit {
     }
 
     private StateMachineTestKit kit(Workload workload, List<StateMachineProvider> variants, int commands) {
-        StateMachineTestKit kit = StateMachineTestKit.of(variants.stream()
-                        .map(variant -> heap.usesCalls() ? Loopback.of(variant) : variant)
-                        .toArray(StateMachineProvider[]::new))
+        UnaryOperator<StateMachineProvider> wrapper = heap.usesCalls() ? Loopback::new : UnaryOperator.identity();
+        StateMachineTestKit kit = StateMachineTestKit.of(
+                        variants.stream().map(wrapper).toArray(StateMachineProvider[]::new))
+                .wrapPreviousBuilds(wrapper)
                 .inputs(workload::commands)
                 .queries(workload::queries)
                 .rejections(ServiceCalls::isRejection)

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.gson.Gson;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
 import io.dsfm.service.Context;
 import io.dsfm.service.Keys;
 import io.dsfm.service.OnReply;
 import io.dsfm.service.Outcome;
 import io.dsfm.service.Service;
+import io.dsfm.service.Services;
 import io.dsfm.service.State;
 import io.dsfm.service.Table;
 import io.dsfm.service.fixture.Branches;
@@ -19,8 +23,19 @@ import io.dsfm.service.fixture.BranchesProto.NoteReply;
 import io.dsfm.service.fixture.BranchesProto.NoteRequest;
 import io.dsfm.statemachine.testkit.StateMachineTestKit;
 import io.dsfm.statemachine.testkit.TestKitFailure;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@link ServiceTestKit} on a service that sends calls. */
 @Tag("slow")
@@ -54,6 +69,44 @@ final class LoopbackTest {
     @Test
     void findsAReplyHandlerThatOverlooksAnotherGroupsRejection() {
         assertThatThrownBy(quick(Optimistic.class)::run).hasMessageContaining("$DeliverPeerRejection");
+    }
+
+    @Test
+    void anEqualPreviousBuildPasses(@TempDir Path directory) throws IOException {
+        Path jar = jar(Branches.class, directory);
+
+        ServiceTestReport report = quick(Branches.class)
+                .count(50)
+                .configure(kit -> kit.previousBuild(jar).previousBuild(Services.variant(Branches.class, "heap")))
+                .run();
+
+        assertThat(report.checks().inputs()).isPositive();
+    }
+
+    @Test
+    void findsAPreviousBuildWhoseReplyHandlerDiffers(@TempDir Path directory) throws IOException {
+        Path jar = jar(KeepsTheMoney.class, directory);
+
+        assertThatThrownBy(quick(Branches.class).configure(kit -> kit.previousBuild(jar))::run)
+                .hasMessageContaining("heap/previous")
+                .hasMessageContaining("$DeliverReply");
+    }
+
+    /** Writes a build that gets its own copy of the service library, from the places that its manifest names. */
+    private static Path jar(Class<?> service, Path directory) throws IOException {
+        String libraries = Stream.of(service, Service.class, Message.class, JsonFormat.class, Gson.class)
+                .map(type ->
+                        type.getProtectionDomain().getCodeSource().getLocation().toString())
+                .collect(Collectors.joining(" "));
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, libraries);
+        Path jar = directory.resolve("previous.jar");
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
+            out.putNextEntry(new JarEntry("META-INF/dsfm/services"));
+            out.write(service.getName().getBytes(StandardCharsets.UTF_8));
+        }
+        return jar;
     }
 
     private static ServiceTestKit kit(Class<?> service) {
