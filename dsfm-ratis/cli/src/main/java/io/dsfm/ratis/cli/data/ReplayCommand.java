@@ -25,6 +25,7 @@ import io.dsfm.ratis.stored.replay.ReplayEnd;
 import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.replay.ReplayListener;
 import io.dsfm.ratis.stored.replay.ReplayRange;
+import io.dsfm.ratis.stored.replay.ReplayStart;
 import io.dsfm.ratis.stored.replay.VersionReplay;
 import io.dsfm.ratis.stored.results.OutcomeCodec;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -119,7 +120,7 @@ public final class ReplayCommand extends DsfmCommand {
                 paramLabel = "A,B",
                 split = ",",
                 description =
-                        "Run two variants and stop at the first input where their outputs or states differ. If they implement different versions, count the differences as 'dsfm differences' does. Each is a variant, an instance name from the configuration, or a jar.")
+                        "Run two variants and stop at the first input where their outputs or states differ. If they implement different versions, count the differences as 'dsfm differences' does; the baseline is the version that was active where the replay starts. Each is a variant, an instance name from the configuration, or a jar.")
         private @Nullable List<String> compared;
     }
 
@@ -140,10 +141,11 @@ public final class ReplayCommand extends DsfmCommand {
             var available =
                     new ReplayVariants(data.identity(), directory, config, "replay of " + directory, onClassPath);
             List<Named> named = named(available);
-            ComparedVersions versions = versions(available, named);
-            if (versions != null) {
+            if (comparesVersions(named, data.identity().specificationVersion())) {
+                ComparedVersions versions = versions(available, named, ReplayStart.version(data, range));
                 return compareVersions(data, versions, range, outputBytes, out).code();
             }
+            requireVersionOfData(available, named);
             List<StateMachineProvider> chosen = named.isEmpty()
                     ? choose(available)
                     : named.stream().map(Named::provider).toList();
@@ -216,33 +218,50 @@ public final class ReplayCommand extends DsfmCommand {
         return available.find(compared == null ? List.of(variants.variant) : compared);
     }
 
-    /** Returns the two versions to compare, or null if the variants are of one version that executes the data's. */
-    private static @Nullable ComparedVersions versions(ReplayVariants available, List<Named> named)
-            throws ConfigException {
+    /** Whether there are two variants that implement different versions, or of which only one executes the data's. */
+    private static boolean comparesVersions(List<Named> named, int dataVersion) {
+        if (named.size() < 2) {
+            return false;
+        }
+        StateMachineProvider first = named.get(0).provider();
+        StateMachineProvider second = named.get(1).provider();
+        return first.specificationVersion() != second.specificationVersion()
+                || Builds.executes(first, dataVersion) != Builds.executes(second, dataVersion);
+    }
+
+    private static void requireVersionOfData(ReplayVariants available, List<Named> named) throws ConfigException {
         int version = available.data().specificationVersion();
-        List<Named> own = named.stream()
+        for (Named each : named) {
+            if (!Builds.executes(each.provider(), version)) {
+                throw available.invalid(
+                        implemented(available, each),
+                        "version " + version
+                                + ", which wrote the data; or use --compare with a variant of that version");
+            }
+        }
+    }
+
+    private static String implemented(ReplayVariants available, Named variant) {
+        return "'" + variant.name() + "' implements version "
+                + variant.provider().specificationVersion() + " of the specification of '"
+                + available.data().application() + "'";
+    }
+
+    /** The baseline is the older of the builds that execute {@code version}, which was active where the replay starts. */
+    private static ComparedVersions versions(ReplayVariants available, List<Named> named, int version)
+            throws ConfigException {
+        Named base = named.stream()
                 .filter(each -> Builds.executes(each.provider(), version))
-                .sorted(Comparator.comparingInt(each -> each.provider().specificationVersion()))
-                .toList();
-        var builds = named.stream().map(each -> each.provider().specificationVersion());
-        if (own.size() == named.size() && builds.distinct().count() <= 1) {
-            return null;
-        }
-        if (own.isEmpty()) {
-            Named other = named.get(0);
-            throw available.invalid(
-                    "'" + other.name() + "' implements version "
-                            + other.provider().specificationVersion() + " of the specification of '"
-                            + available.data().application() + "'",
-                    "version " + version + ", which wrote the data; or use --compare with a variant of that version");
-        }
-        Named base = own.get(0);
+                .min(Comparator.comparingInt(each -> each.provider().specificationVersion()))
+                .orElseThrow(() -> available.invalid(
+                        implemented(available, named.get(0)),
+                        "version " + version + ", which was active where the replay starts; or another --from"));
         Named other = named.get(1 - named.indexOf(base));
         var versions = new ComparedVersions(base.provider(), base.name(), version, other.provider(), other.name());
         if (!versions.isReadable()) {
             throw available.invalid(
                     "'" + versions.laterName() + "' cannot read the snapshots of '" + versions.earlierName() + "'",
-                    "a provider whose readsSnapshotsOf returns true for that version");
+                    "a provider whose readsSnapshotsOf returns true for that version; or a --from at which the other one was active");
         }
         return versions;
     }

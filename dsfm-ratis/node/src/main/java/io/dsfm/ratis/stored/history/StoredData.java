@@ -120,6 +120,13 @@ public record StoredData(Path directory, DataIdentity identity, List<SnapshotNam
         return header[0];
     }
 
+    /** Verifies a snapshot, and returns the application version that wrote it. */
+    public int version(SnapshotName snapshot) throws IOException {
+        int[] found = {0};
+        SnapshotFile.read(snapshot.file(), SnapshotFile.Identity.of(identity), (version, in) -> found[0] = version);
+        return found[0];
+    }
+
     public long newestSnapshotIndex() {
         return snapshots.isEmpty() ? -1 : snapshots.get(0).index();
     }

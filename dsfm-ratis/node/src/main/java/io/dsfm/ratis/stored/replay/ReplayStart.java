@@ -32,15 +32,38 @@ public record ReplayStart(@Nullable SnapshotName snapshot, long index, long sequ
         return History.of(data, snapshot, version, index + 1, survey);
     }
 
+    /** Returns the application version of the state that {@link #find} chooses, or the data's if it is not known. */
+    public static int version(StoredData data, ReplayRange range) throws IOException, DamagedDataException {
+        int newest = data.identity().specificationVersion();
+        for (SnapshotName snapshot : startingPoints(data, range)) {
+            if (snapshot == null) {
+                return data.log().firstVersion(newest);
+            }
+            try {
+                if (data.header(snapshot).sequence() <= range.startSequenceMax()) {
+                    return data.version(snapshot);
+                }
+            } catch (IOException e) {
+                // The replay skips this snapshot too, and reports it.
+            }
+        }
+        return newest;
+    }
+
+    /** Returns the starting points in the order in which they are tried. */
+    private static List<@Nullable SnapshotName> startingPoints(StoredData data, ReplayRange range) {
+        List<@Nullable SnapshotName> points = data.startingPoints();
+        if (range.from() == ReplayRange.OLDEST) {
+            Collections.reverse(points);
+        }
+        return points;
+    }
+
     /** Restores every variant to a snapshot or the initial state, and checks the log that follows. */
     static ReplayStart find(StoredData data, List<VariantRun> runs, ReplayRange range, Consumer<String> notes)
             throws IOException, DamagedDataException {
         List<String> damaged = new ArrayList<>();
-        List<@Nullable SnapshotName> startingPoints = data.startingPoints();
-        if (range.from() == ReplayRange.OLDEST) {
-            Collections.reverse(startingPoints);
-        }
-        for (SnapshotName snapshot : startingPoints) {
+        for (SnapshotName snapshot : startingPoints(data, range)) {
             if (snapshot == null) {
                 int version = data.log().firstVersion(Versions.ANY);
                 runs.forEach(run -> run.restart(version));

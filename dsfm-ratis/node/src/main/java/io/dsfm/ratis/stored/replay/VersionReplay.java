@@ -136,7 +136,7 @@ public final class VersionReplay {
 
     private static ReplayException differs(String name, long sequence, String remedy) {
         return new ReplayException(
-                Kind.STATE_MACHINE,
+                Kind.DIFFERENCE,
                 "variant " + name + " does not reproduce the group's results up to sequence " + sequence + "; "
                         + remedy);
     }
