@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.dsfm.ratis.node.calls.Routes.Failure;
 import io.dsfm.ratis.proto.Calls;
+import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Decides when to read the outbox, and hands each pair to its {@link Delivery}. It lives as long as its node's role and the
@@ -40,6 +44,10 @@ final class Courier {
     static final long WATCH_NANOS = MILLISECONDS.toNanos(200);
     /** The pause on a follower, after a failed read, and between the reads that list all pairs. */
     static final long SLOW_NANOS = SECONDS.toNanos(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Courier.class);
+    /** A single read may fail for a harmless reason, such as a change of the version. */
+    private static final int FAILED_READS_TO_WARN = 3;
 
     /** What a courier needs to know about its node. */
     interface Node {
@@ -73,6 +81,7 @@ final class Courier {
     private final Routes routes;
     private final LongSupplier nanoClock;
     private final Map<String, Delivery> deliveries = new TreeMap<>();
+    private final RateLimitedWarning warning = new RateLimitedWarning();
 
     private State state = State.WATCHING;
     /** The last read while watching. */
@@ -80,6 +89,8 @@ final class Courier {
 
     private String problem = "";
     private boolean isReading;
+    /** The reads that have failed since the last successful one. */
+    private long failedReads;
     /** The last sequence that a read has reflected, or that the read in flight will. */
     private long readSequence;
     /** The same for the reads that list all pairs. */
@@ -169,15 +180,30 @@ final class Courier {
     private void onRead(Calls.@Nullable Pairs pairs, @Nullable Failure failure) {
         isReading = false;
         if (pairs == null) {
-            if (failure.kind() == Failure.Kind.UNIMPLEMENTED) {
-                state = State.ENDED;
-            }
-            readAllAfter(SLOW_NANOS);
-        } else if (state == State.DELIVERING) {
+            onReadFailed(failure);
+            return;
+        }
+        failedReads = 0;
+        if (state == State.DELIVERING) {
             deliver(pairs);
         } else {
             watch(pairs);
         }
+    }
+
+    private void onReadFailed(Failure failure) {
+        failedReads++;
+        if (failure.kind() == Failure.Kind.UNIMPLEMENTED) {
+            state = State.ENDED;
+        } else if (leads && failedReads >= FAILED_READS_TO_WARN) { // a follower's reads hold up no call
+            warning.log(
+                    LOG,
+                    Level.WARN,
+                    "read",
+                    "cannot read the outbox, so any new calls between groups wait; retrying: group=" + node.group()
+                            + ", failedReads=" + failedReads + ", cause=" + failure.message());
+        }
+        readAllAfter(SLOW_NANOS);
     }
 
     /** Makes the next read list all pairs, whether or not there is another result by then. */

@@ -54,7 +54,8 @@ record LinkRoutes(GroupLinks links, LocalReads reads, Supplier<Calls.Found> foun
     private static <T> void complete(
             Answer<T> answer, Parser<T> parser, @Nullable ByteString response, @Nullable Throwable failure) {
         if (response == null) {
-            answer.onDone(null, new Failure(kindOf(failure), String.valueOf(failure.getMessage())));
+            String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+            answer.onDone(null, new Failure(kindOf(failure), message));
             return;
         }
         T parsed;

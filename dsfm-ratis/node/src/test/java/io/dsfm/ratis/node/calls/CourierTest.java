@@ -3,7 +3,9 @@ package io.dsfm.ratis.node.calls;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import com.google.protobuf.ByteString;
+import io.dsfm.ratis.LoggedLines;
 import io.dsfm.ratis.node.calls.Routes.Failure;
 import io.dsfm.ratis.proto.Calls;
 import io.dsfm.ratis.proto.Calls.Receipt;
@@ -236,6 +238,26 @@ final class CourierTest {
         pass(SECONDS.toNanos(100));
 
         assertThat(world.readCount).isOne();
+    }
+
+    @Test
+    void readsThatKeepFailingAreLoggedOnceWithTheirCause() {
+        startDelivering(1);
+        try (LoggedLines log = new LoggedLines(Courier.class, Level.WARN)) {
+            for (int i = 0; i < 5; i++) {
+                world.readFailure = TIMEOUT;
+                send(0);
+                world.readFailure = null;
+                pass(SECONDS.toNanos(5));
+            }
+            assertThat(log.lines()).as("after single failures").isEmpty();
+
+            world.readFailure = TIMEOUT;
+            send(1);
+            pass(SECONDS.toNanos(30));
+
+            assertThat(log.lines()).singleElement().asString().contains("outbox", "group=own", "deadline passed");
+        }
     }
 
     @Test
