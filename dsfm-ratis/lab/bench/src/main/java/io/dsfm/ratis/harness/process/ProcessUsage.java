@@ -3,9 +3,9 @@ package io.dsfm.ratis.harness.process;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
-import java.util.Optional;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -16,34 +16,36 @@ public final class ProcessUsage {
     /** Returned when the operating system does not report a value. */
     public static final long UNKNOWN = -1;
 
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** Where {@code cutime} is in {@code /proc/PID/stat}, counted from the field after the name. {@code cstime} is next. */
+    private static final int CUTIME_FIELD = 13;
+
+    private static final int READINGS_MAX = 5;
+
     private ProcessUsage() {}
 
-    /** The total CPU time of the processes and their descendants, or {@link #UNKNOWN}. */
+    /** The total CPU time of the processes and their descendants, or {@link #UNKNOWN}. On Linux, exited descendants count too. */
     public static long cpuNanos(Collection<Long> pids) {
-        long total = 0;
-        for (long pid : pids) {
-            Optional<Duration> used = cpuTime(pid);
-            if (used.isEmpty()) {
-                return UNKNOWN;
+        // The time of a child that exits moves to its parent, so a reading at that moment could miss it.
+        for (int reading = 0; reading < READINGS_MAX; reading++) {
+            List<Long> tree = withDescendants(pids);
+            var each = tree.stream().mapToLong(ProcessUsage::processCpuNanos).summaryStatistics();
+            if (each.getMin() != UNKNOWN && tree.equals(withDescendants(pids))) {
+                return each.getSum();
             }
-            total += used.get().toNanos();
-            total += descendants(pid)
-                    .map(child -> cpuTime(child).orElse(Duration.ZERO).toNanos())
-                    .sum();
         }
-        return total;
+        return UNKNOWN;
     }
 
-    /** The difference between two readings, or {@link #UNKNOWN} if either is unknown. */
+    /** The difference between two readings. It is {@link #UNKNOWN} if either is, or if the time fell, as after a restart. */
     public static long between(long before, long after) {
-        return before == UNKNOWN || after == UNKNOWN ? UNKNOWN : after - before;
+        return before == UNKNOWN || after < before ? UNKNOWN : after - before;
     }
 
     /** The total resident memory of the processes and their descendants, or {@link #UNKNOWN}. */
     public static long residentBytes(Collection<Long> pids) {
-        var each = pids.stream()
-                .flatMapToLong(pid -> LongStream.concat(LongStream.of(pid), descendants(pid)))
-                .map(pid -> statusBytes(pid, "VmRSS"))
+        var each = withDescendants(pids).stream()
+                .mapToLong(pid -> statusBytes(pid, "VmRSS"))
                 .summaryStatistics();
         return each.getMin() == UNKNOWN ? UNKNOWN : each.getSum();
     }
@@ -58,8 +60,29 @@ public final class ProcessUsage {
         return statusNumber(pid, "Threads", "");
     }
 
-    private static Optional<Duration> cpuTime(long pid) {
-        return ProcessHandle.of(pid).flatMap(handle -> handle.info().totalCpuDuration());
+    private static long processCpuNanos(long pid) {
+        return ProcessHandle.of(pid)
+                .flatMap(handle -> handle.info().totalCpuDuration())
+                .map(own -> own.toNanos() + exitedChildrenNanos(pid))
+                .orElse(UNKNOWN);
+    }
+
+    /** The CPU time of the children that a process has waited for; 0 if the operating system does not report it. */
+    private static long exitedChildrenNanos(long pid) {
+        try {
+            String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
+            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+            return (Long.parseLong(fields[CUTIME_FIELD]) + Long.parseLong(fields[CUTIME_FIELD + 1])) * TICK_NANOS;
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    private static List<Long> withDescendants(Collection<Long> pids) {
+        return pids.stream()
+                .flatMapToLong(pid -> LongStream.concat(LongStream.of(pid), descendants(pid)))
+                .boxed()
+                .toList();
     }
 
     private static LongStream descendants(long pid) {
