@@ -1,14 +1,10 @@
 package io.dsfm.ratis.client;
 
-import static com.google.protobuf.WireFormat.WIRETYPE_LENGTH_DELIMITED;
-import static com.google.protobuf.WireFormat.WIRETYPE_VARINT;
-
-import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.StringValue;
 import io.dsfm.ratis.config.ShardMap;
 import io.dsfm.ratis.proto.Calls.Description;
 import io.dsfm.ratis.proto.Calls.Found;
+import io.dsfm.ratis.wire.ServiceReply;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +14,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: stateless.
  */
 public final class ShardDescriptions {
-
-    private static final int RESPONSE_TAG = 2 << 3 | WIRETYPE_LENGTH_DELIMITED;
-    private static final int CODE_TAG = 3 << 3 | WIRETYPE_VARINT;
-    private static final int MESSAGE_TAG = 4 << 3 | WIRETYPE_LENGTH_DELIMITED;
 
     private ShardDescriptions() {}
 
@@ -36,22 +28,11 @@ public final class ShardDescriptions {
      * @throws IOException if the group has rejected the query, or is not a service
      */
     public static Description decode(byte[] reply) throws IOException {
-        CodedInputStream in = CodedInputStream.newInstance(reply);
-        ByteString response = ByteString.EMPTY;
-        int code = 0;
-        String message = "";
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            switch (tag) {
-                case RESPONSE_TAG -> response = in.readBytes();
-                case CODE_TAG -> code = in.readInt32();
-                case MESSAGE_TAG -> message = in.readString();
-                default -> in.skipField(tag);
-            }
+        ServiceReply decoded = ServiceReply.decode(reply);
+        if (decoded.isRejection()) {
+            throw new IOException(decoded.message());
         }
-        if (code != 0) {
-            throw new IOException(message);
-        }
-        return Description.parseFrom(response);
+        return Description.parseFrom(decoded.response());
     }
 
     /** Returns why a group can never be this shard of the map, or null if it is, or may still become it. */

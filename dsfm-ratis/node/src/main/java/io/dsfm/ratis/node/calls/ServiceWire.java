@@ -1,11 +1,9 @@
 package io.dsfm.ratis.node.calls;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.UnsafeByteOperations;
-import com.google.protobuf.WireFormat;
+import io.dsfm.ratis.wire.ServiceReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +13,6 @@ final class ServiceWire {
 
     private static final int NAME_FIELD = 1;
     private static final int BODY_FIELD = 2;
-    private static final int RESPONSE_TAG = 2 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
-    private static final int CODE_TAG = 3 << 3 | WireFormat.WIRETYPE_VARINT;
-    private static final int MESSAGE_TAG = 4 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
     private ServiceWire() {}
 
@@ -58,22 +53,10 @@ final class ServiceWire {
      * @throws IOException if the bytes are not a reply
      */
     private static ByteString response(byte[] reply) throws IOException {
-        CodedInputStream in = UnsafeByteOperations.unsafeWrap(reply).newCodedInput();
-        in.enableAliasing(true);
-        ByteString response = ByteString.EMPTY;
-        int code = 0;
-        String message = "";
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            switch (tag) {
-                case RESPONSE_TAG -> response = in.readBytes();
-                case CODE_TAG -> code = in.readInt32();
-                case MESSAGE_TAG -> message = in.readString();
-                default -> in.skipField(tag);
-            }
+        ServiceReply decoded = ServiceReply.decode(reply);
+        if (decoded.isRejection()) {
+            throw new RejectedException(decoded.code(), decoded.message());
         }
-        if (code != 0) {
-            throw new RejectedException(code, message);
-        }
-        return response;
+        return decoded.response();
     }
 }
