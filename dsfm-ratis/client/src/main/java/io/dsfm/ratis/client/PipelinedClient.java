@@ -14,10 +14,8 @@ import io.netty.util.concurrent.Future;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -242,7 +240,7 @@ final class PipelinedClient implements GroupClient {
     @Override
     public void close() {
         if (beginToClose() && !isOnClientThread()) {
-            awaitEnd();
+            Closing.await(ended, CLOSE_MILLIS);
         }
     }
 
@@ -264,16 +262,6 @@ final class PipelinedClient implements GroupClient {
     /** A shared thread must not wait for a client to close: it would stall its own clients and could deadlock. */
     private boolean isOnClientThread() {
         return StreamSupport.stream(eventLoops.spliterator(), false).anyMatch(EventExecutor::inEventLoop);
-    }
-
-    private void awaitEnd() {
-        try {
-            ended.get(CLOSE_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(CLOSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // closing continues in the background
-        } catch (ExecutionException | TimeoutException e) {
-            // The client is still closing its session on an unresponsive node, and will time out shortly.
-        }
     }
 
     /** Queues a request that has room in the window. */

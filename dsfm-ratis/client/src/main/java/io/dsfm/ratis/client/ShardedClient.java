@@ -13,9 +13,6 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 
@@ -145,15 +142,8 @@ public final class ShardedClient implements AutoCloseable {
         }
         CompletableFuture<Future<?>> ended = router.close()
                 .thenApply(closed -> SocketTransport.INSTANCE.giveBack(eventLoops, Transport.RELEASE_MILLIS));
-        if (eventLoop.inEventLoop()) {
-            return;
-        }
-        try {
-            ended.get(CLOSE_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(CLOSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // closing continues in the background
-        } catch (ExecutionException | TimeoutException e) {
-            // A client is still closing its session on an unresponsive node, and will time out shortly.
+        if (!eventLoop.inEventLoop()) {
+            Closing.await(ended, CLOSE_MILLIS);
         }
     }
 }
