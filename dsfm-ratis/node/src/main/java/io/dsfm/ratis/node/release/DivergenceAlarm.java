@@ -59,7 +59,12 @@ public final class DivergenceAlarm {
     }
 
     void onHalted(long position) {
-        LOG.error("HALTED: node={}, instances disagree and none has a majority: position={}", node, position);
+        LOG.error(
+                "HALTED: node={}, instances disagree and none has a majority: position={}. With two instances, if an output"
+                        + " was already released, the next log entry ends the halt and quarantines the other instance;"
+                        + " 'arbiter.policy: agree:2' makes a halt last",
+                node,
+                position);
     }
 
     public long count() {
