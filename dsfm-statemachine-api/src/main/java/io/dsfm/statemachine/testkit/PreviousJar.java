@@ -1,17 +1,21 @@
 package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.internal.ShardHash;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 
 /** Loads an earlier build in isolation, since its classes have the same names as those under test. */
 final class PreviousJar extends URLClassLoader {
 
-    private static final String API = StateMachineProvider.class.getPackageName();
+    /** The packages that a node shares with a jar. */
+    private static final Set<String> API_PACKAGES =
+            Set.of(StateMachineProvider.class.getPackageName(), ShardHash.class.getPackageName());
 
     private final Path jar;
 
@@ -22,7 +26,7 @@ final class PreviousJar extends URLClassLoader {
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-        boolean isApi = name.startsWith(API + ".") && name.lastIndexOf('.') == API.length();
+        boolean isApi = API_PACKAGES.contains(name.substring(0, Math.max(0, name.lastIndexOf('.'))));
         // A node supplies the logging libraries, so a build need not contain them.
         return isApi || (Libraries.isLogging(name) && findResource(name.replace('.', '/') + ".class") == null)
                 ? Class.forName(name, false, StateMachineProvider.class.getClassLoader())

@@ -77,10 +77,12 @@ final class LoopbackTest {
 
         ServiceTestReport report = quick(Branches.class)
                 .count(50)
+                .example("Open", "{\"id\": 1, \"cents\": 100}")
+                .example("Transfer", "{\"from\": 1, \"to\": 2, \"cents\": 10}") // asks isLocal
                 .configure(kit -> kit.previousBuild(jar).previousBuild(Services.variant(Branches.class, "heap")))
                 .run();
 
-        assertThat(report.checks().inputs()).isPositive();
+        assertThat(report.neverSucceeded()).doesNotContain("Transfer");
     }
 
     @Test
