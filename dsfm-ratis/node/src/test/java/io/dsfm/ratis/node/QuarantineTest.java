@@ -160,9 +160,12 @@ final class QuarantineTest {
         }
     }
 
+    /** Under {@code earliest}, the disputed output may have been released, and then any further log entry ends the halt. */
     @Test
     void whereOneStandsAgainstOneNothingLeavesAnyMore() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain+deviant", "plain+deviant", "plain+deviant").start()) {
+        try (TestGroup group = new TestGroup(directory, "plain+deviant", "plain+deviant", "plain+deviant")
+                .with(new Arbitration("agree:2", Dispute.HALT, Duration.ofSeconds(10)))
+                .start()) {
             String leader = group.awaitLeader();
             try (GroupClient client = group.client()) {
                 submit(client, "before", 5);
@@ -184,11 +187,10 @@ final class QuarantineTest {
                                 .getDetail())
                         .contains("halted");
                 assertThat(client.submit(input("held"))).isNotDone();
-                long released = released(group, leader);
                 for (String node : NODES) {
-                    assertThat(released(group, node)).isLessThanOrEqualTo(6);
+                    assertThat(released(group, node)).isLessThanOrEqualTo(5);
                 }
-                assertThat(released).isBetween(5L, 6L);
+                assertThat(released(group, leader)).isEqualTo(5);
             }
         }
     }
