@@ -19,6 +19,7 @@ import java.io.InputStream;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -50,7 +51,7 @@ import picocli.CommandLine.TypeConversionException;
             "",
             "Environment:",
             "  DSFM_NODES            client addresses, if there is no --nodes or --config",
-            "  DSFM_LOG_LEVEL        ERROR, WARN (default; INFO for node and export), INFO or DEBUG",
+            "  DSFM_LOG_LEVEL        ERROR, WARN (default; INFO for node, export and archive), INFO or DEBUG",
             "  DSFM_RATIS_LOG_LEVEL  the log level of Apache Ratis (default WARN)",
             "  NO_COLOR              disables colors if set",
             "  JAVA_HOME             the JDK to use (default: java on the PATH)",
@@ -157,8 +158,7 @@ public final class Dsfm implements Runnable {
             // A command that the application adds may look up its own services and resources.
             ClassLoader loader =
                     parsed.subcommand().commandSpec().userObject().getClass().getClassLoader();
-            ApplicationClassPath.ofProcess()
-                    .loader()
+            applicationLoader()
                     .filter(own -> own.equals(loader))
                     .ifPresent(Thread.currentThread()::setContextClassLoader);
         }
@@ -168,6 +168,20 @@ public final class Dsfm implements Runnable {
             return FailureReport.onFailure(e, spec.commandLine(), parsed); // while printing help
         } catch (Error e) {
             return FailureReport.onError(e, spec.commandLine());
+        }
+    }
+
+    private Optional<ClassLoader> applicationLoader() {
+        try {
+            return ApplicationClassPath.ofProcess().loader();
+        } catch (ServiceConfigurationError | LinkageError e) {
+            String cause = e.getCause() == null ? "" : " (" + e.getCause() + ")";
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "cannot load the application in DSFM_CLASSPATH: "
+                            + NewerClass.describe(e).orElse(e.getMessage() + cause)
+                            + "; accepted: the application's jars with all their libraries",
+                    e);
         }
     }
 

@@ -161,6 +161,19 @@ final class OwnLibrariesIT {
         assertThat(dsfm("greet").finish()).contains("hello from application");
     }
 
+    @Test
+    void namesTheClassThatAnIncompleteClassPathLacks() throws Exception {
+        workspace.write("classes/META-INF/services/io.dsfm.statemachine.ClassTransformer", "com.example.Missing");
+        classPath = "classes";
+
+        try (Program command = dsfm("replay", "data")) {
+            assertThat(command.process().waitFor()).isEqualTo(2);
+            assertThat(command.output())
+                    .contains("cannot load the application in DSFM_CLASSPATH", "com.example.Missing")
+                    .doesNotContain("\tat ");
+        }
+    }
+
     private Program dsfm(String... arguments) throws IOException {
         return workspace.start(
                 Map.of(
