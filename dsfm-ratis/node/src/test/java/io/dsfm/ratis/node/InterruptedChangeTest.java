@@ -137,6 +137,36 @@ final class InterruptedChangeTest {
         }
     }
 
+    /** The new node rejects every other candidate, and cannot campaign itself. */
+    @Test
+    void theOtherVotersElectALeaderAlthoughTheNewNodeHasTheLongestLog() throws Exception {
+        try (TestGroup group = start(3)) {
+            add(group);
+            String leader = beginPromotion(group);
+            List<String> others = group.othersThan(leader).stream()
+                    .filter(node -> !node.equals(NEW))
+                    .toList();
+            others.forEach(node -> group.partition().withhold(leader, node));
+            try (GroupClient client = group.client()) {
+                var unused = client.ready(); // its session is an entry
+                TestGroup.eventually(
+                        "the new node is ahead", () -> others.stream().allMatch(node -> isAhead(group, NEW, node)));
+                group.isolate(leader);
+            }
+            group.partition().clearSurroundings();
+
+            log(group, others.get(0)).elections().startElection(leader); // only saves the election timeout
+
+            String next = group.awaitLeaderOtherThan(leader);
+            assertServes(group, next);
+            assertThat(group.voters(next)).hasSize(4).contains(NEW);
+        }
+    }
+
+    private static boolean isAhead(TestGroup group, String node, String other) {
+        return log(group, node).lastEntry().compareTo(log(group, other).lastEntry()) > 0;
+    }
+
     private TestGroup start(int voters) throws Exception {
         TestGroup group =
                 new TestGroup(directory, Collections.nCopies(voters, "plain").toArray(String[]::new));

@@ -55,7 +55,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TestGroup implements AutoCloseable {
 
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+    /** An injected bug shortens it, because its test waits in vain. */
+    static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("dsfm.group.seconds", 60));
 
     private static final Pattern LEADER_CHANGED =
             Pattern.compile("reason=NOT_LEADER|the leader is not ready|is not the leader|an earlier leader began");
