@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.TestPorts;
+import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.network.gateway.FakeGroup;
 import io.dsfm.ratis.network.gateway.FakeNode;
@@ -212,7 +212,7 @@ class GroupClientTest {
 
     @Test
     void tellsWhatItFoundWhenTheDeadlinePasses() {
-        HostPort unreachable = new HostPort("127.0.0.1", TestPorts.find(1).get(0));
+        HostPort unreachable = new HostPort("127.0.0.1", FreePorts.find(1).get(0));
         try (GroupClient lost = GroupClient.connect(
                 new ClientOptions(List.of(unreachable), FakeGroup.NAME, 6, 10, Duration.ofMillis(300)))) {
             FakeGroup.eventually(() -> lost.ready()

@@ -4,8 +4,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.TestPorts;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.node.NodeFailedException;
 import io.dsfm.ratis.support.thread.Daemons;
@@ -41,7 +41,7 @@ final class EmbeddedNodeTest {
     }
 
     private static NodeBuilder member(NodeBuilder builder, String node) {
-        List<Integer> ports = TestPorts.find(2);
+        List<Integer> ports = FreePorts.find(2);
         return builder.member(node, "127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1));
     }
 

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.ratis.TestPorts;
+import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Role;
@@ -20,7 +20,7 @@ final class TestMembers implements AutoCloseable {
 
     /** Creates the members n1, n2 and so on. Each argument lists one member's variants, separated by "+". */
     TestMembers(String... variantsOfNodes) {
-        List<Integer> ports = TestPorts.find(2 * variantsOfNodes.length);
+        List<Integer> ports = FreePorts.find(2 * variantsOfNodes.length);
         for (int i = 0; i < variantsOfNodes.length; i++) {
             String node = "n" + (i + 1);
             members.add(new Member(node, local(ports.get(2 * i)), local(ports.get(2 * i + 1))));
@@ -29,20 +29,20 @@ final class TestMembers implements AutoCloseable {
     }
 
     void add(String node, String variant) {
-        List<Integer> ports = TestPorts.find(2);
+        List<Integer> ports = FreePorts.find(2);
         members.add(new Member(node, local(ports.get(0)), local(ports.get(1))));
         variants.put(node, List.of(variant));
     }
 
     void addHttpPorts() {
-        List<Integer> ports = TestPorts.find(members.size());
+        List<Integer> ports = FreePorts.find(members.size());
         members.replaceAll(member ->
                 new Member(member.node(), member.raftAddress(), member.clientAddress(), local(ports.remove(0))));
     }
 
     /** Gives the member a new Raft address, and returns it. */
     HostPort move(String node) {
-        HostPort address = local(TestPorts.find(1).get(0));
+        HostPort address = local(FreePorts.find(1).get(0));
         replace(node, old -> new Member(node, address, old.clientAddress(), old.httpAddress(), old.role()));
         return address;
     }

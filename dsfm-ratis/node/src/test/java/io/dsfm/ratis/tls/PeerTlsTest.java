@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import io.dsfm.ratis.TestPorts;
 import io.dsfm.ratis.cluster.Certificates;
+import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig.ClientCertificates;
 import io.dsfm.ratis.network.peer.PeerSockets;
@@ -60,7 +60,7 @@ final class PeerTlsTest {
     private static Certificates known;
     private static Certificates unknown;
 
-    private final List<Integer> ports = TestPorts.find(2);
+    private final List<Integer> ports = FreePorts.find(2);
     private final List<PeerSockets> open = new ArrayList<>();
     private final Map<String, EventLoopGroup> loops = new HashMap<>();
     private final Events first = new Events();

@@ -3,9 +3,9 @@ package io.dsfm.ratis.network.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.dsfm.ratis.TestPorts;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.Answer;
 import io.dsfm.ratis.proto.Goodbye;
@@ -107,7 +107,7 @@ final class TunnelTest {
         List<FakeNode> hidden =
                 List.of(group.addNode().listen(), group.addNode().listen());
         Map<String, HostPort> targets = new HashMap<>();
-        List<Integer> closed = TestPorts.find(hidden.size());
+        List<Integer> closed = FreePorts.find(hidden.size());
         for (FakeNode node : hidden) {
             HostPort inside = new HostPort("127.0.0.1", closed.get(targets.size()));
             targets.put(inside.toString(), node.hostPort());
@@ -125,7 +125,7 @@ final class TunnelTest {
     }
 
     private static HostPort closedPort() {
-        return new HostPort("127.0.0.1", TestPorts.find(1).get(0));
+        return new HostPort("127.0.0.1", FreePorts.find(1).get(0));
     }
 
     private static Hello hello(String target) {

@@ -3,7 +3,7 @@ package io.dsfm.ratis.network.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.TestPorts;
+import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.peer.PeerMessage;
@@ -46,7 +46,7 @@ final class PeerSocketsTest {
 
     private static final PeerMessage MESSAGE = PeerMessage.APPEND_ENTRIES;
 
-    private final List<Integer> ports = TestPorts.find(3);
+    private final List<Integer> ports = FreePorts.find(3);
 
     @Test
     void linksThatAreGivenUpAreMadeAgainAndNobodyIsTakenForGone() throws Exception {
