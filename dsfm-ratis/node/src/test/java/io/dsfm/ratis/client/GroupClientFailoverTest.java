@@ -30,6 +30,8 @@ class GroupClientFailoverTest {
 
     private static final int INPUTS = 5_000;
     private static final Duration DEADLINE = Duration.ofSeconds(30);
+    /** A deadline that is meant to pass, but not before the request has been sent and perhaps refused. */
+    private static final Duration ROUND_TRIP_MAX = Duration.ofSeconds(2);
 
     private final FakeGroup group = new FakeGroup();
     private final FakeNode first = group.addNode().listen();
@@ -201,14 +203,21 @@ class GroupClientFailoverTest {
     @Test
     void skipsTheNumberOfARequestWhoseDeadlinePassedAndGoesOn() {
         client.submit(bytes(0)).join();
-        first.decideFates(request -> request.getSkip() || request.getRequestNumber() != 2 ? Fate.TAKEN : Fate.BUSY);
-        CompletableFuture<Result> late = client.submit(bytes(1), Duration.ofMillis(200));
+        first.decideFates(request -> {
+            if (request.getSkip() || request.getRequestNumber() != 2) {
+                return Fate.TAKEN;
+            }
+            group.lead(null); // otherwise a retry might be in flight at the deadline, with an unknown outcome
+            return Fate.BUSY;
+        });
+        CompletableFuture<Result> late = client.submit(bytes(1), ROUND_TRIP_MAX);
         CompletableFuture<Result> next = client.submit(bytes(2));
 
         assertThatThrownBy(late::join)
                 .isInstanceOf(CompletionException.class)
                 .hasCauseInstanceOf(RefusedException.class)
                 .hasMessageContaining("requestNumber=2, executed=no");
+        group.lead(first);
         assertThat(next.join().requestNumber()).isEqualTo(3);
         assertThat(next.join().sequence()).isEqualTo(2);
         assertThat(group.executed()).containsExactly(bytes(0), bytes(2));
@@ -219,7 +228,7 @@ class GroupClientFailoverTest {
         client.submit(bytes(0)).join();
         firstProxy.hold();
 
-        CompletableFuture<Result> late = client.submit(bytes(1), Duration.ofMillis(200));
+        CompletableFuture<Result> late = client.submit(bytes(1), ROUND_TRIP_MAX);
 
         assertThatThrownBy(late::join)
                 .hasCauseInstanceOf(IndeterminateException.class)

@@ -10,6 +10,7 @@ import io.dsfm.ratis.network.gateway.FaultyProxy;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,13 +30,31 @@ class StandbyLinksTest {
     private final FaultyProxy secondProxy = new FaultyProxy(second.port());
     private GroupClient client;
 
+    /** Loading classes can take longer than a client waits for an answer. It would then connect and ask again. */
+    @BeforeAll
+    static void loadClasses() {
+        StandbyLinksTest rehearsal = new StandbyLinksTest();
+        try {
+            rehearsal.connect();
+            rehearsal.client.query(INPUT).join();
+            rehearsal.group.lead(rehearsal.second);
+            rehearsal.client.submit(INPUT).join();
+        } finally {
+            rehearsal.close();
+        }
+    }
+
+    /** The tests count the connections and welcomes that follow. */
     @BeforeEach
     void connect() {
         first.advertise(firstProxy.address());
         second.advertise(secondProxy.address());
         client = connect(firstProxy.address());
         client.ready().join();
-        eventually(() -> second.welcomes.get() == 1); // who is not greeted yet is told by its welcome who leads
+        eventually(() -> second.welcomes.get() > 0); // who is not greeted yet is told by its welcome who leads
+        second.welcomes.set(0);
+        firstProxy.resetAccepted();
+        secondProxy.resetAccepted();
     }
 
     private static GroupClient connect(HostPort address) {
@@ -55,7 +74,7 @@ class StandbyLinksTest {
         group.lead(second);
 
         assertThat(client.submit(INPUT).join().sequence()).isEqualTo(1);
-        assertThat(secondProxy.accepted()).isEqualTo(1);
+        assertThat(secondProxy.accepted()).isZero();
     }
 
     /** Nobody waits for an answer, so nobody finds the old leader's silence strange. */
@@ -65,9 +84,9 @@ class StandbyLinksTest {
         group.lead(second);
 
         eventually(() -> second.keptAlive.availablePermits() > 0); // the client has gone over
-        assertThat(second.welcomes).hasValue(1);
+        assertThat(second.welcomes).hasValue(0);
         assertThat(client.submit(INPUT).join().sequence()).isEqualTo(1);
-        assertThat(secondProxy.accepted()).isEqualTo(1);
+        assertThat(secondProxy.accepted()).isZero();
     }
 
     /** On the old one the node would send what it learns of this client's requests. */
@@ -77,11 +96,11 @@ class StandbyLinksTest {
         group.lead(second);
         client.submit(INPUT).join();
 
-        eventually(() -> firstProxy.accepted() == 2 && first.gateway().connections() == 1);
+        eventually(() -> firstProxy.accepted() == 1 && first.gateway().connections() == 1);
         group.lead(first);
 
         assertThat(client.submit(INPUT).join().sequence()).isEqualTo(3);
-        assertThat(firstProxy.accepted()).isEqualTo(2);
+        assertThat(firstProxy.accepted()).isEqualTo(1);
     }
 
     /** What a new link's node says of itself may be older than what is known. */
@@ -89,12 +108,12 @@ class StandbyLinksTest {
     void staysWithAHealthyLeaderWhateverANewLinkSays() {
         second.claimToLead();
         secondProxy.cut();
-        eventually(() -> second.welcomes.get() == 2);
+        eventually(() -> second.welcomes.get() > 0);
         client.query(INPUT).join();
 
         assertThat(client.submit(INPUT).join().sequence()).isEqualTo(1);
         assertThat(second.submitCalls).hasValue(0);
-        assertThat(firstProxy.accepted()).isEqualTo(1);
+        assertThat(firstProxy.accepted()).isZero();
     }
 
     /** Nobody would notice before it is needed. */
@@ -102,9 +121,9 @@ class StandbyLinksTest {
     void noticesThatALinkCarriesNothing() {
         secondProxy.hold();
 
-        eventually(() -> secondProxy.accepted() > 1);
+        eventually(() -> secondProxy.accepted() > 0);
 
-        assertThat(firstProxy.accepted()).isEqualTo(1);
+        assertThat(firstProxy.accepted()).isZero();
     }
 
     @Test

@@ -11,11 +11,15 @@ import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.NodeHeaps;
 import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.ratis.support.memory.HeapUsage.Pressure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -129,12 +133,11 @@ final class FullHeapTest {
                 GroupClient client = group.client()) {
             client.submit(input("a")).join();
             Instance instance = group.node("n1").parts().execution().mostAdvanced();
-            long index = instance.progress().index();
+            long index = group.node("n1").parts().log().lastEntry().index();
             instance.pause(); // so that the timer is scheduled only once the heap is critical
             CompletableFuture<Result> scheduled = client.submit(input("timer 0"));
             eventually(
-                    "it is in the log",
-                    () -> group.node("n1").parts().log().lastEntry().index() > index);
+                    "it is in the log", () -> hasRequestAfter(group.node("n1").parts(), index));
             set(group, "n1", Pressure.CRITICAL);
             awaitRefusing(group, "n1", true);
             instance.resume();
@@ -167,6 +170,22 @@ final class FullHeapTest {
             group.configure(config -> config.withInstances(List.of(host))).start();
 
             awaitRefusing(group, "n1", true);
+        }
+    }
+
+    /** Not every entry has one: the leader appends checkpoints too. */
+    private static boolean hasRequestAfter(NodeParts node, long index) {
+        long lastIndex = node.log().lastEntry().index();
+        try {
+            for (long before = index; before < lastIndex; before++) {
+                InputBatch next = node.execution().feed().read(before, before + 1);
+                if (next != null && next.inputs().stream().anyMatch(Input.Submit.class::isInstance)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -49,6 +49,11 @@ public final class FaultyProxy implements AutoCloseable {
         return accepted.get();
     }
 
+    /** Counts connections from zero again. */
+    public void resetAccepted() {
+        accepted.set(0);
+    }
+
     /** Resets all connections that are open now, and returns the number of their sockets, two for each. */
     public int cut() {
         List<Socket> open = List.copyOf(sockets);
