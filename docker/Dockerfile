@@ -1,4 +1,4 @@
-# Builds DSFM and the sample matching engine from source. Run from the repository root:
+# Builds an image of DSFM and the sample matching engine. Run from the root of the unpacked archive, or of a clone:
 #   docker build -f docker/Dockerfile -t dsfm .
 ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-17
 ARG RUNTIME_IMAGE=eclipse-temurin:17-jre
@@ -6,12 +6,16 @@ ARG RUNTIME_IMAGE=eclipse-temurin:17-jre
 FROM ${BUILD_IMAGE} AS build
 WORKDIR /build
 COPY . .
-# The distribution archive contains everything except Java. The health check gets its mode here, because the clone's
-# depends on the umask.
+# The archive contains everything except Java, and a clone builds it first. Modes are set here, because those of the
+# copied files depend on the umask.
 RUN --mount=type=cache,target=/root/.m2 \
-    mvn -q -B -ntp -Dquick -pl dsfm-ratis/dist/package -am package \
-    && mkdir /dsfm \
-    && tar xzf dsfm-ratis/dist/package/target/dsfm-*.tar.gz --strip-components=1 -C /dsfm \
+    mkdir /dsfm \
+    && if [ -d lib ]; then \
+        tar c --ignore-failed-read --mode=a+rX bin lib docs LICENSE THIRD-PARTY.txt | tar x -C /dsfm; \
+    else \
+        mvn -q -B -ntp -Dquick -Drocksdb.classifier=linux64 -pl dsfm-ratis/dist/package -am package \
+        && tar xzf dsfm-ratis/dist/package/target/dsfm-*.tar.gz --strip-components=1 -C /dsfm; \
+    fi \
     && install -m 755 docker/health /dsfm-health
 
 FROM ${RUNTIME_IMAGE}

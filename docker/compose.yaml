@@ -1,4 +1,4 @@
-# A three-node group on one machine. Run from the repository root:
+# A three-node group on one machine. Run from the root of the unpacked archive, or of a clone:
 #   docker compose -f docker/compose.yaml up --build --detach --wait
 #   ./dsfm status --nodes 127.0.0.1:8101
 # To restart a node without an outage:

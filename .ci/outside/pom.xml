@@ -95,35 +95,6 @@
                 <version>3.11.0</version>
                 <executions>
                     <execution>
-                        <id>jars</id>
-                        <goals>
-                            <goal>copy-dependencies</goal>
-                        </goals>
-                        <configuration>
-                            <includeGroupIds>io.dsfm</includeGroupIds>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <id>sources</id>
-                        <goals>
-                            <goal>copy-dependencies</goal>
-                        </goals>
-                        <configuration>
-                            <includeGroupIds>io.dsfm</includeGroupIds>
-                            <classifier>sources</classifier>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <id>javadoc</id>
-                        <goals>
-                            <goal>copy-dependencies</goal>
-                        </goals>
-                        <configuration>
-                            <includeGroupIds>io.dsfm</includeGroupIds>
-                            <classifier>javadoc</classifier>
-                        </configuration>
-                    </execution>
-                    <execution>
                         <id>class-path</id>
                         <goals>
                             <goal>build-classpath</goal>

@@ -265,7 +265,6 @@
                                 ../../dsfm-statemachine-api/src/main/java;../client/src/main/java;../service/src/main/java;../connectors/export/src/main/java
                             </sourcepath>
                             <excludePackageNames>io.dsfm.service.guard:io.dsfm.service.runtime:io.dsfm.service.schema:io.dsfm.service.store:io.dsfm.service.text:io.dsfm.service.wire</excludePackageNames>
-                            <use>false</use>
                             <!-- What those sources need, beyond this module's class path. -->
                             <additionalDependencies>
                                 <dependency>
@@ -304,10 +303,100 @@
                 <executions>
                     <execution>
                         <id>test-cds-archive</id>
-                        <phase>pre-integration-test</phase>
+                        <phase>${test.archive.phase}</phase>
                     </execution>
                 </executions>
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <!-- Gives new projects the published POMs and Javadoc, which exist once those modules are installed. -->
+            <id>release</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-dependency-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>bundle-published-files</id>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>copy</goal>
+                                </goals>
+                                <configuration>
+                                    <artifactItems>
+                                        <artifactItem>
+                                            <groupId>io.dsfm</groupId>
+                                            <artifactId>dsfm-statemachine-api</artifactId>
+                                            <version>${project.version}</version>
+                                            <type>pom</type>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>io.dsfm</groupId>
+                                            <artifactId>dsfm-statemachine-api</artifactId>
+                                            <version>${project.version}</version>
+                                            <classifier>javadoc</classifier>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>io.dsfm</groupId>
+                                            <artifactId>dsfm-client-unshaded</artifactId>
+                                            <version>${project.version}</version>
+                                            <type>pom</type>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>io.dsfm</groupId>
+                                            <artifactId>dsfm-client-unshaded</artifactId>
+                                            <version>${project.version}</version>
+                                            <classifier>javadoc</classifier>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>io.dsfm</groupId>
+                                            <artifactId>dsfm-service</artifactId>
+                                            <version>${project.version}</version>
+                                            <type>pom</type>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>io.dsfm</groupId>
+                                            <artifactId>dsfm-service</artifactId>
+                                            <version>${project.version}</version>
+                                            <classifier>javadoc</classifier>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>io.dsfm</groupId>
+                                            <artifactId>dsfm-service-disk</artifactId>
+                                            <version>${project.version}</version>
+                                            <type>pom</type>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>io.dsfm</groupId>
+                                            <artifactId>dsfm-service-disk</artifactId>
+                                            <version>${project.version}</version>
+                                            <classifier>javadoc</classifier>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>io.dsfm</groupId>
+                                            <artifactId>dsfm-export</artifactId>
+                                            <version>${project.version}</version>
+                                            <type>pom</type>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>io.dsfm</groupId>
+                                            <artifactId>dsfm-export</artifactId>
+                                            <version>${project.version}</version>
+                                            <classifier>javadoc</classifier>
+                                        </artifactItem>
+                                    </artifactItems>
+                                    <outputDirectory>${bundled.artifacts}</outputDirectory>
+                                    <stripVersion>true</stripVersion>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

@@ -17,7 +17,8 @@
 
     <properties>
         <java.module.name>io.dsfm.service.disk</java.module.name>
-        <!-- Without a classifier, the jar has the native libraries of all platforms. -->
+        <!-- Without a classifier, the jar has the native libraries of all platforms. Builds that only compile
+             this module, as .mvn/build does, select the jar for Linux: 32 MB instead of 92. -->
         <rocksdb.classifier/>
     </properties>
 
@@ -58,23 +59,4 @@
             <scope>test</scope>
         </dependency>
     </dependencies>
-
-    <profiles>
-        <profile>
-            <!-- The launcher's build only compiles, so the jar for Linux is enough: 32 MB instead of 92. The file
-                 condition keeps the profile off in projects that depend on this artifact. -->
-            <id>compile-only</id>
-            <activation>
-                <property>
-                    <name>quick</name>
-                </property>
-                <file>
-                    <exists>${basedir}/src/main/java</exists>
-                </file>
-            </activation>
-            <properties>
-                <rocksdb.classifier>linux64</rocksdb.classifier>
-            </properties>
-        </profile>
-    </profiles>
 </project>

@@ -71,7 +71,17 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
-                    <!-- An empty Javadoc jar, because public repositories require one. -->
+                    <!-- Empty sources and Javadoc jars, because public repositories require them. -->
+                    <execution>
+                        <id>empty-sources</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>jar</goal>
+                        </goals>
+                        <configuration>
+                            <classifier>sources</classifier>
+                        </configuration>
+                    </execution>
                     <execution>
                         <id>empty-javadoc</id>
                         <phase>package</phase>

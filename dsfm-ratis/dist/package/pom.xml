@@ -14,13 +14,14 @@
     <artifactId>dsfm</artifactId>
     <packaging>pom</packaging>
     <name>DSFM archive</name>
-    <description>Assembles the class path of the dsfm program, and the archive to install.</description>
+    <description>The dsfm program with its libraries and manual, as an archive to install.</description>
 
     <properties>
         <maven.deploy.skip>true</maven.deploy.skip>
         <!-- The deployment tests mostly wait for probes and name servers. -->
         <it.forks>2</it.forks>
         <lib.directory>${project.build.directory}/lib</lib.directory>
+        <release.directory>${project.build.directory}/release</release.directory>
         <!-- Only `dsfm demo`, `dsfm bench` and `dsfm check` load these. -->
         <lab.artifacts>asm,dsfm-bench,dsfm-check,dsfm-demo,ratis-grpc,ratis-netty</lab.artifacts>
         <!-- Only a node with an API port loads these. -->
@@ -259,4 +260,118 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <!-- Adds the SBOM, the third-party licenses and the packaged chart. -->
+            <id>release</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.cyclonedx</groupId>
+                        <artifactId>cyclonedx-maven-plugin</artifactId>
+                        <version>${cyclonedx-plugin.version}</version>
+                        <executions>
+                            <execution>
+                                <id>sbom</id>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>makeBom</goal>
+                                </goals>
+                                <configuration>
+                                    <projectType>application</projectType>
+                                    <outputFormat>json</outputFormat>
+                                    <includeLicenseText>true</includeLicenseText>
+                                    <skipNotDeployed>false</skipNotDeployed>
+                                    <skipAttach>true</skipAttach>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>third-party</id>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${java.home}/bin/java</executable>
+                                    <arguments>
+                                        <argument>-XX:TieredStopAtLevel=1</argument>
+                                        <argument>--class-path=${lib.directory}/*</argument>
+                                        <argument>src/release/java/ThirdParty.java</argument>
+                                        <argument>${project.build.directory}/bom.json</argument>
+                                        <argument>${lib.directory}</argument>
+                                        <argument>src/release/copyrights.txt</argument>
+                                        <argument>${release.directory}/dsfm-${project.version}.cdx.json</argument>
+                                        <argument>${release.directory}/THIRD-PARTY.txt</argument>
+                                        <!-- Shaded libraries without Maven metadata. Those of Ratis have their versions from its POM. -->
+                                        <argument>
+                                            dsfm-service-${project.version}.jar =
+                                            pkg:maven/org.ow2.asm/asm@${asm.version},
+                                            pkg:maven/org.ow2.asm/asm-tree@${asm.version}
+                                        </argument>
+                                        <argument>
+                                            ratis-thirdparty-misc-1.1.0.jar =
+                                            pkg:maven/com.google.protobuf/protobuf-java@3.25.9,
+                                            pkg:maven/com.google.protobuf/protobuf-java-util@3.25.9,
+                                            pkg:maven/io.grpc/grpc-api@1.82.1,
+                                            pkg:maven/io.grpc/grpc-core@1.82.1,
+                                            pkg:maven/io.grpc/grpc-netty@1.82.1,
+                                            pkg:maven/io.grpc/grpc-protobuf@1.82.1,
+                                            pkg:maven/io.grpc/grpc-stub@1.82.1,
+                                            pkg:maven/io.grpc/grpc-util@1.82.1,
+                                            pkg:maven/io.perfmark/perfmark-api,
+                                            pkg:maven/org.jspecify/jspecify
+                                        </argument>
+                                        <argument>
+                                            kafka-clients-${kafka.version}.jar =
+                                            pkg:maven/com.google.protobuf/protobuf-java,
+                                            pkg:maven/io.opentelemetry.proto/opentelemetry-proto
+                                        </argument>
+                                        <argument>
+                                            postgresql-${postgresql.version}.jar =
+                                            pkg:maven/com.ongres.scram/scram-client,
+                                            pkg:maven/com.ongres.scram/scram-common,
+                                            pkg:maven/com.ongres.stringprep/saslprep,
+                                            pkg:maven/com.ongres.stringprep/stringprep
+                                        </argument>
+                                        <argument>
+                                            third-party-jackson-core-${aws.version}.jar =
+                                            pkg:maven/com.fasterxml.jackson.core/jackson-core
+                                        </argument>
+                                    </arguments>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-assembly-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>chart</id>
+                                <phase>package</phase>
+                                <goals>
+                                    <goal>single</goal>
+                                </goals>
+                                <configuration>
+                                    <descriptors>
+                                        <descriptor>src/release/chart.xml</descriptor>
+                                    </descriptors>
+                                    <outputDirectory>${release.directory}/chart</outputDirectory>
+                                    <appendAssemblyId>false</appendAssemblyId>
+                                    <attach>false</attach>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

@@ -135,7 +135,7 @@
                 <executions>
                     <execution>
                         <id>test-cds-archive</id>
-                        <phase>pre-integration-test</phase>
+                        <phase>${test.archive.phase}</phase>
                     </execution>
                 </executions>
             </plugin>

@@ -57,7 +57,7 @@
                 </exclusion>
             </exclusions>
         </dependency>
-        <!-- For all platforms. With -Dquick, as in run.sh, the disk engine would bring only the jar for Linux. -->
+        <!-- For all platforms. In the build of run.sh, the disk engine would bring only the jar for Linux. -->
         <dependency>
             <groupId>org.rocksdb</groupId>
             <artifactId>rocksdbjni</artifactId>

@@ -19,6 +19,7 @@
             <includes>
                 <include>README.md</include>
             </includes>
+            <filtered>true</filtered>
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>
         </fileSet>
@@ -35,18 +36,17 @@
                 <include>sample-matching-engine/docs/**</include>
                 <include>dsfm-ratis/lab/bench/README.md</include>
                 <include>dsfm-ratis/lab/bench/docs/**</include>
+                <include>dsfm-ratis/lab/bench/ledger/postgres/ledger.sql</include>
                 <include>dsfm-ratis/lab/demo/README.md</include>
                 <include>dsfm-ratis/lab/demo/docs/**</include>
                 <include>dsfm-ratis/client/src/main/proto/**</include>
                 <include>dsfm-ratis/api-port/src/main/proto/**</include>
-                <include>docker/monitoring/**</include>
-                <include>docker/*.service</include>
-                <include>docker/kubernetes.yaml</include>
-                <include>docker/application.Dockerfile</include>
-                <include>docker/chart/**</include>
+                <include>docker/**</include>
             </includes>
             <excludes>
                 <exclude>docker/chart/rollout</exclude>
+                <exclude>docker/health</exclude>
+                <exclude>docker/render</exclude>
             </excludes>
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>
@@ -56,6 +56,7 @@
             <outputDirectory>/</outputDirectory>
             <includes>
                 <include>docker/chart/rollout</include>
+                <include>docker/health</include>
             </includes>
             <fileMode>0755</fileMode>
             <directoryMode>0755</directoryMode>
@@ -63,6 +64,16 @@
         <fileSet>
             <directory>${lib.directory}</directory>
             <outputDirectory>lib</outputDirectory>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </fileSet>
+        <!-- Only the release build writes this. -->
+        <fileSet>
+            <directory>${release.directory}</directory>
+            <outputDirectory>/</outputDirectory>
+            <includes>
+                <include>THIRD-PARTY.txt</include>
+            </includes>
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>
         </fileSet>
