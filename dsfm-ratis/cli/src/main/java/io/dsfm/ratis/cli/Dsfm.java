@@ -51,7 +51,7 @@ import picocli.CommandLine.TypeConversionException;
             "",
             "Environment:",
             "  DSFM_NODES            client addresses, if there is no --nodes or --config",
-            "  DSFM_LOG_LEVEL        ERROR, WARN (default; INFO for node, export and archive), INFO or DEBUG",
+            "  DSFM_LOG_LEVEL        ERROR, WARN, INFO or DEBUG (default WARN; servers INFO)",
             "  DSFM_RATIS_LOG_LEVEL  the log level of Apache Ratis (default WARN)",
             "  NO_COLOR              disables colors if set",
             "  JAVA_HOME             the JDK to use (default: java on the PATH)",
