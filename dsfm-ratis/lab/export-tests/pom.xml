@@ -61,6 +61,12 @@
             <artifactId>dsfm-service</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- For the jars that the soak test deploys. -->
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-service-disk</artifactId>
+            <scope>test</scope>
+        </dependency>
         <dependency>
             <groupId>com.h2database</groupId>
             <artifactId>h2</artifactId>
@@ -157,7 +163,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
-                    <!-- For bench.sh. -->
+                    <!-- For bench.sh and soak.sh. -->
                     <execution>
                         <id>write-class-path</id>
                         <phase>package</phase>
