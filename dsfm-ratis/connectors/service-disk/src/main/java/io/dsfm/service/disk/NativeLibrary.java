@@ -13,6 +13,9 @@ import org.rocksdb.RocksDB;
  */
 final class NativeLibrary {
 
+    /** The name of the loader in which a node keeps RocksDB for all versions of a service. It is never unloaded. */
+    private static final String SHARED_LOADER = "dsfm-rocksdb";
+
     private static boolean isLoaded;
 
     private NativeLibrary() {}
@@ -43,6 +46,9 @@ final class NativeLibrary {
      * destructors would outlive their code. A shutdown hook keeps the loader reachable, without a running thread.
      */
     private static void pinClassLoader() {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {}, "dsfm-disk-library"));
+        ClassLoader loader = RocksDB.class.getClassLoader();
+        if (loader == null || !SHARED_LOADER.equals(loader.getName())) {
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {}, "dsfm-disk-library"));
+        }
     }
 }
