@@ -194,8 +194,10 @@ public final class ProjectUpdate {
     }
 
     private void setVersion(String previous, String version) {
-        if (!previous.equals(version)) {
-            set(versionProperty, "dsfm.version", version);
+        for (Element property : pom.all(".*/properties/dsfm\\.version")) { // a profile may repeat it
+            if (!previous.equals(version) && pom.value(property).equals(previous)) {
+                set(property, "dsfm.version", version);
+            }
         }
         for (Element dependency : ownDependencies()) {
             String artifact = pom.value(dependency, "artifactId");

@@ -87,6 +87,7 @@ final class UpdateCommandTest {
                 \t<!-- ours --> @VERSION@
                 </dsfm.version ></properties>
                 <repositories><repository><url>file://${basedir}/repository/</url></repository></repositories>
+                <profiles><profile><properties><dsfm.version>@VERSION@</dsfm.version></properties></profile></profiles>
                 </project>""".formatted(charset).replace("\n", "\r\n");
         Files.writeString(pom, text.replace("@VERSION@", OLD), charset);
 
