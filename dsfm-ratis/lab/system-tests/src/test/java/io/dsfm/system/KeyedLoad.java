@@ -35,6 +35,10 @@ final class KeyedLoad implements AutoCloseable {
     private volatile boolean isFinished;
     private volatile int pauseMillis = PAUSE_MILLIS;
 
+    interface Step {
+        void run() throws Exception;
+    }
+
     private interface Call<T> {
         T on(OverJson port) throws IOException, InterruptedException;
     }
@@ -64,8 +68,13 @@ final class KeyedLoad implements AutoCloseable {
 
     /** Waits until every running node is serving, and calls less often meanwhile. */
     void awaitServing() throws Exception {
+        throttleDuring(project::awaitServing);
+    }
+
+    /** Runs a step that needs the processors, and calls less often meanwhile. */
+    void throttleDuring(Step step) throws Exception {
         pauseMillis = PAUSE_DURING_START_MILLIS;
-        project.awaitServing();
+        step.run();
         pauseMillis = PAUSE_MILLIS;
     }
 

@@ -61,14 +61,19 @@ final class LedgerProject implements AutoCloseable {
 
     /** Uses the sample's configuration for the service in {@code jar}, whose application is {@code name}. */
     LedgerProject(Path directory, Path home, String name, Path jar) throws IOException, InterruptedException {
+        this(directory, home, name);
+        Path target = Files.createDirectories(workspace.directory().resolve("target"));
+        Files.copy(jar, target.resolve(name + ".jar"));
+    }
+
+    /** Creates the project, and leaves the build to the caller. */
+    LedgerProject(Path directory, Path home, String name) throws IOException, InterruptedException {
         this.name = name;
         defaults = Map.of("DSFM_CACHE", Installation.cacheOf(home), "DSFM_JAVA_OPTS", JAVA_OPTIONS);
         new Workspace(directory)
                 .start(defaults, home.resolve("dsfm").toString(), "new", "--sample", "ledger", name)
                 .finish();
         workspace = new Workspace(directory.resolve(name));
-        Path target = Files.createDirectories(workspace.directory().resolve("target"));
-        Files.copy(jar, target.resolve(name + ".jar"));
         for (int node : NODES) {
             Path config = workspace.directory().resolve("n" + node + ".yaml");
             Files.writeString(config, withFreePorts(Files.readString(config)));

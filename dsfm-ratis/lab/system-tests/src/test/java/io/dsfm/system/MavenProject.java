@@ -40,22 +40,34 @@ final class MavenProject {
 
     /** Runs {@code mvn package} in the workspace. */
     static void build(Workspace workspace) throws IOException, InterruptedException {
-        Path repository = workspace.directory().resolve(".repository");
-        Path real = Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
-        link(real, repository, "io");
-        link(real.resolve("io"), repository.resolve("io"), "dsfm");
+        Path repository = localRepository(workspace);
         for (String module : MODULES) {
             install(ROOT.resolve(module), repository);
         }
+        buildWithOwnRepository(workspace);
+    }
+
+    /** Runs {@code mvn package} in a project that brings its own DSFM libraries, as those of {@code dsfm new} do. */
+    static void buildWithOwnRepository(Workspace workspace, String... options)
+            throws IOException, InterruptedException {
+        Stream<String> maven =
+                Stream.of("mvn", "-B", "-ntp", "-Dmaven.repo.local=" + localRepository(workspace), "package");
         workspace
                 .start(
                         Map.of("MAVEN_OPTS", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1"),
-                        "mvn",
-                        "-B",
-                        "-ntp",
-                        "-Dmaven.repo.local=" + repository,
-                        "package")
+                        Stream.concat(maven, Stream.of(options)).toArray(String[]::new))
                 .finish();
+    }
+
+    private static Path localRepository(Workspace workspace) throws IOException {
+        Path repository = workspace.directory().resolve(".repository");
+        if (!Files.exists(repository)) {
+            Path real =
+                    Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
+            link(real, repository, "io");
+            link(real.resolve("io"), repository.resolve("io"), "dsfm");
+        }
+        return repository;
     }
 
     private static void link(Path from, Path to, String except) throws IOException {

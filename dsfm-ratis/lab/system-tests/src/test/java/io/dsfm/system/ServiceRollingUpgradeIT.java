@@ -1,14 +1,9 @@
 package io.dsfm.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.dsfm.system.Workspace.Program;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,14 +14,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * groups, an old and a new node each lead, and the leader is killed. Once the group is restored from a backup, it
  * refuses the earlier version.
  *
- * <p>The earlier version is built from the Git history, so it has its own launcher and libraries. The service's jar keeps
- * that version's service library throughout, as a user's jar would.
+ * <p>The service's jar keeps the earlier version's service library throughout, as a user's jar would. {@link UpgradingDsfmIT}
+ * starts from a later version.
  */
 @Timeout(900)
 final class ServiceRollingUpgradeIT {
-
-    private static final String REPOSITORY =
-            Path.of("../../..").toAbsolutePath().toString();
 
     @TempDir
     private Path directory;
@@ -34,7 +26,7 @@ final class ServiceRollingUpgradeIT {
     @ParameterizedTest
     @ValueSource(strings = "5e7dcb03")
     void keepsEveryTransferAndKeyThroughAnUpgradeFrom(String commit) throws Exception {
-        Path earlier = build(commit);
+        Path earlier = EarlierBuild.of(commit, directory);
         Path current = Installation.home();
         Path serviceLibrary = Workspace.jars(earlier.resolve("dsfm-ratis/package/target/lib/api"), "dsfm-service-\\d.*")
                 .get(0);
@@ -136,19 +128,5 @@ final class ServiceRollingUpgradeIT {
         load.awaitProgress();
         project.start(node, home);
         load.awaitServing();
-    }
-
-    /** Returns a built checkout of a commit. */
-    private Path build(String commit) throws IOException, InterruptedException {
-        Workspace checkout = new Workspace(Files.createDirectories(directory.resolve(commit)));
-        try (Program git = checkout.start(Map.of(), "bash", "-c", "git -C \"$0\" cat-file -e $1", REPOSITORY, commit)) {
-            assumeTrue(git.process().waitFor() == 0, "no commit " + commit + " here; this test needs a full Git clone");
-        }
-        String script = "git -C \"$0\" archive $1 | tar -x; ./dsfm --version"; // the launcher builds on first use
-        try (Program build = checkout.start(Map.of(), "bash", "-eo", "pipefail", "-c", script, REPOSITORY, commit)) {
-            int exitCode = build.process().waitFor();
-            assertThat(exitCode).as(build.output()).isZero();
-        }
-        return checkout.directory();
     }
 }

@@ -106,6 +106,9 @@ final class TransferBook {
                         StreamOptions.builder(nodes).from(firstSequence).build())) {
             long end = open(client, FIRST_ACCOUNT + ACCOUNTS).sequence();
             for (StreamResult result = stream.take(); result.sequence() < end; result = stream.take()) {
+                if (result.isTimer() && result.events().isEmpty()) {
+                    continue; // a step that fills or checks an index
+                }
                 assertThat(result.events())
                         .as("events of %d", result.sequence())
                         .hasSize(1);
