@@ -3,6 +3,7 @@ package io.dsfm.ratis.template;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -35,6 +36,11 @@ final class FileChanges implements AutoCloseable {
         }
         Path target = exists ? file.toRealPath() : file.toAbsolutePath();
         createDirectory(target.getParent());
+        for (Path needed : exists ? List.of(target, target.getParent()) : List.of(target.getParent())) {
+            if (!Files.isWritable(needed)) { // otherwise the error would name the staged file
+                throw new AccessDeniedException(needed.toString());
+            }
+        }
         Path copy = target.resolveSibling(target.getFileName() + STAGED_SUFFIX);
         Files.deleteIfExists(copy); // left by a run that was killed
         staged.put(target, copy);

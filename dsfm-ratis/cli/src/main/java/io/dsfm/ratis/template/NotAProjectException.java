@@ -6,6 +6,10 @@ public final class NotAProjectException extends Exception {
     private static final long serialVersionUID = 1;
 
     NotAProjectException(String reason) {
-        super(reason);
+        this(reason, "the directory of a project that 'dsfm new' created");
+    }
+
+    NotAProjectException(String reason, String accepted) {
+        super(reason + "; accepted: " + accepted);
     }
 }

@@ -25,7 +25,7 @@ import java.util.TreeSet;
  */
 public final class ProjectUpdate {
 
-    private static final String LIBRARIES = "repository/io/dsfm";
+    private static final String LIBRARIES = PreviousLibraries.FOLDER;
     private static final String VERSION_REFERENCE = "${dsfm.version}";
     private static final String LOCAL_URL = ".*\\$\\{(project\\.)?base(dir|Uri)}/?repository/?";
 
@@ -51,7 +51,8 @@ public final class ProjectUpdate {
     private ProjectUpdate(Path directory) throws IOException, NotAProjectException {
         this.directory = directory;
         if (!Files.isRegularFile(directory.resolve("pom.xml"))) {
-            throw new NotAProjectException(Files.isDirectory(directory) ? "it has no pom.xml" : "no such directory");
+            throw new NotAProjectException(
+                    Files.isDirectory(directory) ? "it has no pom.xml" : "it is not a directory");
         }
         pom = new PomText(Files.readAllBytes(directory.resolve("pom.xml")));
         versionProperty = pom.first("project/properties/dsfm\\.version")
@@ -70,7 +71,7 @@ public final class ProjectUpdate {
         return new ProjectUpdate(directory).apply(home);
     }
 
-    private Report apply(String home) throws IOException {
+    private Report apply(String home) throws IOException, NotAProjectException {
         boolean isService = Files.isDirectory(directory.resolve(LIBRARIES).resolve("dsfm-service"))
                 || ownDependencies().stream()
                         .anyMatch(one -> pom.value(one, "artifactId").equals("dsfm-service"));
@@ -79,6 +80,7 @@ public final class ProjectUpdate {
                 new ProjectRepository(isService ? Sample.LEDGER : Sample.COUNTER, versions.getProperty("version"));
         String previous = pom.value(versionProperty);
         String version = repository.version();
+        requireReplaceable(previous, version);
         boolean hasNewLibraries;
         try (FileChanges files = new FileChanges()) {
             hasNewLibraries = stageLibraries(repository, files);
@@ -96,6 +98,17 @@ public final class ProjectUpdate {
             deleteLibraries(previous);
         }
         return new Report(version, isService, hasNewLibraries, List.copyOf(changes), List.copyOf(warnings));
+    }
+
+    private static void requireReplaceable(String previous, String version) throws NotAProjectException {
+        if (previous.contains("${")) {
+            throw new NotAProjectException("dsfm.version in pom.xml is " + previous, "the version itself");
+        }
+        if (Arrays.compare(numbers(previous), numbers(version)) > 0) {
+            throw new NotAProjectException(
+                    "it uses DSFM " + previous + ", which is newer than this command",
+                    "a project of DSFM " + version + " or earlier");
+        }
     }
 
     private List<Element> ownDependencies() {
@@ -124,19 +137,19 @@ public final class ProjectUpdate {
         return isChanged;
     }
 
-    /** Keeps other versions and other artifacts, which the user has put there. */
-    private void deleteLibraries(String version) throws IOException {
-        boolean isDeleted = false;
-        for (String artifact : artifacts) {
-            for (Path folder : FileTree.list(directory.resolve(LIBRARIES).resolve(artifact), "*")) {
-                if (folder.getFileName().toString().equals(version)) {
-                    FileTree.delete(folder);
-                    isDeleted = true;
-                }
+    /** The update is complete by now, so a failure is only a warning. */
+    private void deleteLibraries(String version) {
+        PreviousLibraries libraries = new PreviousLibraries(directory, version);
+        try {
+            List<Path> users = libraries.users();
+            if (!users.isEmpty()) {
+                warnings.add(version + " is still named in " + users
+                        + ", so repository/ keeps its libraries; change DSFM's version there too");
+            } else if (libraries.delete(artifacts)) {
+                changes.add("repository/: deleted the libraries of " + version);
             }
-        }
-        if (isDeleted) {
-            changes.add("repository/: deleted the libraries of " + version);
+        } catch (IOException e) {
+            warnings.add("the libraries of " + version + " in repository/ could not be deleted: " + e);
         }
     }
 
@@ -220,18 +233,25 @@ public final class ProjectUpdate {
 
     /** The library's generated code refuses to run on an older Protobuf. A newer one is the user's choice. */
     private void raiseProtobuf(String required) {
-        Optional<Element> property = pom.first("project/properties/protobuf\\.version")
-                .filter(element -> pom.value(element).matches("\\d{1,9}(\\.\\d{1,9})*"));
-        if (property.isEmpty()) {
+        List<Element> properties = pom.all(".*/properties/protobuf\\.version").stream()
+                .filter(element -> numbers(pom.value(element)).length > 0)
+                .toList();
+        if (properties.isEmpty()) {
             warnings.add(
                     "pom.xml has no plain protobuf.version; make sure that protobuf-java is " + required + " or newer");
-        } else if (Arrays.compare(numbers(pom.value(property.get())), numbers(required)) < 0) {
-            set(property.get(), "protobuf.version", required);
+        }
+        for (Element property : properties) {
+            if (Arrays.compare(numbers(pom.value(property)), numbers(required)) < 0) {
+                set(property, "protobuf.version", required);
+            }
         }
     }
 
+    /** Returns the numbers with which a version starts. */
     private static int[] numbers(String version) {
-        return Arrays.stream(version.split("\\.", -1))
+        return Arrays.stream(version.split("[.-]", -1))
+                .takeWhile(part -> part.matches("\\d{1,9}"))
+                .limit(3) // a checksum may follow
                 .mapToInt(Integer::parseInt)
                 .toArray();
     }

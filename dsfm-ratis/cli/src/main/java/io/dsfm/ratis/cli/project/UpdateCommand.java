@@ -49,10 +49,7 @@ public final class UpdateCommand extends DsfmCommand {
         try {
             return ProjectUpdate.run(directory, System.getProperty(NewCommand.HOME_PROPERTY, ""));
         } catch (NotAProjectException e) {
-            throw CommandException.usage(
-                    "cannot update " + project + ": " + e.getMessage()
-                            + "; accepted: the directory of a project that 'dsfm new' created",
-                    e);
+            throw CommandException.usage("cannot update " + project + ": " + e.getMessage(), e);
         } catch (IOException e) {
             throw CommandException.failed(
                     "cannot update " + project + ": " + reason(e) + "; correct that, and repeat the command", e);

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class UpdateCommandTest {
 
     private static final String OLD = "0.1.0-SNAPSHOT-0a1b2c3d";
+    private static final String OLD_API = "repository/io/dsfm/dsfm-statemachine-api/" + OLD + "/api.jar";
     private static final String HOME = "/opt/it's dsfm \u00e9";
     private static final String VERSION = "(?s)(?<=<dsfm.version>).*?(?=</)";
 
@@ -205,7 +206,7 @@ final class UpdateCommandTest {
 
     @Test
     void refusesWhatIsNoProject() throws Exception {
-        assertRefused("no such directory");
+        assertRefused("not a directory");
         write("notes", "");
         assertRefused("it has no pom.xml");
         write("pom.xml", "<project><!-- <properties><dsfm.version>1</dsfm.version></properties> --></project>");
@@ -217,6 +218,27 @@ final class UpdateCommandTest {
         write("pom.xml", "<project><properties><dsfm.version>1</dsfm.version></properties></project>");
         assertRefused("neither the launcher");
         assertThat(project().toFile().list()).containsExactlyInAnyOrder("notes", "pom.xml");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"${framework}, is ${framework}", "999.0.0, newer than this command"})
+    void refusesAnIndirectOrNewerVersion(String version, String reason) throws Exception {
+        oldProject(Sample.COUNTER);
+        edit("pom.xml", pom -> pom.replace(OLD, version));
+        Map<Path, Integer> before = contents(project());
+
+        assertRefused(reason);
+        assertThat(contents(project())).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"worker/pom.xml", ".mvn/maven.config"})
+    void keepsThePreviousLibrariesWhileAnotherBuildFileNamesThem(String name) throws Exception {
+        oldProject(Sample.COUNTER);
+        write(name, "-Ddsfm.version=" + OLD);
+
+        assertThat(ProjectUpdate.run(project(), HOME).warnings()).anyMatch(warning -> warning.contains(name));
+        assertThat(project().resolve(OLD_API)).exists();
     }
 
     private void assertRefused(String reason) {
@@ -237,7 +259,8 @@ final class UpdateCommandTest {
             write(file.getKey(), file.getValue());
         }
         edit("pom.xml", pom -> pom.replaceFirst(VERSION, OLD));
-        write("repository/io/dsfm/dsfm-statemachine-api/" + OLD + "/api.jar", "old");
+        write(OLD_API, "old");
+        write("repository/io/dsfm/dsfm-shaded-parent/" + OLD + "/parent.pom", "old");
         return project();
     }
 
