@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Updates a project that any version of {@code dsfm new} created to this version. It writes only DSFM's libraries in
@@ -141,7 +142,10 @@ public final class ProjectUpdate {
     private void deleteLibraries(String version) {
         PreviousLibraries libraries = new PreviousLibraries(directory, version);
         try {
-            List<Path> users = libraries.users();
+            List<Path> users = new ArrayList<>(libraries.users());
+            if (isUsedThroughAnotherProperty(version)) {
+                users.add(Path.of("pom.xml"));
+            }
             if (!users.isEmpty()) {
                 warnings.add(version + " is still named in " + users
                         + ", so repository/ keeps its libraries; change DSFM's version there too");
@@ -151,6 +155,15 @@ public final class ProjectUpdate {
         } catch (IOException e) {
             warnings.add("the libraries of " + version + " in repository/ could not be deleted: " + e);
         }
+    }
+
+    private boolean isUsedThroughAnotherProperty(String version) {
+        return ownDependencies().stream()
+                .map(dependency -> pom.value(dependency, "version"))
+                .filter(value -> value.matches("\\$\\{.+}") && !value.equals(VERSION_REFERENCE))
+                .map(reference -> reference.substring("${".length(), reference.length() - 1))
+                .flatMap(name -> pom.all(".*/properties/" + Pattern.quote(name)).stream())
+                .anyMatch(property -> pom.value(property).equals(version));
     }
 
     private void stageLauncher(String home, FileChanges files) throws IOException {

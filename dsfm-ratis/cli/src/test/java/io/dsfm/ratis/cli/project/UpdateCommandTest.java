@@ -241,6 +241,18 @@ final class UpdateCommandTest {
         assertThat(project().resolve(OLD_API)).exists();
     }
 
+    @Test
+    void keepsThePreviousLibrariesWhileAnotherPropertyNamesThem() throws Exception {
+        oldProject(Sample.COUNTER);
+        edit(
+                "pom.xml",
+                pom -> pom.replace("${dsfm.version}", "${api.version}")
+                        .replace("</properties>", "<api.version>" + OLD + "</api.version></properties>"));
+
+        assertThat(ProjectUpdate.run(project(), HOME).warnings()).anyMatch(warning -> warning.contains("[pom.xml]"));
+        assertThat(project().resolve(OLD_API)).exists();
+    }
+
     private void assertRefused(String reason) {
         CommandRun run = CommandRun.of("update", project().toString());
 
