@@ -70,8 +70,9 @@ public final class UpdateCommand extends DsfmCommand {
         print("Next, once all nodes run this version of DSFM:");
         if (isService) {
             print("  1. Increase 'version' in @Service, because the new library may execute a call differently.");
-            print("  2. Keep a copy of the jar that the nodes run, and build the new one: mvn package");
-            print("  3. Deploy it: ./dsfm deploy --config n1.yaml target/NAME.jar --activate");
+            print("  2. Copy the jar that the nodes run, and name the copy as 'jar' under 'variants' in their files.");
+            print("  3. Build the new jar: mvn package");
+            print("  4. Deploy it: ./dsfm deploy --config n1.yaml target/NAME.jar --activate");
         } else {
             print("  Build the project: mvn package");
         }
