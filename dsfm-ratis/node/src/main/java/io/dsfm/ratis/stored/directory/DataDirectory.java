@@ -272,11 +272,13 @@ public final class DataDirectory implements AutoCloseable {
             return "; the group has activated version " + stored.specificationVersion()
                     + ", so start this node with a build of that version, or with 'deploy: on' if it was deployed";
         }
-        return "; to upgrade this data, use a build whose minSpecificationVersion is " + stored.specificationVersion()
-                + ", or keep version " + stored.specificationVersion()
-                + " in 'variants', add version " + own.specificationVersion()
-                + " with 'role: shadow', start the nodes, and then run 'dsfm activate " + own.specificationVersion()
-                + "'";
+        int earlier = stored.specificationVersion();
+        int later = own.specificationVersion();
+        return "; to upgrade this data, start the node with the jar of version " + earlier
+                + ", as in 'variants: [{variant: heap, jar: OLD.jar}]', and then deploy version " + later
+                + " with 'dsfm deploy'; or also add version " + later
+                + " to 'variants' with 'role: shadow', start the nodes, and then run 'dsfm activate " + later
+                + "'; or use a build whose minSpecificationVersion is " + earlier;
     }
 
     private static void compare(String name, Object stored, Object own, List<String> found, List<String> accepted) {

@@ -91,6 +91,16 @@ final class DataDirectoryTest {
     }
 
     @Test
+    void advisesTheEarlierJarFirstForDataOfAnEarlierVersion() throws Exception {
+        open("g", "n1", "counter", 1).close();
+
+        assertThatThrownBy(() -> open("g", "n1", "counter", 2))
+                .hasMessageContaining("to upgrade this data, start the node with the jar of version 1")
+                .hasMessageContaining("'dsfm activate 2'")
+                .hasMessageContaining("minSpecificationVersion is 1");
+    }
+
+    @Test
     void refusesOtherMembersSinceMajoritiesWereCountedOfThese() throws Exception {
         openAsMemberOf("n3", "n1", "n2").close();
 
