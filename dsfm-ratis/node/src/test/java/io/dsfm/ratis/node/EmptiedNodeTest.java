@@ -46,7 +46,8 @@ final class EmptiedNodeTest {
             TestGroup.eventually(
                     "both say for whom they wait",
                     () -> group.status(emptied).getWarningsList().stream()
-                                    .anyMatch(warning -> warning.contains(holder + " does not answer"))
+                                    .anyMatch(warning -> warning.contains(holder + " does not answer")
+                                            && warning.contains("start the nodes that do not answer"))
                             && group.status(behind).getWarningsList().stream()
                                     .anyMatch(warning -> warning.contains("node " + emptied + " has no data")));
             assertThat(group.node(behind).isLeaderReady()).isFalse();
@@ -77,6 +78,11 @@ final class EmptiedNodeTest {
                     () -> Stream.of("n1", "n2", "n3")
                             .allMatch(node -> group.status(node).getWarningsList().stream()
                                     .anyMatch(warning -> warning.contains("has no data"))));
+            TestGroup.eventually(
+                    "n2 does not advise starting nodes that answer",
+                    () -> group.status("n2").getWarningsList().stream()
+                            .anyMatch(warning ->
+                                    warning.contains("does not vote until") && !warning.contains("start the nodes")));
             assertThat(group.status("n1").getReleasedSequence()).isGreaterThanOrEqualTo(0);
             assertThat(Stream.of("n1", "n2", "n3").map(group::node)).noneMatch(DsfmNode::isLeaderReady);
         }

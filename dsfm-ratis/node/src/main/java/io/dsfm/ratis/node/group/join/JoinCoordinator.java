@@ -487,9 +487,11 @@ public final class JoinCoordinator {
                     + "; if its disk was not mounted, restart it with its data";
         }
         List<String> others = new ArrayList<>();
+        boolean isAnySilent = false;
         for (int index = 0; index < members.size(); index++) {
             if (!members.get(index).equals(node)) {
                 Reply reported = rule.lastReply(index);
+                isAnySilent |= reported == null;
                 others.add(members.get(index) + " "
                         + (reported == null
                                 ? "does not answer"
@@ -498,7 +500,8 @@ public final class JoinCoordinator {
         }
         return "node " + node + " has no data and does not vote until it knows the state of the other nodes of group "
                 + group + ": " + String.join(", ", others)
-                + "; start the nodes that do not answer; if a node's disk was not mounted, restart it with its data"
+                + (isAnySilent ? "; start the nodes that do not answer" : "")
+                + "; if a node's disk was not mounted, restart it with its data"
                 + hint
                 + (unlistedNode == null
                         ? ""
