@@ -252,6 +252,14 @@ final class ArchiveTest extends ArchivedNodeFixture {
         once();
         assertThat(marker).hasContent("DSFM archive, format 2\n");
         assertThat(restore(0, "first")).contains("sequence=2,");
+
+        assertThat(archive.upgrade(archive.groupId()))
+                .as("reports a conversion of format 2")
+                .isFalse();
+        Files.writeString(marker, "DSFM archive, format 1\n");
+        assertThat(archive.upgrade(archive.groupId()))
+                .as("reports a conversion of format 1")
+                .isTrue();
     }
 
     @Test

@@ -139,11 +139,18 @@ public record Archive(ObjectStore store, UnaryOperator<InputStream> meter) {
                 || !chunks(0, first -> true).isEmpty();
     }
 
-    /** Records this version's format, unless that is done. Older versions then refuse the archive. */
-    public void upgrade(String groupId) throws IOException {
-        if (!marker(GROUP + groupId).equals(FORMAT)) {
-            put(GROUP + groupId, FORMAT.getBytes(UTF_8));
+    /**
+     * Records this version's format, unless that is done. Older versions then refuse the archive.
+     *
+     * @return whether the archive had an earlier format, rather than this format or a damaged marker
+     */
+    public boolean upgrade(String groupId) throws IOException {
+        String marker = marker(GROUP + groupId);
+        if (marker.equals(FORMAT)) {
+            return false;
         }
+        put(GROUP + groupId, FORMAT.getBytes(UTF_8));
+        return KNOWN_FORMAT.matcher(marker).matches();
     }
 
     /** Throws if the object that names the format is damaged. Nothing else depends on its content. */

@@ -131,7 +131,11 @@ final class LogArchiver {
             if (head.index() > 0 && !leader.orElseThrow(feed::unavailable).hasCompared()) {
                 return true;
             }
-            archive.upgrade(groupId);
+            if (archive.upgrade(groupId)) {
+                LOG.info(
+                        "converted the archive from format 1 to format 2; builds of DSFM that know only format 1 can no longer read it: archive={}",
+                        archive);
+            }
         }
         boolean isBehind = append(feed, nowMillis); // even without a leader, as a lone survivor may have more
         Source leading = leader.orElseThrow(feed::unavailable);
