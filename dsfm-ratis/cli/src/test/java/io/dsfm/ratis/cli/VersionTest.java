@@ -27,6 +27,13 @@ final class VersionTest {
     }
 
     @Test
+    void theNodeReportsTheVersion() throws IOException {
+        assertThat(HOME.resolve("dsfm-ratis/node/src/main/java/io/dsfm/ratis/node/DsfmVersion.java"))
+                .content()
+                .contains("CURRENT = \"" + version() + "\";");
+    }
+
+    @Test
     void theManualNamesNoOtherVersion() throws IOException {
         String version = version();
         List<String> mentions = new ArrayList<>();

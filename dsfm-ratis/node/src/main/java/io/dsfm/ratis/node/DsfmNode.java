@@ -188,14 +188,15 @@ public final class DsfmNode implements AutoCloseable {
             parts.startCalls(gateway);
             parts.openApi(gateway); // the node already votes and stores entries
             LOG.info(
-                    "node started: node={}, group={}, application={}, variants={}, release={}, clients={}, ratisGroup={}",
+                    "node started: node={}, group={}, application={}, variants={}, release={}, clients={}, ratisGroup={}, dsfmVersion={}",
                     config.node(),
                     config.group(),
                     config.application(),
                     config.variants(),
                     config.release().name().toLowerCase(Locale.ROOT),
                     config.self().clientAddress(),
-                    RatisSettings.label(config.group()));
+                    RatisSettings.label(config.group()),
+                    DsfmVersion.CURRENT);
             if (surroundings.clients().usesSockets()) {
                 ExposureCheck.warn(config);
             }

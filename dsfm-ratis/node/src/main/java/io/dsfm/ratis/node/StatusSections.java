@@ -81,6 +81,7 @@ record StatusSections(
     private void describeGroup(Status.Builder status) {
         status.setGroup(config.group())
                 .setNode(config.node())
+                .setDsfmVersion(DsfmVersion.CURRENT)
                 .setApplication(config.application())
                 .setRole(storage.log().role().name())
                 .setLeaderReady(storage.log().isLeaderReady())

@@ -74,6 +74,9 @@ final class StatusJson {
                 .put("groupIdentity", status.getGroupIdentity())
                 .put("denials", status.getDenials())
                 .put("lastDenial", status.getLastDenial());
+        if (!status.getDsfmVersion().isEmpty()) {
+            node.put("dsfmVersion", status.getDsfmVersion());
+        }
         if (status.hasReady()) {
             node.put("ready", status.getReady())
                     .put("readyReason", status.getReadyReason())

@@ -57,6 +57,7 @@ final class StatusTable {
             lines.add("oldest data: " + String.join(", ", ages));
         }
         addPriorities(lines, answers);
+        addDsfmVersions(lines, answers);
         lines.addAll(PairTable.lines(NodeAnswer.values(answers)));
         lines.addAll(problems(answers, ansi));
         return lines;
@@ -80,6 +81,19 @@ final class StatusTable {
 
     private static int priority(Status status) {
         return (int) status.getMetricsOrDefault("election.priority", 0);
+    }
+
+    /** Adds nothing if all nodes that answered run the same version. */
+    private static void addDsfmVersions(List<String> lines, List<NodeAnswer<Status>> answers) {
+        if (NodeAnswer.values(answers).map(Status::getDsfmVersion).distinct().count() > 1) {
+            lines.add(NodeAnswer.values(answers)
+                    .map(status -> status.getNode() + " " + dsfmVersion(status))
+                    .collect(Collectors.joining(", ", "DSFM versions: ", "")));
+        }
+    }
+
+    private static String dsfmVersion(Status status) {
+        return status.getDsfmVersion().isEmpty() ? "before 1.0.0" : status.getDsfmVersion();
     }
 
     /** The group id, or all ids if they differ. */

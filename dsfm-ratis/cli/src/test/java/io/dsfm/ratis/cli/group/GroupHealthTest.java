@@ -74,6 +74,7 @@ final class GroupHealthTest {
         assertThat(second.get(60, TimeUnit.SECONDS).out()).startsWith("it is safe to stop n2");
         assertThat(third.get(60, TimeUnit.SECONDS).out()).startsWith("it is safe to stop n3");
         assertThat(run(first, "status", "--self").exitCode()).isZero();
+        assertThat(run(first, "status", "--self", "--json").out()).containsPattern("\"dsfmVersion\" : \"\\d");
     }
 
     @Test

@@ -64,6 +64,21 @@ final class StatusTableTest {
     }
 
     @Test
+    void showsDsfmVersionsOnlyIfTheyDiffer() {
+        Status upgraded =
+                Status.newBuilder().setNode("n3").setDsfmVersion("1.0.0").build();
+        NodeAnswer<Status> third =
+                new NodeAnswer<>(new NodeAddress("n3", new HostPort("localhost", 8003)), upgraded, "", ExitCode.OK);
+
+        assertThat(StatusTable.lines(List.of(LEADER, GONE, third), Ansi.OFF))
+                .contains("DSFM versions: n1 before 1.0.0, n3 1.0.0");
+        assertThat(StatusTable.lines(List.of(GONE, third), Ansi.OFF)).noneMatch(line -> line.contains("DSFM versions"));
+        JsonNode nodes = StatusJson.of(List.of(LEADER, third)).get("nodes");
+        assertThat(nodes.get(0).has("dsfmVersion")).isFalse();
+        assertThat(nodes.get(1).get("dsfmVersion").textValue()).isEqualTo("1.0.0");
+    }
+
+    @Test
     void showsTheLeadersPairsOnlyIfItHasAny() {
         Status calling = LEADER.value().toBuilder()
                 .putMetrics("calls.pending.bank-1", 12)
