@@ -2,6 +2,7 @@ package io.dsfm.ratis.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.node.DsfmNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,10 +28,8 @@ final class VersionTest {
     }
 
     @Test
-    void theNodeReportsTheVersion() throws IOException {
-        assertThat(HOME.resolve("dsfm-ratis/node/src/main/java/io/dsfm/ratis/node/DsfmVersion.java"))
-                .content()
-                .contains("CURRENT = \"" + version() + "\";");
+    void theBuildGivesTheNodeItsVersion() throws IOException {
+        assertThat(DsfmNode.class.getResourceAsStream("version.txt")).hasContent(version());
     }
 
     @Test

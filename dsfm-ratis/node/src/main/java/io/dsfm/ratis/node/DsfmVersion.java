@@ -1,10 +1,24 @@
 package io.dsfm.ratis.node;
 
-/** The version of DSFM that a node reports. It is a constant because repackaging may drop a jar's metadata. */
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+
+/** The version of DSFM that a node reports. The build writes it to a resource, because repackaging drops a jar's manifest. */
 final class DsfmVersion {
 
-    /** {@code VersionTest} keeps this equal to the root POM's revision. */
-    static final String CURRENT = "1.0.0";
+    private static final String UNKNOWN = "unknown";
+
+    static final String CURRENT = read();
 
     private DsfmVersion() {}
+
+    private static String read() {
+        try (InputStream in = DsfmVersion.class.getResourceAsStream("version.txt")) {
+            return in == null ? UNKNOWN : new String(in.readAllBytes(), UTF_8).strip();
+        } catch (IOException e) {
+            return UNKNOWN; // no reason to stop a node
+        }
+    }
 }
