@@ -1072,6 +1072,25 @@
             <properties>
                 <maven.javadoc.skip>false</maven.javadoc.skip>
             </properties>
+            <build>
+                <!-- Not in the list of plugins, where it would change the order of the others. -->
+                <pluginManagement>
+                    <plugins>
+                        <plugin>
+                            <groupId>org.apache.maven.plugins</groupId>
+                            <artifactId>maven-compiler-plugin</artifactId>
+                            <!-- Otherwise javac's output depends on the order in which the file system lists a directory.
+                                 Through javax.tools, the option would not reach the file manager. -->
+                            <configuration>
+                                <forceLegacyJavacApi>true</forceLegacyJavacApi>
+                                <compilerArgs combine.children="append">
+                                    <arg>-XDsortFiles</arg>
+                                </compilerArgs>
+                            </configuration>
+                        </plugin>
+                    </plugins>
+                </pluginManagement>
+            </build>
         </profile>
         <profile>
             <!-- Adds the tests tagged slow and the integration tests (*IT). -->

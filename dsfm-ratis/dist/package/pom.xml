@@ -342,7 +342,20 @@
                                         </argument>
                                         <argument>
                                             third-party-jackson-core-${aws.version}.jar =
+                                            pkg:maven/ch.randelshofer/fastdoubleparser,
                                             pkg:maven/com.fasterxml.jackson.core/jackson-core
+                                        </argument>
+                                        <argument>
+                                            jackson-core-${jackson.version}.jar =
+                                            pkg:maven/ch.randelshofer/fastdoubleparser
+                                        </argument>
+                                        <argument>
+                                            opentelemetry-context-${opentelemetry.version}.jar =
+                                            pkg:maven/com.blogspot.mydailyjava/weak-lock-free
+                                        </argument>
+                                        <argument>
+                                            opentelemetry-sdk-trace-${opentelemetry.version}.jar =
+                                            pkg:maven/org.jctools/jctools-core
                                         </argument>
                                     </arguments>
                                 </configuration>

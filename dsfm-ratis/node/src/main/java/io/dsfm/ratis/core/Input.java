@@ -3,7 +3,20 @@ package io.dsfm.ratis.core;
 import org.jspecify.annotations.Nullable;
 
 /** An input as stored in the log. */
-public sealed interface Input {
+public sealed interface Input
+        // Explicit, because Javadoc would list them in an order that depends on the file system.
+        permits Input.Submit,
+                Input.OpenSession,
+                Input.KeepAlive,
+                Input.CloseSession,
+                Input.FireTimers,
+                Input.ExpireReplies,
+                Input.ChangeSettings,
+                Input.ChangeKeyLimits,
+                Input.Checkpoint,
+                Input.Activate,
+                Input.Running,
+                Input.Skip {
 
     /** Returns the sender, or {@link Owner#NONE} if it is unknown or the leader created the input. */
     default Owner owner() {

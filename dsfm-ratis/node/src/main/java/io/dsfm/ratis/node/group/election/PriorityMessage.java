@@ -10,7 +10,9 @@ import java.util.Set;
  * The requests of {@link LeaderReturn}. Their replies are empty. Older nodes reject them as unsupported, and bytes after
  * the known fields are ignored.
  */
-public sealed interface PriorityMessage {
+public sealed interface PriorityMessage
+        // Explicit, because Javadoc would list them in an order that depends on the file system.
+        permits PriorityMessage.Offer, PriorityMessage.Hold {
 
     /** The first byte, which tells these requests from the others between nodes. */
     byte KIND = 21;
