@@ -200,6 +200,20 @@ final class ContainersIT {
         assertThat(engine.inspect("dsfm-0", ".State.ExitCode")).isEqualTo("0");
     }
 
+    /** Only the first stage differs from the build in a clone. */
+    @Test
+    void theImageAlsoBuildsFromTheUnpackedArchive() throws Exception {
+        engine.build(
+                "--file=" + installed.home().resolve("docker/Dockerfile"),
+                "--build-arg=BUILD_IMAGE=localhost/base-build",
+                "--target=build",
+                "--tag=from-archive",
+                installed.home().toString());
+
+        assertThat(engine.podman("run", "--rm", "--user=10001", "from-archive", "/dsfm/bin/dsfm", "--version"))
+                .containsPattern("dsfm \\d");
+    }
+
     /** Builds the image of a project whose jar is {@code target/NAME.jar}. */
     private static void buildApplication(String name) throws Exception {
         engine.build(
