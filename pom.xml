@@ -26,8 +26,11 @@
             <organizationUrl>https://dsfm.io</organizationUrl>
         </developer>
     </developers>
-    <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <scm child.scm.connection.inherit.append.path="false"
+         child.scm.developerConnection.inherit.append.path="false"
+         child.scm.url.inherit.append.path="false">
         <connection>scm:git:https://dsfm.io/dsfm.git</connection>
+        <developerConnection>scm:git:https://dsfm.io/dsfm.git</developerConnection>
         <url>https://dsfm.io</url>
     </scm>
 
