@@ -2,6 +2,7 @@ package io.dsfm.export.soak;
 
 import io.dsfm.export.jdbc.Postgres;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,6 +62,10 @@ public final class Soak implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(),
                     "invalid duration: minutes=" + minutes + ", step-seconds=" + stepSeconds + "; accepted: 1 or more");
+        }
+        if (judged != null && !Files.isRegularFile(judged)) {
+            throw new ParameterException(
+                    spec.commandLine(), "no such file: " + judged + "; accepted: the samples.csv of a run");
         }
         Path csv = judged != null ? judged : run(Path.of(System.getProperty("dsfm.soak.directory")));
         Judge judge = Judge.of(csv);
