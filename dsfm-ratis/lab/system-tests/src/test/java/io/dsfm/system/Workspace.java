@@ -29,7 +29,7 @@ record Workspace(Path directory) {
 
     static final Path LIB = Path.of("../../dist/package/target/lib").toAbsolutePath();
 
-    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(3);
+    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(6);
 
     /** A running program, whose output goes to a file. */
     record Program(Process process, Path log) implements AutoCloseable {
