@@ -77,7 +77,7 @@ final class ProjectRepository {
     }
 
     /**
-     * Returns the version to publish the artifacts under. Maven caches a version for good, so only the released files
+     * Returns the version to publish the artifacts under. Maven caches a version permanently, so only the released files
      * have the plain version. Any other build adds a checksum.
      */
     String version() {

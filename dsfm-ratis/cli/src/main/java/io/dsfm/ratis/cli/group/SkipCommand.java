@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "skip",
         description = {
-            "Skips an input or timer on which the state machine hangs, throws or crashes, on all nodes. A service normally fails such a call by itself.",
+            "Skips an input or timer on which the state machine hangs, throws or crashes, on all nodes. A service normally fails such a call automatically.",
             "Every stuck instance is restored from its latest snapshot and replays the log without the input. The input's caller gets an error, as do retries with its idempotency key, and its sequence passes to the next input. Stop the caller first if it would send the input again without a key.",
             "The group needs no leader, but every voter must answer. Nothing changes if a node that answers may have released a result for the input. Repeat the command if it is interrupted."
         })

@@ -14,7 +14,7 @@ import io.dsfm.service.Table;
 import java.time.Duration;
 
 /**
- * A ledger that debits the payer at once, and credits the payee from a timer. One table therefore sums up the calls, and the
+ * A ledger that debits the payer immediately, and credits the payee from a timer. One table therefore sums up the calls, and the
  * other the timers. {@link ServiceJars} adds a subclass for each version.
  */
 public abstract class DelayedLedger {
