@@ -93,14 +93,14 @@ public final class Dsfm implements Runnable {
      * Builds the command line parser.
      *
      * @param arguments the arguments that will be run; if they start with a built-in command, only that command is
-     *     added
+     *     added, unless the application has commands too
      */
     public static CommandLine commandLine(Map<String, String> environment, InputStream input, String... arguments) {
         Dsfm dsfm = new Dsfm(environment, input);
         CommandLine commandLine = new CommandLine(dsfm);
-        if (!BuiltInCommands.tryAddTo(commandLine, arguments)) {
+        if (ProvidedCommands.hasApplicationCommands() || !BuiltInCommands.tryAddTo(commandLine, arguments)) {
             BuiltInCommands.addAllTo(commandLine);
-            addProvided(commandLine);
+            ProvidedCommands.addTo(commandLine);
         }
         describeExitCodes(commandLine);
         return commandLine
@@ -110,20 +110,6 @@ public final class Dsfm implements Runnable {
                 .setExecutionStrategy(dsfm::execute)
                 .setParameterExceptionHandler(FailureReport::onUsageError)
                 .setExecutionExceptionHandler(FailureReport::onFailure);
-    }
-
-    private static void addProvided(CommandLine commandLine) {
-        try {
-            for (CommandProvider provider : ApplicationClassPath.ofProcess().services(CommandProvider.class)) {
-                commandLine.addSubcommand(provider.command());
-            }
-        } catch (ServiceConfigurationError | LinkageError e) {
-            // Not fatal: the built-in commands still work, and any other command is reported as unknown.
-            commandLine
-                    .getErr()
-                    .println("dsfm: cannot load the commands of a jar: "
-                            + NewerClass.describe(e).orElse(e.toString()));
-        }
     }
 
     /** Called when no command was given. */

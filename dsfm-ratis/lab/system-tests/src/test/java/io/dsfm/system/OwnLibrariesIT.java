@@ -69,7 +69,7 @@ final class OwnLibrariesIT {
 
     private static final String GREETING = """
             public final class Greeting implements io.dsfm.ratis.cli.CommandProvider {
-                @picocli.CommandLine.Command(name = "greet")
+                @picocli.CommandLine.Command(name = "greet", aliases = {"update", "export"})
                 public static final class Greet implements Runnable {
                     public void run() {
                         System.out.println("hello from " + Thread.currentThread().getContextClassLoader().getName());
@@ -152,13 +152,18 @@ final class OwnLibrariesIT {
     }
 
     @Test
-    void addsACommandAlthoughItBringsItsOwnPicocli() throws Exception {
+    void addsACommandAlthoughItBringsItsOwnPicocliAndALaterDsfmTookItsNames() throws Exception {
         workspace.write("classes/META-INF/services/io.dsfm.ratis.cli.CommandProvider", "Greeting");
         Path classes = workspace.compile(
                 "-cp", System.getProperty("java.class.path"), workspace.write("Greeting.java", GREETING));
         classPath = path(classes, workspace.incompatibleLibraries("none"));
+        Files.createSymbolicLink(workspace.directory().resolve("home/lib/export"), Workspace.LIB.resolve("export"));
 
-        assertThat(dsfm("greet").finish()).contains("hello from application");
+        // DSFM's `update` is built in, and its `export` comes from a provider.
+        for (String name : List.of("greet", "update", "export")) {
+            assertThat(dsfm(name).finish()).contains("hello from application");
+        }
+        assertThat(dsfm("status", "--help").finish()).contains("Usage: dsfm status");
     }
 
     @Test
