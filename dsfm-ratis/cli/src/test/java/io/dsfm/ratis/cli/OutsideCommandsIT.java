@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -82,7 +83,7 @@ final class OutsideCommandsIT {
                     "localhost:" + raftPort(3),
                     "--client-address",
                     "localhost:" + clientPort(3));
-            assertThat(welcome().getMembersList())
+            assertThat(awaitMembers(member -> !member.getExternalAddress().isEmpty()))
                     .extracting(Member::getExternalAddress)
                     .containsExactly("", "", external);
 
@@ -93,6 +94,7 @@ final class OutsideCommandsIT {
                     processes, config("moved.yaml", member(1, 1, "") + member(2, 2, "") + member(3, 4, "")), "n3");
             assertThat(moved.inputReader().readLine()).contains("serves clients at localhost:" + clientPort(4));
             succeed("member", "set", "n3", "--client-address", "localhost:" + clientPort(4));
+            awaitMembers(member -> member.getClientAddress().equals("localhost:" + clientPort(4)));
             assertThat(succeed("status")).contains("n1", "n2", "n3").doesNotContain("cannot connect");
             CommandRun self = CommandRun.of(
                     Map.of("DSFM_NODE", "n2"),
@@ -140,6 +142,16 @@ final class OutsideCommandsIT {
                         Stream.of("node", "--no-warm-up", "--config", config.toString(), "--node", node),
                         Stream.of(more))
                 .toArray(String[]::new));
+    }
+
+    /** Returns n1's members once one of them matches. As a follower, n1 may hear of a change after its command has ended. */
+    private List<Member> awaitMembers(Predicate<Member> condition) throws ConfigException, InterruptedException {
+        List<Member> members = welcome().getMembersList();
+        while (members.stream().noneMatch(condition)) {
+            Thread.sleep(50);
+            members = welcome().getMembersList();
+        }
+        return members;
     }
 
     private Welcome welcome() throws ConfigException {
