@@ -54,7 +54,7 @@ final class LargeRestart extends LedgerBench.Benchmark {
     @Option(names = "--rounds", defaultValue = "3", description = "Snapshots and restarts per size.")
     int rounds;
 
-    @Option(names = "--full", description = "Also time a portable snapshot, and a restart without the engine's files.")
+    @Option(names = "--full", description = "Also time portable snapshots, and restarts without the engine's files.")
     boolean isFull;
 
     private final SplittableRandom random = new SplittableRandom(1);
@@ -100,7 +100,8 @@ final class LargeRestart extends LedgerBench.Benchmark {
             logBytes += Files.size(file);
         }
         out().printf("  the log has %,d MB%n", logBytes / 1_000_000);
-        if (isFull) {
+        for (int round = 1; isFull && round <= rounds; round++) {
+            submit(node, changes, transfers);
             time("portable snapshot", () -> snapshot(node, false));
             kill(node);
             FileTree.delete(tables);
