@@ -134,10 +134,19 @@ final class RestorableArchiveTest extends ArchivedNodeFixture {
     private void call() throws Exception {
         Result result = submit("x".repeat(6 + random.nextInt(50))).get();
         try (NodeClient admin = NodeClient.connect(HostPort.parse(address), "", Duration.ofMinutes(1))) {
-            InstanceStatus instance = admin.status().get().getInstances(0);
-            assertThat(instance.getSequence()).isEqualTo(result.sequence());
-            digests.put(result.timestampNanos(), new State(instance.getSequence(), instance.getDigest()));
+            await(() -> tryRecordDigest(admin, result));
         }
+    }
+
+    /** Returns false if the status has no digest, because the instance did not answer within a second. */
+    private boolean tryRecordDigest(NodeClient admin, Result result) throws Exception {
+        InstanceStatus instance = admin.status().get().getInstances(0);
+        if (instance.getDigest() == 0) {
+            return false;
+        }
+        assertThat(instance.getSequence()).isEqualTo(result.sequence());
+        digests.put(result.timestampNanos(), new State(instance.getSequence(), instance.getDigest()));
+        return true;
     }
 
     private void deploy() throws Exception {
