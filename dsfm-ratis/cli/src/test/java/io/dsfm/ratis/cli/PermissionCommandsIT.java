@@ -72,9 +72,12 @@ final class PermissionCommandsIT {
             CommandRun submitted = run("a.feeders.example.org", "submit", "--hex", "--client-id", "7", "6869");
             assertThat(submitted.exitCode()).as(submitted.err()).isZero();
 
-            // with its warm-up, in which it talks to itself by the same rules
-            Process warmed =
-                    processes.start("node", "--config", group.config("n3").toString());
+            // In its warm-up, n3 talks to itself by the same rules. It must not win an election, which would end that.
+            Process warmed = processes.start(
+                    "node",
+                    "--config=" + group.config("n3"),
+                    "--set=timeouts.election-min=1m",
+                    "--set=timeouts.election-max=2m");
             assertThat(warmed.inputReader().readLine()).startsWith("node n3 of group echo serves clients");
             while (warmed.isAlive()
                     && !WARM_UP_END.matcher(processes.errors(warmed)).find()) {
