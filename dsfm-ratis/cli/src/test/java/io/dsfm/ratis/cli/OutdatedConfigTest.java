@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -70,7 +71,8 @@ final class OutdatedConfigTest {
         assertThat(succeed("member promote n3")).isEqualTo("n3 is now a voter");
         assertThat(succeed("member set n3 " + addresses(3))).contains("already up to date");
         assertThat(succeed("member list")).containsPattern("n2 .* leader");
-        assertThat(succeed("status")).containsPattern("n2 .*leader").containsPattern("n3 .*follower");
+        // The promotion can commit before n3 has its entry.
+        assertThat(awaitOutput("status", "n3 .*follower")).containsPattern("n2 .*leader");
         assertThat(succeed("bootstrap")).contains("already exists", "leader=n2");
         assertThat(succeed("safe-to-stop --check n3")).contains("n1, n2 are caught up");
         assertThat(succeed("snapshot")).hasLineCount(3).contains("n1 took", "n2 took", "n3 took");
@@ -147,6 +149,17 @@ final class OutdatedConfigTest {
         while (run(line).exitCode() != 0) {
             Thread.sleep(20);
         }
+    }
+
+    /** Repeats a command until its output has a match, and returns that output. */
+    private String awaitOutput(String line, String regex) throws InterruptedException {
+        Pattern pattern = Pattern.compile(regex);
+        String output = succeed(line);
+        while (!pattern.matcher(output).find()) {
+            Thread.sleep(20);
+            output = succeed(line);
+        }
+        return output;
     }
 
     private CommandRun run(String line) {
