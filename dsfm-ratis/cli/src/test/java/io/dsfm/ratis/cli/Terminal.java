@@ -45,6 +45,10 @@ final class Terminal implements AutoCloseable {
     private static final Pattern PORT =
             Pattern.compile("(?<=127\\.0\\.0\\.1:)(" + String.join("|", FIXED_PORTS) + ")\\b");
 
+    /** A command with the default deadline of 10 s, which a cold JVM on an overloaded machine can miss. */
+    private static final Pattern DEFAULT_DEADLINE = Pattern.compile(
+            "\\./dsfm (submit|query|transfer|activate|differences|backup|member [a-z]+) (?![^;&|]*--deadline)");
+
     private final Path directory;
     private final boolean hasMaven;
 
@@ -197,6 +201,7 @@ final class Terminal implements AutoCloseable {
         for (int i = 0; i < commands.size(); i++) {
             String line = PORT.matcher(commands.get(i).line()).replaceAll(port -> "" + ports.get(port.group()));
             line = line.replace("bin/dsfm new ", "./dsfm new "); // this home has the launcher where a clone has it
+            line = DEFAULT_DEADLINE.matcher(line).replaceAll("$0--deadline 1m ");
             line = line.replace(
                     "./dsfm dev ",
                     "./dsfm dev --port %d --client-port %d ".formatted(ports.get("6100"), ports.get("8100")));
