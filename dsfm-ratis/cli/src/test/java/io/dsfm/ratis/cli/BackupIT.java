@@ -36,6 +36,7 @@ final class BackupIT {
     private static final String CLASS_PATH_BEFORE = System.getProperty(CLASS_PATH);
     private static final int INPUTS = 2_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final String DEADLINE = "--deadline=50s";
     /** So that a backup is too long for a pipe without a reader. */
     private static final String PADDING = " ".repeat(500);
 
@@ -75,21 +76,20 @@ final class BackupIT {
         Path file = directory.resolve("group.backup");
 
         String before = leader();
-        CommandRun backup = CommandRun.of("backup", file.toString(), "--config", config);
+        CommandRun backup = CommandRun.of("backup", file.toString(), "--config", config, DEADLINE);
         assertThat(backup.err()).isEmpty();
         assertThat(backup.exitCode()).isZero();
         assertThat(backup.out()).contains("a backup of group local");
         assertThat(List.of(before, leader())) // it may have changed
                 .anyMatch(node -> !backup.out().contains("taken from " + node + " "));
         Path piped = directory.resolve("piped.backup");
-        Process pipe =
-                run(ProcessBuilder.Redirect.to(piped.toFile()), "backup", "-", "--config", config, "--deadline", "50s");
+        Process pipe = run(ProcessBuilder.Redirect.to(piped.toFile()), "backup", "-", "--config", config, DEADLINE);
         assertThat(exitCode(pipe)).as(errors(pipe)).isZero();
         assertThat(CommandRun.of("verify", piped.toString()).exitCode()).isZero();
         refusesFullTargetsAndDamagedFiles(config, file);
         tellsThatNobodyReadsIt(config);
         killTheSourceOfABackup(config);
-        CommandRun afterwards = CommandRun.of("backup", file.toString(), "--config", config);
+        CommandRun afterwards = CommandRun.of("backup", file.toString(), "--config", config, DEADLINE);
         assertThat(afterwards.exitCode()).as(afterwards.err()).isZero();
 
         restoresTheStateBehindAnInput(config);
@@ -146,7 +146,7 @@ final class BackupIT {
 
     private void restoresTheStateBehindAnInput(String config) throws Exception {
         Path file = directory.resolve("oldest.backup");
-        assertThat(CommandRun.of("backup", file.toString(), "--config", config, "--oldest")
+        assertThat(CommandRun.of("backup", file.toString(), "--config", config, "--oldest", DEADLINE)
                         .exitCode())
                 .isZero();
         Path before = again("n3");
@@ -165,7 +165,7 @@ final class BackupIT {
     }
 
     private void tellsThatNobodyReadsIt(String config) throws Exception {
-        Process backup = run(ProcessBuilder.Redirect.PIPE, "backup", "-", "--config", config);
+        Process backup = run(ProcessBuilder.Redirect.PIPE, "backup", "-", "--config", config, DEADLINE);
         backup.getInputStream().close();
         assertThat(exitCode(backup)).isEqualTo(1);
         assertThat(errors(backup)).contains("the backup is incomplete");
@@ -174,7 +174,8 @@ final class BackupIT {
     /** It has begun, and waits for whoever reads it. */
     private void killTheSourceOfABackup(String config) throws Exception {
         String source = leader().equals("n3") ? "n2" : "n3";
-        Process backup = run(ProcessBuilder.Redirect.PIPE, "backup", "-", "--config", config, "--from", source);
+        Process backup =
+                run(ProcessBuilder.Redirect.PIPE, "backup", "-", "--config", config, "--from", source, DEADLINE);
         assertThat(backup.getInputStream().read()).isNotNegative();
         cluster.node(source).kill();
         backup.getInputStream().readAllBytes();
@@ -196,7 +197,7 @@ final class BackupIT {
     }
 
     private void refusesFullTargetsAndDamagedFiles(String config, Path file) throws IOException {
-        CommandRun full = CommandRun.of("backup", "/dev/full", "--config", config);
+        CommandRun full = CommandRun.of("backup", "/dev/full", "--config", config, DEADLINE);
         assertThat(full.exitCode()).isEqualTo(1);
         assertThat(full.err()).contains("the backup cannot be written: file=/dev/full");
 

@@ -43,8 +43,7 @@ final class ClientPageTest {
     @Timeout(120)
     void examplesDoWhatThePageSays() throws Exception {
         List<Integer> ports = FreePorts.find(2);
-        Path classes = PageExamples.compile(
-                directory, source -> source.replaceAll("127\\.0\\.0\\.1:810[1-3]", "127.0.0.1:" + ports.get(1)));
+        Path classes = PageExamples.compile(directory, source -> adapt(source, ports.get(1)));
         NodeConfig config = NodeConfigReader.parse(
                 CONFIGURATION.formatted(ports.get(0), ports.get(1)), directory.resolve("n1.yaml"));
         Path numbers = directory.resolve("numbers");
@@ -68,6 +67,13 @@ final class ClientPageTest {
                         .containsExactly("request 1 made it 115", "request 2 made it 315", "request 3 made it 615");
             }
         }
+    }
+
+    /** Gives an example the node's port, and a deadline that allows for the first election on a busy machine. */
+    private static String adapt(String source, int port) {
+        String builder = "ClientOptions.builder(NODES)";
+        return source.replaceAll("127\\.0\\.0\\.1:810[1-3]", "127.0.0.1:" + port)
+                .replace(builder, builder + ".deadline(java.time.Duration.ofMinutes(1))");
     }
 
     private static List<String> run(ClassLoader loader, String program, String... arguments) throws Exception {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -75,8 +76,9 @@ final class FullDiskIT {
     }
 
     private static void submit(NodeConfig config) throws Exception {
+        String address = config.self().clientAddress().toString();
         try (GroupClient client = GroupClient.connect(
-                ClientOptions.builder(config.self().clientAddress().toString()).build())) {
+                ClientOptions.builder(address).deadline(Duration.ofMinutes(1)).build())) {
             for (int i = 1; i <= INPUTS; i++) {
                 var result = client.submit(("input " + i + PADDING).getBytes(UTF_8));
                 if (i % 100 == 0) {

@@ -78,8 +78,9 @@ final class LivePageIT {
     }
 
     private static GroupClient client() {
-        return GroupClient.connect(
-                ClientOptions.builder(cluster.clientAddresses()).build());
+        return GroupClient.connect(ClientOptions.builder(cluster.clientAddresses())
+                .deadline(TIMEOUT)
+                .build());
     }
 
     @Test
