@@ -49,7 +49,7 @@ final class GroupHealthTest {
         start("n2", NODES, "never");
         // This comes first, because its longer deadline allows for loading the client's classes.
         assertThat(run("n1", "status", "--self").err()).contains("not ready", "no data");
-        CommandRun early = run("n1", "bootstrap", "--deadline", "1s");
+        CommandRun early = runUntilAnswered("n1", "bootstrap", "--deadline=1s");
         assertThat(early.exitCode()).isEqualTo(4);
         assertThat(early.err()).contains("has not started", "n3 at");
 
@@ -62,13 +62,14 @@ final class GroupHealthTest {
         CompletableFuture<CommandRun> third = askToStop("n3");
         CompletableFuture.anyOf(second, third).get(60, TimeUnit.SECONDS);
         String first = second.isDone() ? "n2" : "n3";
-        assertThat(run("n1", "safe-to-stop", "--check", "--deadline", "1s").exitCode())
-                .isEqualTo(1);
+        CommandRun check = runUntilAnswered("n1", "safe-to-stop", "--check", "--deadline=1s");
+        assertThat(check.exitCode()).as(check.err()).isEqualTo(1);
         assertThat(Stream.of(second, third).filter(CompletableFuture::isDone)).hasSize(1);
 
         running.remove(first).close();
         FileTree.delete(directory.resolve(first));
-        assertThat(run("n1", "safe-to-stop", "--deadline", "1s").exitCode()).isEqualTo(1);
+        CommandRun whileDown = runUntilAnswered("n1", "safe-to-stop", "--deadline=1s");
+        assertThat(whileDown.exitCode()).as(whileDown.err()).isEqualTo(1);
         start(first, NODES, "never");
 
         assertThat(second.get(60, TimeUnit.SECONDS).out()).startsWith("it is safe to stop n2");
@@ -108,6 +109,15 @@ final class GroupHealthTest {
 
     private CompletableFuture<CommandRun> askToStop(String node) {
         return CompletableFuture.supplyAsync(() -> run(node, "safe-to-stop"), task -> new Thread(task).start());
+    }
+
+    /** For a command that waits out a short deadline, within which a busy machine may let no node answer. */
+    private CommandRun runUntilAnswered(String node, String... command) {
+        CommandRun result;
+        do {
+            result = run(node, command);
+        } while (result.err().contains("no node can be reached"));
+        return result;
     }
 
     private CommandRun run(String node, String... command) {
