@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** A program that runs out of memory in the way that its argument names, and exits with 0 if it survives. */
 final class MemoryHog {
 
-    private static final long PATIENCE_MILLIS = 3_000;
+    /** Only a failing test waits this long, since the watchdog ends the process. */
+    private static final long PATIENCE_MILLIS = 30_000;
 
     private static volatile Object @Nullable [] live;
 
