@@ -162,8 +162,10 @@ final class ClassArchiveIT {
         Run stopped = startUntil(environment, "--config=" + config, hasScratch);
 
         assertThat(stopped.exitCode()).as(stopped.output()).isZero();
-        // On a busy machine, Ratis may warn when its idle log worker is woken for the shutdown.
-        assertThat(stopped.output().replaceAll(".*got interrupted while still running", ""))
+        // On a busy machine, Ratis may warn when its idle log worker is woken for the shutdown. The node may also run
+        // long enough to warn about the absent member.
+        String harmless = ".*(got interrupted while still running|has no data and does not vote)";
+        assertThat(stopped.output().replaceAll(harmless, ""))
                 .containsSubsequence("serves clients", step)
                 .doesNotContain("WARN", "ERROR", "Exception");
         assertThat(temporary).isDirectoryNotContaining("glob:**/dsfm-*");
