@@ -21,6 +21,13 @@ record ComposeProject(Engine engine, Path file, List<String> variables) {
         return engine.machine().output(command(arguments).toArray(String[]::new));
     }
 
+    /** Runs a command, prints its output for the test's report, and returns whether it has succeeded. */
+    boolean tryRun(String... arguments) throws Exception {
+        Run run = engine.machine().run(command(arguments));
+        System.out.println(run.output());
+        return run.isGood();
+    }
+
     /** Creates and starts the containers, and has Compose wait until the nodes are healthy. */
     void up() throws Exception {
         Host machine = engine.machine();

@@ -98,8 +98,12 @@ final class ContainersIT {
 
         group.up();
 
-        assertThat(machine.output("dsfm", "status", "--deadline", "60s", "--nodes", "127.0.0.1:8101"))
-                .contains("application matching-engine", "leader, ready", "tree", "ladder");
+        // The nodes stay healthy during an election.
+        Network.await("the status shows a leader", () -> {
+            String status = machine.output("dsfm", "status", "--deadline", "60s", "--nodes", "127.0.0.1:8101");
+            assertThat(status).contains("application matching-engine", "tree", "ladder");
+            return status.contains("leader, ready");
+        });
         for (String node : NODES) {
             assertThat(post(ComposeProject.url("610", node) + "/grpc.health.v1.Health/Check", "{}"))
                     .contains("\"SERVING\"");
@@ -134,7 +138,9 @@ final class ContainersIT {
         // The client is given only the node that is killed, and cannot resolve the containers' names.
         Traffic load = new Traffic(installed, machine, "127.0.0.1:8101");
         load.awaitResults();
-        group.run("exec", "-T", "n1", "dsfm", "transfer", "--deadline", "60s", "n1");
+        // The leader refuses the transfer while n1 lags behind the load.
+        Network.await(
+                "n1 leads", () -> group.tryRun("exec", "-T", "n1", "dsfm", "transfer", "--deadline", "60s", "n1"));
         group.run("exec", "-T", "n1", "dsfm", "safe-to-stop", "--config", "/etc/dsfm/node.yaml");
         group.run("kill", "n1");
         assertThat(engine.inspect(ComposeProject.container("n1"), ".State.ExitCode"))
