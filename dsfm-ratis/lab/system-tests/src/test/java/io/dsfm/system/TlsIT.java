@@ -122,6 +122,15 @@ final class TlsIT {
     }
 
     private NodeConfig withTls(NodeConfig config) {
+        NodeConfig.Timeouts defaults = NodeConfig.Timeouts.DEFAULT;
+        NodeConfig.Timeouts timeouts = new NodeConfig.Timeouts(
+                ELECTION,
+                ELECTION.multipliedBy(2),
+                TIMEOUT, // a command's JVM loads its TLS classes during the handshake
+                defaults.idle(),
+                defaults.shutdown(),
+                defaults.replicationPause(),
+                defaults.flushPause());
         return new NodeConfig(
                         config.group(),
                         config.node(),
@@ -131,7 +140,7 @@ final class TlsIT {
                         config.variants(),
                         NodeConfig.Release.COVERED,
                         config.arbiter(),
-                        NodeConfig.Timeouts.DEFAULT.withElection(ELECTION, ELECTION.multipliedBy(2)),
+                        timeouts,
                         config.limits(),
                         config.snapshots(),
                         config.sessions())
@@ -145,6 +154,7 @@ final class TlsIT {
     }
 
     private void assertCommands(LocalCluster cluster) throws Exception {
+        cluster.awaitReady(TIMEOUT); // the health check and the transfer may go to the restarted node
         NodeProcess primary = cluster.awaitLeader(TIMEOUT);
         String next = cluster.nodes().stream()
                 .filter(node -> node != primary)
@@ -178,7 +188,7 @@ final class TlsIT {
         assertThat(run(0, with(trader, "snapshot"))).contains("took a snapshot");
         assertThat(run(0, with(trader, "transfer", next))).contains(next + " is now the leader");
         // By wrong ones:
-        assertThat(run(4, "status", "--nodes", nodes, "--tls-trust", certificates.trust()))
+        assertThat(run(4, "status", "--nodes", nodes, "--deadline", "50s", "--tls-trust", certificates.trust()))
                 .contains("no node can be reached", "requires a trusted certificate");
         assertThat(run(4, "status", "--nodes", nodes))
                 .contains("this group requires TLS on its client ports", "--tls-trust");
