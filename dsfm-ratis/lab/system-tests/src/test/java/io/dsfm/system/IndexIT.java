@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -98,10 +99,21 @@ final class IndexIT {
     }
 
     private void activate(int version) throws InterruptedException {
+        await(() -> tryActivate(version));
+    }
+
+    /** Returns false if the leader is busy or deposed. Its successor may complete the activation. */
+    private boolean tryActivate(int version) {
         NodeProcess leader = cluster.awaitLeader(TIMEOUT);
         try (NodeClient node =
                 NodeClient.connect(leader.clientAddress(), leader.config().group(), TIMEOUT)) {
             assertThat(node.activate(version).join().getProblem()).isEmpty();
+            return true;
+        } catch (CompletionException e) {
+            String refusal = String.valueOf(e.getMessage());
+            String done = "the group already runs version " + version;
+            assertThat(refusal).containsAnyOf("reason=BUSY", "reason=NOT_LEADER", done);
+            return refusal.contains(done);
         }
     }
 

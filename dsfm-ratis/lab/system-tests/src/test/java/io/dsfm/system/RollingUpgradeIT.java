@@ -192,6 +192,23 @@ final class RollingUpgradeIT {
         return false;
     }
 
+    /** Has n1 activate the next version. Like the command, it asks again if n1 is busy or has lost its leadership. */
+    private Activated activate() throws Exception {
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
+        while (true) {
+            lead("n1");
+            try {
+                return ask("n1", client -> client.activate(FeeProvider.VERSION));
+            } catch (ExecutionException e) {
+                String refusal = String.valueOf(e.getMessage());
+                boolean isTransient = refusal.contains("reason=BUSY") || refusal.contains("reason=NOT_LEADER");
+                if (!isTransient || System.nanoTime() - endNanos > 0) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     @Test
     void nodesAreReplacedInTurnUnderLoadAndNothingIsLost() throws Exception {
         Path next = EngineJar.write(directory.resolve("engine-3.jar"), FeeProvider.Second.class);
@@ -216,12 +233,9 @@ final class RollingUpgradeIT {
             }
         }
         replace("n2", next);
-        lead("n1");
-        assertThatThrownBy(() -> ask("n1", client -> client.activate(FeeProvider.VERSION)))
-                .hasMessageContaining("n3 runs an earlier version of dsfm");
+        assertThatThrownBy(this::activate).hasMessageContaining("n3 runs an earlier version of dsfm");
         replace("n3", next);
-        lead("n1");
-        Activated change = ask("n1", client -> client.activate(FeeProvider.VERSION));
+        Activated change = activate();
         long changed = answered.get();
         eventually("the load continues", () -> answered.get() > changed + 200);
         isEnough = true;
