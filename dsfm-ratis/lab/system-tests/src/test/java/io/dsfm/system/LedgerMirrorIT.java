@@ -113,6 +113,7 @@ final class LedgerMirrorIT {
     private void mirrorThroughFaults(Path secondJar) throws Exception {
         exporter = export();
         exporter.await("copied all rows", 1);
+        long copies = exporter.count("copying all rows"); // an election during the first copy restarts it
         try (Connection connection = postgres.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE VIEW total AS SELECT sum(cents) FROM accounts");
@@ -125,7 +126,10 @@ final class LedgerMirrorIT {
         leader.awaitExit();
         awaitProgress();
         leader.restart();
-        assertThat(exporter.output()).containsOnlyOnce("copying all rows");
+        assertThat(exporter.count("copying all rows"))
+                .as(exporter.output())
+                .isPositive()
+                .isEqualTo(copies);
 
         exporter.process().destroyForcibly().waitFor();
         exporter = export();

@@ -236,7 +236,7 @@ final class TicketingIT {
 
     /** Sales continue during the dump, so the two tables agree only if it is one view. */
     private void requireConsistentDump() throws Exception {
-        assertThat(dsfm("table dump seats orders > tables.jsonl")).contains("at sequence ");
+        assertThat(dump("seats orders > tables.jsonl")).contains("at sequence ");
         Map<Long, Long> bySeats = new HashMap<>();
         Map<Long, Long> byOrders = new HashMap<>();
         long seat = 0;
@@ -264,7 +264,7 @@ final class TicketingIT {
 
     /** The orders are exactly those that buyers were told of, each charged once and settled as the bank decided. */
     private void requireAcknowledgedOrders() throws Exception {
-        dsfm("table dump orders > orders.jsonl");
+        dump("orders > orders.jsonl");
         Map<Long, Reservation> stored = new HashMap<>();
         List<Long> sold = new ArrayList<>();
         try (MappingIterator<JsonNode> lines = read("orders.jsonl")) {
@@ -308,6 +308,23 @@ final class TicketingIT {
             }
             return condition.call();
         });
+    }
+
+    /** Starts again if an election ends the dump's view, as the command advises. */
+    private String dump(String arguments) throws Exception {
+        String[] output = {""};
+        await("a dump completes under one leader", () -> {
+            try (Program dump = start("table dump " + arguments)) {
+                int exitCode = dump.process().waitFor();
+                output[0] = dump.output();
+                System.out.println("$ dsfm table dump " + arguments + "\n" + output[0]);
+                if (exitCode != 0) {
+                    assertThat(output[0]).contains("the leader has changed; start again");
+                }
+                return exitCode == 0;
+            }
+        });
+        return output[0];
     }
 
     private String dsfm(String arguments) throws Exception {
