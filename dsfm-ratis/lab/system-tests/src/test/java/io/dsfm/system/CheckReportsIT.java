@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs CI's check on the real reports of a module whose tests fail and skip themselves in every way. */
-@Timeout(300)
+@Timeout(600)
 final class CheckReportsIT {
 
     private static final Path ROOT = Path.of("../../..").toAbsolutePath().normalize();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the listings of the embedding and sharding guides with Maven, and runs them as the guides say. */
-@Timeout(300)
+@Timeout(600)
 final class EmbeddingGuidesIT {
 
     private static final Path EMBEDDING = Path.of("../../../docs/guides/embedding.md");

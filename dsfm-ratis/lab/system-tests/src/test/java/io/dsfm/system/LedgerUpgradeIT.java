@@ -87,7 +87,8 @@ final class LedgerUpgradeIT {
                 killAndRestartLeader(first);
                 activate(2, 0);
                 activate(1, 1);
-                assertThat(dsfm("deploy", "--rollback").output).contains("already gone back from version 2 to 1");
+                assertThat(dsfm("deploy", "--rollback", "--deadline", "2m").output)
+                        .contains("already gone back from version 2 to 1");
                 activate(2, 0, "--no-shadow");
                 killAndRestartLeader(first, incompatible);
                 requireRefusal();
@@ -158,7 +159,7 @@ final class LedgerUpgradeIT {
     }
 
     private void requireRefusal() throws Exception {
-        Run run = dsfm("activate", "3", "--despite-differences");
+        Run run = dsfm("activate", "3", "--despite-differences", "--deadline", "2m");
 
         assertThat(run.exitCode).as(run.output).isNotZero();
         assertThat(run.output).contains("nothing was changed", "field number 3 of ledger.Account is reused", "owner");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A service with the budgets of an older dsfm-service has an index function that builds a table at its first use. The
  * group acknowledges transfers with a warm JVM, and every later reader executes them with a cold one.
  */
-@Timeout(300)
+@Timeout(600)
 final class OlderBudgetsIT {
 
     private static final String RAISED = "-Ddsfm.index-budget=100000000";

@@ -78,7 +78,7 @@ final class PoisonCallIT {
             failsACallThatCrashesTheJvm();
             fails("AllocateForever"); // may fill the heap, and so end a node, before the node can stop it
             keepsAnAcknowledgedCallThatReplaysSlowly(flag);
-            group.dsfm("n2", "backup", backup.toString()).finish();
+            group.dsfm("n2", "backup", backup.toString(), "--deadline", "2m").finish();
             assertThat(group.takeDeaths()).isEmpty();
         }
         restoresTheSameBalances(backup, jar, flag);
