@@ -103,8 +103,10 @@ final class NetworkTest {
     @Test
     void partitionCutsWhatIsOnItsWay() throws Exception {
         try (Network network = network(new NetworkOptions(new Latency(Shape.CONSTANT, 100), 0, 0, 0))) {
-            network.send(message("n0", "n1", 1));
-            network.partition(Partition.of(Partition.Shape.ISOLATED, List.of("n0", "n1"), new Random(1)));
+            synchronized (network) { // a delivery needs this lock, so a stall here cannot let the message through
+                network.send(message("n0", "n1", 1));
+                network.partition(Partition.of(Partition.Shape.ISOLATED, List.of("n0", "n1"), new Random(1)));
+            }
             network.send(message("n0", "n0", 2)); // to itself: at once
             assertThat(arrived(atN0)).isEqualTo(2);
             while (network.counts().cut() == 0) {
