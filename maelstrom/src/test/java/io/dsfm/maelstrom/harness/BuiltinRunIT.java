@@ -169,9 +169,8 @@ final class BuiltinRunIT {
 
     @Test
     void nodeThatDoesNotStartBreaksTheRun() throws Exception {
-        Path binary = directory.resolve("broken");
-        Files.writeString(binary, "#!/bin/sh\necho 'no such thing' >&2\nexit 1\n");
-        assertThat(binary.toFile().setExecutable(true)).isTrue();
+        Path binary =
+                FakeBinary.writeScript(directory.resolve("broken"), "#!/bin/sh\necho 'no such thing' >&2\nexit 1\n");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         int code = Harness.execute(
                 new PrintStream(out, true, StandardCharsets.UTF_8),

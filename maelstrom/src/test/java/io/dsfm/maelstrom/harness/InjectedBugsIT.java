@@ -130,7 +130,7 @@ final class InjectedBugsIT {
         return run(TestRuns.lasting(options, seconds));
     }
 
-    private Path binary(Wrong wrong) throws IOException {
+    private Path binary(Wrong wrong) throws IOException, InterruptedException {
         return FakeBinary.write(directory, wrong);
     }
 

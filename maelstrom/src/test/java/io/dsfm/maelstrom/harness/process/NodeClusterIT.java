@@ -109,14 +109,12 @@ final class NodeClusterIT {
 
     /** What the run fails with when a node has been started and then does this. */
     private @Nullable String errorOfNodeThatEndsWith(String command) throws Exception {
-        Path program = folder.resolve("quitter");
-        Files.writeString(program, """
+        Path program = FakeBinary.writeScript(folder.resolve("quitter"), """
                 #!/bin/sh
                 read line
                 echo '{"src":"n0","dest":"c1","body":{"type":"init_ok","in_reply_to":1}}'
                 %s
                 """.formatted(command));
-        assertThat(program.toFile().setExecutable(true)).isTrue();
         try (Network network = new Network(NetworkOptions.PERFECT, 1);
                 NodeCluster cluster = new NodeCluster(options(program, List.of("n0"), false), network)) {
             cluster.startAll();
@@ -138,7 +136,8 @@ final class NodeClusterIT {
         }
     }
 
-    private NodeCluster cluster(Network network, Wrong wrong, boolean recordsSyncs) throws IOException {
+    private NodeCluster cluster(Network network, Wrong wrong, boolean recordsSyncs)
+            throws IOException, InterruptedException {
         return new NodeCluster(options(FakeBinary.write(folder, wrong), NODES, recordsSyncs), network);
     }
 
