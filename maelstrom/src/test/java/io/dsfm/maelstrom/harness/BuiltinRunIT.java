@@ -50,11 +50,14 @@ final class BuiltinRunIT {
     void everyWorkloadLeavesAWellFormedAndValidHistory(String workload) throws Exception {
         Listener listener = new Listener();
         Path binary = FakeBinary.write(directory, Wrong.NOTHING);
-        RunResult result = new BuiltinRun(
-                        TestRuns.options(
-                                workload, binary, directory.resolve("store"), FaultKind.KILL, FaultKind.PARTITION),
-                        listener)
-                .run();
+        RunOptions options =
+                TestRuns.options(workload, binary, directory.resolve("store"), FaultKind.KILL, FaultKind.PARTITION);
+        RunResult result = new BuiltinRun(options, listener).run();
+        for (int seconds : TestRuns.LONGER_SECONDS) {
+            if (result.outcome() == RunResult.Outcome.VACUOUS) {
+                result = new BuiltinRun(TestRuns.lasting(options, seconds), listener).run();
+            }
+        }
         assertThat(result.outcome()).as(result.explanation()).isEqualTo(RunResult.Outcome.VALID);
         assertWellFormed(listener.history);
         Verdict verdict = Checker.forWorkload(workload).check(listener.history);
@@ -150,7 +153,7 @@ final class BuiltinRunIT {
                 given.nodeCount(),
                 given.concurrency(),
                 given.ratePerSecond(),
-                given.timeLimit(),
+                Duration.ofMinutes(1), // the first malformed line ends the run
                 given.network(),
                 given.faults(),
                 given.faultInterval(),

@@ -8,7 +8,6 @@ import io.dsfm.maelstrom.harness.fake.Wrong;
 import io.dsfm.maelstrom.harness.fault.FaultKind;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -19,9 +18,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The checkers refute each wrong node and accept the right one. */
 @Execution(ExecutionMode.CONCURRENT) // each run waits more than it computes
 final class InjectedBugsIT {
-
-    /** A busy machine does little in a short run: then the wrong node had no occasion, and gets a longer one. */
-    private static final List<Integer> LONGER_SECONDS = List.of(4, 16);
 
     @TempDir
     private Path directory;
@@ -82,7 +78,7 @@ final class InjectedBugsIT {
     void wrongNodeIsRefuted(String workload, Wrong wrong, String faults) throws Exception {
         FaultKind[] kinds = FaultKind.parseAll(faults).toArray(new FaultKind[0]);
         RunResult result = run(workload, wrong, kinds);
-        for (int seconds : LONGER_SECONDS) {
+        for (int seconds : TestRuns.LONGER_SECONDS) {
             if (result.outcome() != RunResult.Outcome.REFUTED) {
                 result = run(workload, wrong, seconds, kinds);
             }
@@ -99,6 +95,11 @@ final class InjectedBugsIT {
     })
     void nodeThatBreaksTheProtocolBreaksTheRun(String workload, Wrong wrong, String how) throws Exception {
         RunResult result = run(workload, wrong);
+        for (int seconds : TestRuns.LONGER_SECONDS) {
+            if (result.outcome() != RunResult.Outcome.BROKEN) {
+                result = run(workload, wrong, seconds);
+            }
+        }
         assertThat(result.outcome()).as(result.explanation()).isEqualTo(RunResult.Outcome.BROKEN);
         assertThat(result.explanation()).contains(how);
     }

@@ -11,6 +11,9 @@ final class TestRuns {
 
     static final long SEED = 7;
 
+    /** A busy machine may complete too few operations in a short run to show anything. Longer runs then follow. */
+    static final List<Integer> LONGER_SECONDS = List.of(4, 16);
+
     private TestRuns() {}
 
     static RunOptions options(String workload, Path binary, Path store, FaultKind... faults) {
