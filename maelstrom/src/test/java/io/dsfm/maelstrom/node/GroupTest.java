@@ -268,6 +268,7 @@ class GroupTest {
     @Test
     void everyUpdateIsDoneExactlyOnceWhateverTheNetworkDoes() throws Exception {
         environment.put("DSFM_WORKLOAD", "pn-counter");
+        environment.put("DSFM_DEADLINE_MS", "50000"); // an update may wait for two elections on a lossy network
         network.latency(10).faults(0.05, 0.1);
         start("n1", "n2", "n3");
         long sum = 0;
