@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,8 +49,8 @@ final class Broker implements AutoCloseable {
             transaction.state.log.replication.factor=1
             transaction.state.log.min.isr=1
             transaction.abort.timed.out.transaction.cleanup.interval.ms=250
-            # A restarted broker is rejected until the session of the killed one has expired.
-            broker.session.timeout.ms=1500
+            # A broker that stalls for longer is fenced, and no topic can be created until its next heartbeat.
+            broker.session.timeout.ms=60000
             broker.heartbeat.interval.ms=300
             log.cleaner.dedupe.buffer.size=4194304
             log.index.size.max.bytes=262144
@@ -139,6 +140,11 @@ final class Broker implements AutoCloseable {
     }
 
     void restart(List<String> flags) throws IOException {
+        // The broker is rejected until the session of the killed one has expired. The last value of a key counts.
+        Files.writeString(
+                directory.resolve("server.properties"),
+                "\nbroker.session.timeout.ms=1500\n",
+                StandardOpenOption.APPEND);
         start(command(flags));
     }
 
