@@ -115,7 +115,11 @@ final class ExportFaultsIT {
             Child first = exporter;
             Child second = start();
             awaitBusy();
-            second.awaitLog(ACTIVE);
+            // If the second needs longer than a lease for its first write, the fenced first one takes over again.
+            Await.until(
+                    "the fencing of the first exporter",
+                    () -> second.log().contains(ACTIVE)
+                            || (isStandby(second) && first.log().contains(STANDBY)));
 
             // A slow machine may cause further takeovers, so freeze whichever is active now.
             Await.until("one standby", () -> isStandby(first) != isStandby(second));
