@@ -143,7 +143,9 @@ final class WorkerIT {
         recovered.complete(null);
         Await.reaches("the other events", 19_998, () -> worker.status().finished());
         assertThat(worker.status().sequence()).isEqualTo(1);
-        assertThat(worker.status().problem()).contains("sequence=2", "a bug");
+        // The problem names the cause of the latest attempt, which a stall can turn into a timeout.
+        Await.until("the bug as the problem", () -> worker.status().problem().contains("a bug"));
+        assertThat(worker.status().problem()).contains("sequence=2");
 
         worker.stop();
         calls.clear();
