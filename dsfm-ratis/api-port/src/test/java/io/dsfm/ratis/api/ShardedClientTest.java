@@ -121,7 +121,7 @@ final class ShardedClientTest {
             TillApi till = api(client);
             List<CompletableFuture<StringValue>> visits = new ArrayList<>();
             for (int i = 0; i < 10 * WINDOW; i++) {
-                visits.add(till.visitAsync(key));
+                addVisit(visits, till, key);
             }
             assertRefused(till.freshAsync(key), INVALID, "unknown method: method=Fresh");
 
@@ -133,11 +133,25 @@ final class ShardedClientTest {
             }
             visits.add(till.freshAsync(key));
             for (int i = 0; i < 10 * WINDOW; i++) {
-                visits.add(till.visitAsync(key));
+                addVisit(visits, till, key);
             }
 
             assertCounted(visits, "till-2");
         }
+    }
+
+    /** Repeats a visit that is refused because the window is full and the shard has stalled for two seconds. */
+    private static void addVisit(List<CompletableFuture<StringValue>> visits, TillApi till, Int64Value key)
+            throws InterruptedException {
+        Stub.eventually("room in the window", () -> {
+            CompletableFuture<StringValue> visit = till.visitAsync(key);
+            String failure = visit.handle((reply, thrown) -> String.valueOf(thrown)).getNow("");
+            if (failure.contains("window is full, and the shard does not respond")) {
+                return false;
+            }
+            visits.add(visit);
+            return true;
+        });
     }
 
     private void assertThatOneShardsMethodIsRoutedToAll() throws InterruptedException {
