@@ -120,8 +120,9 @@ final class BenchIT {
             assertThat(run.at("/sides/0/firstFailure").isNull()).isTrue();
             assertThat(run.at("/sides/0/takeoverMillis")).hasSize(1);
             assertThat(run.at("/columns/1/group/p9999Micros").asDouble()).isPositive();
-            assertThat(run.at("/columns/1/group/leaderAllocatedBytesPerInput").asDouble())
-                    .isPositive();
+            // A round in which the leader has changed has no such figure.
+            assertThat(run.path("columns").findValues("leaderAllocatedBytesPerInput"))
+                    .anyMatch(bytes -> bytes.asDouble() > 0);
             assertThat(run.at("/columns/1/group/serverCores").asDouble()).isPositive();
         });
         assertThat(Files.readString(page)).contains("<h2>Scaling: nodes</h2>", "<h2>Failover</h2>", "</html>");
