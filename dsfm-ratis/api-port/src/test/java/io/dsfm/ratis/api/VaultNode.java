@@ -40,6 +40,7 @@ final class VaultNode implements AutoCloseable {
         application: vault
         variants: [{variant: heap, name: a}, {variant: heap, name: b}, {variant: heap, name: c}]
         arbiter: {policy: 'agree:2'}
+        timeouts: {idle: 10m} # a probe's connection is silent while the other ports are tested
         members:
           - {node: n1, raft-address: '127.0.0.1:%d', client-address: '127.0.0.1:%d', http-address: '127.0.0.1:%d'}
         api: 127.0.0.1:%d
