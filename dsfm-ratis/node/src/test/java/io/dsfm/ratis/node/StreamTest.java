@@ -272,6 +272,8 @@ final class StreamTest {
                     assertThat(wrong.take(TIMEOUT).sequence()).isEqualTo(i);
                 }
                 client.submit(input("differ")).join();
+                // Otherwise a lagging n3 could execute the next checkpoint before it has streamed the wrong result.
+                assertThat(wrong.take(TIMEOUT).sequence()).isEqualTo(11);
                 StreamEndedException end = null;
                 long inputs = 11;
                 long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
