@@ -3,10 +3,8 @@ package io.dsfm.ratis.node;
 import static io.dsfm.ratis.node.LedgerMachine.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.node.group.membership.MemberChanges;
 import io.dsfm.ratis.proto.MemberAction;
@@ -14,7 +12,6 @@ import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,16 +104,13 @@ final class MemberChangesTest {
             group.join("n4", "plain");
             group.change(MemberAction.ADD_MEMBER, "n4");
             group.promote("n4");
-            String leader = group.awaitLeader();
             group.join("n5", "plain");
             TestGroup.eventually(
                     "there is a link to n5",
                     () -> group.node("n5").parts().log().leaderId() == null);
             group.isolate("n5");
-            MemberChanges changes = group.node(leader).parts().group().changes();
-            NodeConfig.Member silent = group.config("n5").self();
 
-            CompletableFuture<Void> added = changes.add(silent);
+            PendingAdd added = new PendingAdd(group, "n5");
             long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(6); // Ratis gives up after 2.4
             long sequence = 0;
             while (System.nanoTime() < untilNanos) {
@@ -129,10 +123,9 @@ final class MemberChangesTest {
                     "n4 has it too",
                     () -> group.status("n4").getInstancesList().stream()
                             .allMatch(instance -> instance.getSequence() >= last));
-            assumeTrue(group.awaitLeader().equals(leader), "another leader was elected meanwhile, on a busy machine");
-            assertThat(added).isNotDone();
+            assertThat(added.isAdded()).isFalse();
             group.heal("n5");
-            added.get(30, TimeUnit.SECONDS);
+            added.awaitAdded();
         }
     }
 

@@ -34,7 +34,8 @@ final class PendingAdd {
         TestGroup.eventually(node + " is a member", this::isAdded);
     }
 
-    private boolean isAdded() {
+    /** Whether the node is a member. Repeats the attempt if the leader has changed. */
+    boolean isAdded() {
         boolean isDone = attempt.isDone(); // read first: the leader steps down before the attempt fails
         if (leader.log().isLeader() && leader.log().term() == term) {
             if (isDone) {
