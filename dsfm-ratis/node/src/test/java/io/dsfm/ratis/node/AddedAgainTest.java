@@ -47,11 +47,11 @@ final class AddedAgainTest {
             submitMuch(group);
             String former = group.othersThan(group.awaitLeader()).get(0);
             removeAndEmpty(group, former);
-            String first = group.awaitLeader();
             beginToAdd(group, former);
             assertThat(log(group, former).membership().votersNext()).contains(former);
             restart(group, former, isRestarted);
 
+            String first = group.awaitLeader(); // not earlier: the next leader may have repeated the attempt
             group.stop(first);
             group.awaitLeaderOtherThan(former);
             group.heal(former);
