@@ -152,16 +152,9 @@ final class RemoteReplicaTest {
     @Test
     void tellsWhatWasThrownThereAndGoesOnInAnotherProcess() throws Exception {
         RemoteMachines machines = machines("broken", Duration.ofMillis(400));
-        Replica replica = new Replica(machines.create(), OUTPUT_BYTES);
-        assertThatThrownBy(() -> outcomes(replica, one("throw")))
-                .isInstanceOf(ExecutionException.class)
-                .hasMessageContaining("IllegalStateException: injected");
-
-        machines.abandon("it threw");
-        index = 0;
-        Replica next = new Replica(machines.create(), OUTPUT_BYTES);
+        Replica hanging = new Replica(machines.create(), OUTPUT_BYTES);
         long pid = machines.processId();
-        assertThatThrownBy(() -> outcomes(next, one("hang")))
+        assertThatThrownBy(() -> outcomes(hanging, one("hang")))
                 .isInstanceOf(MachineLostException.class)
                 .hasMessageContaining("did not respond for 400 ms");
         assertThat(machines.isLost()).isTrue();
@@ -169,6 +162,17 @@ final class RemoteReplicaTest {
                 "the process is gone",
                 () -> ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
 
+        // The other inputs must not time out, although each is the first one of a cold JVM.
+        for (int doublings = 0; doublings < 7; doublings++) {
+            machines.allowMoreTime();
+        }
+        index = 0;
+        Replica throwing = new Replica(machines.create(), OUTPUT_BYTES);
+        assertThatThrownBy(() -> outcomes(throwing, one("throw")))
+                .isInstanceOf(ExecutionException.class)
+                .hasMessageContaining("IllegalStateException: injected");
+
+        machines.abandon("it threw");
         index = 0;
         assertThat(outcomes(new Replica(machines.create(), OUTPUT_BYTES), one("fine")))
                 .hasSize(2);
