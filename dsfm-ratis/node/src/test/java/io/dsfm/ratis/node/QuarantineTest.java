@@ -111,6 +111,7 @@ final class QuarantineTest {
             submit(client, "after", 5);
 
             for (String node : NODES) {
+                eventually(node + " has compared the outputs", () -> quarantines(group, node) > 0);
                 awaitAllTrusted(group, node);
             }
             List<Long> digests = group.digestsAt(12);
