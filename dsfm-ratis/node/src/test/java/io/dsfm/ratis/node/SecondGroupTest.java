@@ -51,10 +51,13 @@ final class SecondGroupTest {
             DsfmNode second = group.start("n1", alone);
             assertThat(awaitId(group, "n1")).isNotEqualTo(established);
 
-            assertThat(client.query(new byte[0], Duration.ofSeconds(2)))
-                    .failsWithin(TestGroup.TIMEOUT)
-                    .withThrowableThat()
-                    .withMessageContaining("another group of this name");
+            eventually("the client names the other group", () -> {
+                Throwable failure = client.query(new byte[0], Duration.ofSeconds(2))
+                        .handle((answer, thrown) -> thrown)
+                        .join();
+                assertThat(failure).as("the second group must not answer").isNotNull();
+                return failure.toString().contains("another group of this name");
+            });
             List<HostPort> first = List.of(alone.self().clientAddress());
             try (GroupClient pinned = GroupClient.connect(
                             ClientOptions.builder(first).groupId(established).build());
