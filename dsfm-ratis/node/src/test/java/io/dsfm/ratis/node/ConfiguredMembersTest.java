@@ -11,6 +11,8 @@ import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.support.disk.FileTree;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,6 +43,9 @@ final class ConfiguredMembersTest {
                     "all know it",
                     () -> List.of("n1", "n2", "n3", "n4").stream()
                             .allMatch(node -> group.voters(node).size() == 4));
+            TestGroup.eventually(
+                    "all have stored it",
+                    () -> Stream.of("n1", "n2", "n3", "n4").allMatch(node -> hasStoredVoter(node, "n4")));
 
             for (String node : List.of("n1", "n2", "n3", "n4")) {
                 group.stop(node);
@@ -225,5 +230,15 @@ final class ConfiguredMembersTest {
                 "the members are written down",
                 () -> Stream.concat(Stream.of(group.awaitLeader()), group.othersThan(group.awaitLeader()).stream())
                         .allMatch(node -> Files.exists(directory.resolve(node).resolve("members"))));
+    }
+
+    /** A node reports a configuration once it is in its log, but stores it only once it has committed. */
+    private boolean hasStoredVoter(String node, String voter) {
+        Path file = directory.resolve(node).resolve("members");
+        try {
+            return Files.exists(file) && Files.readString(file).contains("\nvoter " + voter + " ");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }
