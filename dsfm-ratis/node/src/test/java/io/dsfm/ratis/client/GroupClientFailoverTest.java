@@ -170,9 +170,7 @@ class GroupClientFailoverTest {
         client.submit(bytes(0)).join();
         first.decideFates(request -> Fate.OUTCOME_LOST);
         CompletableFuture<Result> result = client.submit(bytes(1));
-        while (first.submitCalls.get() < 2) {
-            Thread.onSpinWait(); // a query may be there before it
-        }
+        FakeGroup.eventually(() -> group.executed().size() == 2); // only now is the result lost
         int sent = first.submitCalls.get();
 
         group.lead(first);

@@ -198,14 +198,17 @@ class GroupClientTest {
     @Test
     void failsWhatIsUnansweredWhenItIsClosed() {
         group.lead(null);
-        CompletableFuture<Result> result = client.submit(new byte[1]);
-        CompletableFuture<byte[]> answer = client.query(new byte[1]);
-        CompletableFuture<Long> ready = client.ready();
+        // The shared client may have opened its session already.
+        GroupClient waiting =
+                GroupClient.connect(new ClientOptions(List.of(node.hostPort()), FakeGroup.NAME, 6, 10, DEADLINE));
+        CompletableFuture<Result> result = waiting.submit(new byte[1]);
+        CompletableFuture<byte[]> answer = waiting.query(new byte[1]);
+        CompletableFuture<Long> ready = waiting.ready();
 
-        client.close();
+        waiting.close();
 
         assertThat(List.of(result, answer, ready)).allMatch(CompletableFuture::isCompletedExceptionally);
-        assertThatThrownBy(client.submit(new byte[1])::join)
+        assertThatThrownBy(waiting.submit(new byte[1])::join)
                 .hasCauseInstanceOf(RefusedException.class)
                 .hasMessageContaining("client is closed");
     }

@@ -325,7 +325,9 @@ final class ResultStreamTest {
                 .filter(new ResultFilter(Set.of(7L), Set.of(1)))
                 .build())) {
             assertTaken(stream, 3);
-            assertThat(stream.take(Duration.ofMillis(300))).isNull();
+            do {
+                assertThat(stream.take(Duration.ofMillis(10))).isNull(); // only a take advances the next sequence
+            } while (stream.nextSequence() < 21);
             assertThat(stream.nextSequence()).isEqualTo(21);
             node(0).close();
             assertTaken(stream, 25);
