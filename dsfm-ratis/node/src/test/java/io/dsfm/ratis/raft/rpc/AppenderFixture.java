@@ -261,6 +261,8 @@ final class AppenderFixture implements AutoCloseable {
 
         @Override
         public CompletableFuture<byte[]> ask(String node, PeerMessage message, byte[] body) {
+            CompletableFuture<byte[]> answer = new CompletableFuture<>();
+            answers.add(answer); // first, because the timer's thread may be sending while the test polls the requests
             try {
                 if (message == PeerMessage.INSTALL_SNAPSHOT) {
                     chunks.add(InstallSnapshotRequestProto.parseFrom(body));
@@ -270,8 +272,6 @@ final class AppenderFixture implements AutoCloseable {
             } catch (InvalidProtocolBufferException e) {
                 throw new AssertionError(e);
             }
-            CompletableFuture<byte[]> answer = new CompletableFuture<>();
-            answers.add(answer);
             return answer;
         }
 

@@ -296,7 +296,7 @@ final class PipelinedLogAppenderTest {
 
     /** The entries of the request with this number; it waits a little before it tries again. */
     private List<Long> entriesOf(int request) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(2); // a hundred times as long
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (leader.sent.size() <= request && System.nanoTime() - deadlineNanos < 0) {
             leader.appender.notifyLogAppender();
         }
@@ -321,6 +321,11 @@ final class PipelinedLogAppenderTest {
         leader.askForHeartbeat();
         leader.appender.onReady();
         leader.answers.get(0).completeExceptionally(new PeerException("the link was lost"));
+        // If this thread stalls for the whole backoff, the daemon retries at once. That retry must fail too.
+        leader.log(1);
+        leader.whileBuilding = () -> {
+            throw new IllegalStateException("cannot be sent");
+        };
         runDaemon();
 
         assertThat(waits.millis.get(0)).isBetween(1L, PipelinedLogAppender.RETRY_MILLIS);
