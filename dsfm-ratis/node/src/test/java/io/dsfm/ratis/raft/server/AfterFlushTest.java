@@ -1,8 +1,10 @@
 package io.dsfm.ratis.raft.server;
 
+import static io.dsfm.ratis.network.gateway.FakeGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.peer.MemoryNetwork;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.AppendGate;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.LeaderLease;
@@ -98,9 +100,15 @@ final class AfterFlushTest {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, firstElection);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, firstElection);
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
+        PeerNetwork network = hub.network(node, List.of("n1", "n2"));
+        // Ratis starts its election timer before the network, and a vote request without a link loses the election.
+        Stub.Method onceConnected = args -> {
+            eventually(() -> network.isConnected("n2"));
+            return 0L;
+        };
         ElectionGuard guard = Stub.of(
                 ElectionGuard.class,
-                Map.of("appliedIndex", args -> 0L, "judge", args -> ElectionGuard.GRANTED, "onVoted", args -> null));
+                Map.of("appliedIndex", onceConnected, "judge", args -> ElectionGuard.GRANTED, "onVoted", args -> null));
         PeerListener listener = Stub.of(
                 PeerListener.class,
                 Map.of(
@@ -111,16 +119,7 @@ final class AfterFlushTest {
                 .setGroup(group)
                 .setProperties(properties)
                 .setParameters(PeerRpcType.parameters(TestWiring.of(
-                        hub.network(
-                                node,
-                                group.getPeers().stream()
-                                        .map(peer -> peer.getId().toString())
-                                        .toList()),
-                        guard,
-                        new LeaderLease(1),
-                        listener,
-                        ReplicationDelay.NONE,
-                        new AppendGate().open())))
+                        network, guard, new LeaderLease(1), listener, ReplicationDelay.NONE, new AppendGate().open())))
                 .setStateMachine(new SlowDisk(disk))
                 .setOption(RaftStorage.StartupOption.FORMAT)
                 .build();
