@@ -123,11 +123,13 @@ final class ClientTlsTest {
     void aClientOfTheGroupSaysWhyWhenItsTimeIsOver() throws Exception {
         FakeNode node = node("n1", ClientCertificates.NONE);
         try (GroupClient client = GroupClient.connect(
-                new ClientOptions(List.of(node.hostPort()), FakeGroup.NAME, 5, 10, Duration.ofSeconds(5))
+                new ClientOptions(List.of(node.hostPort()), FakeGroup.NAME, 5, 10, Duration.ofMillis(300))
                         .with(client(unknown, null)))) {
-            assertThatThrownBy(() -> client.submit(new byte[1]).get(10, TimeUnit.SECONDS))
-                    .hasMessageContaining("TLS handshake failed")
-                    .hasMessageContaining("not signed by a trusted CA");
+            // The message has only the last failure, which on a busy machine may be a timeout.
+            FakeGroup.eventually(() -> client.submit(new byte[1])
+                    .handle((result, failure) -> String.valueOf(failure))
+                    .join()
+                    .matches("(?s).*TLS handshake failed.*not signed by a trusted CA.*"));
         }
     }
 

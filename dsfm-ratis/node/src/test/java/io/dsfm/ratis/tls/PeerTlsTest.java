@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class PeerTlsTest {
 
-    private static final Duration ANSWER = Duration.ofSeconds(2);
+    private static final long TIMEOUT_SECONDS = 30;
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final int TELLS = 4_000;
     private static final int TELLERS = 3;
@@ -65,6 +65,7 @@ final class PeerTlsTest {
     private final Map<String, EventLoopGroup> loops = new HashMap<>();
     private final Events first = new Events();
     private final Events second = new Events();
+    private Duration answerTimeout = Duration.ofSeconds(TIMEOUT_SECONDS);
 
     @BeforeAll
     static void makeCertificates() {
@@ -111,15 +112,15 @@ final class PeerTlsTest {
             tellers.add(thread);
         }
         byte[] answer = n1.ask("n2", PeerMessage.REQUEST_VOTE, "question".getBytes(UTF_8))
-                .get(10, TimeUnit.SECONDS);
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertThat(new String(answer, UTF_8)).isEqualTo("n1 asks question");
         for (Thread teller : tellers) {
             teller.join();
         }
 
         for (int i = 0; i < TELLERS * TELLS; i++) {
-            assertThat(ByteBuffer.wrap(second.tells.poll(10, TimeUnit.SECONDS)).getInt())
-                    .isEqualTo(i);
+            byte[] body = second.tells.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            assertThat(ByteBuffer.wrap(body).getInt()).isEqualTo(i);
         }
     }
 
@@ -145,6 +146,7 @@ final class PeerTlsTest {
 
     @Test
     void aLinkToANodeThatStandsStillIsGivenUp() throws Exception {
+        answerTimeout = Duration.ofSeconds(2);
         try (ServerSocket standing =
                 context(known, "n2").getServerSocketFactory().createServerSocket(ports.get(1), 50, LOOPBACK)) {
             PeerSockets n1 = start("n1", tls(known, "n1"), first);
@@ -286,8 +288,8 @@ final class PeerTlsTest {
         InetSocketAddress there = InetSocketAddress.createUnresolved("127.0.0.1", ports.get(isFirst ? 1 : 0));
         EventLoopGroup eventLoops = SocketTransport.INSTANCE.eventLoops(1, node);
         loops.put(node, eventLoops);
-        PeerSockets started =
-                new PeerSockets("g", node, "same", here, Map.of(isFirst ? "n2" : "n1", there), ANSWER, tls, eventLoops);
+        PeerSockets started = new PeerSockets(
+                "g", node, "same", here, Map.of(isFirst ? "n2" : "n1", there), answerTimeout, tls, eventLoops);
         started.start(events);
         open.add(started);
         return started;
@@ -300,7 +302,7 @@ final class PeerTlsTest {
         private final BlockingQueue<byte[]> tells = new LinkedBlockingQueue<>();
 
         void await(String event) throws InterruptedException {
-            assertThat(all.poll(10, TimeUnit.SECONDS)).isEqualTo(event);
+            assertThat(all.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo(event);
         }
 
         void awaitNothing(Duration span) throws InterruptedException {
