@@ -36,10 +36,12 @@ final class WarmUpTest {
 
         assertThat(rounds).isEqualTo(7);
         assertThat(scratch).doesNotExist();
-        assertThat(Thread.getAllStackTraces().keySet())
-                .filteredOn(thread -> !before.contains(thread))
-                .extracting(Thread::getName)
-                .noneMatch(name -> name.startsWith("dsfm-io"));
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (!before.contains(thread) && thread.getName().startsWith("dsfm-io")) {
+                thread.join(30_000); // an event loop reports its termination before its thread exits
+                assertThat(thread.isAlive()).as(thread.getName()).isFalse();
+            }
+        }
     }
 
     @Test

@@ -59,7 +59,16 @@ final class BackupTransferTest {
         assertThat(next(sending).getData().isEmpty()).isTrue();
         checked.countDown();
 
-        assertThatThrownBy(() -> next(sending)).hasMessageContaining("injected");
+        assertThatThrownBy(() -> nextWithData(sending)).hasMessageContaining("injected");
+    }
+
+    /** Skips the empty pieces that a request gets whenever the transfer's thread is slow. */
+    private static BackupPiece nextWithData(BackupTransfer sending) throws Exception {
+        BackupPiece piece;
+        do {
+            piece = next(sending);
+        } while (piece.getData().isEmpty() && !piece.getLast());
+        return piece;
     }
 
     private void awaitChecked() throws IOException {
