@@ -173,7 +173,7 @@ final class FullHeapTest {
         }
     }
 
-    /** Not every entry has one: the leader appends checkpoints too. */
+    /** Not every entry has one: the leader appends entries of its own too. */
     private static boolean hasRequestAfter(NodeParts node, long index) {
         long lastIndex = node.log().lastEntry().index();
         try {
