@@ -145,7 +145,8 @@ final class ShardedClientTest {
             throws InterruptedException {
         Stub.eventually("room in the window", () -> {
             CompletableFuture<StringValue> visit = till.visitAsync(key);
-            String failure = visit.handle((reply, thrown) -> String.valueOf(thrown)).getNow("");
+            String failure =
+                    visit.handle((reply, thrown) -> String.valueOf(thrown)).getNow("");
             if (failure.contains("window is full, and the shard does not respond")) {
                 return false;
             }
