@@ -231,8 +231,10 @@ final class NodeParts {
         access.methods().run();
         monitoring.calls().log();
         group.leaderReturn()
-                .tick(() -> monitoring.shouldLead(
-                        stored.directory(), group.peers().heaps.decisive()));
+                .tick(
+                        group.join().isNew(),
+                        () -> monitoring.shouldLead(
+                                stored.directory(), group.peers().heaps.decisive()));
     }
 
     private void registerMetrics() {

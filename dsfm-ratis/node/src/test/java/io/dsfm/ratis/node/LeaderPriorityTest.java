@@ -240,6 +240,9 @@ final class LeaderPriorityTest {
             });
             group.start().awaitCaughtUp();
             group.join("n2", "plain");
+            // Until it is added, n2 has only its own file, which lists it as a voter.
+            Ticker ticker = group.node("n2").parts().group().peers().ticker;
+            eventually("n2 has ticked", () -> ticker.ticks() > 2 * Ticker.SLOW_TICKS);
             group.change(MemberAction.ADD_MEMBER, "n2");
             assertStays(group, "n1");
             assertThat(senders).isEmpty();

@@ -118,11 +118,16 @@ public final class LeaderReturn {
         return warnings;
     }
 
-    /** Runs on each slow tick. {@code isHealthy} tells whether this node is in a good state to lead. */
-    public void tick(BooleanSupplier isHealthy) {
+    /**
+     * Runs on each slow tick.
+     *
+     * @param isNew whether this node is still being added, so that only its own file may list it as a voter
+     * @param isHealthy tells whether this node is in a good state to lead
+     */
+    public void tick(boolean isNew, BooleanSupplier isHealthy) {
         long nowNanos = System.nanoTime();
         List<String> voters = leadership.members().voters();
-        if (priority > 0 && voters.contains(self)) {
+        if (priority > 0 && !isNew && voters.contains(self)) {
             List<String> others =
                     voters.stream().filter(node -> !node.equals(self)).toList();
             publisher.tick(others, isHealthy.getAsBoolean(), nowNanos);
