@@ -3,7 +3,8 @@ package io.dsfm.ratis.cli;
 /**
  * Adds a command to {@code dsfm}. Implementations are found with {@link java.util.ServiceLoader}: make the class
  * public, give it a public no-argument constructor, and list it in
- * {@code META-INF/services/io.dsfm.ratis.cli.CommandProvider}. The command replaces one of DSFM's with the same name.
+ * {@code META-INF/services/io.dsfm.ratis.cli.CommandProvider}. Put its jar in {@code DSFM_CLASSPATH}. The command
+ * replaces one of DSFM's with the same name.
  *
  * <p>Threading: called once, by the main thread.
  */

@@ -7,6 +7,8 @@ import java.util.HashSet;
 import java.util.ServiceConfigurationError;
 import java.util.Set;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The commands of {@link CommandProvider}s. An application's command replaces one of DSFM's with the same name, because a later DSFM
@@ -45,6 +47,7 @@ final class ProvidedCommands {
                     names.stream()
                             .filter(program.getSubcommands()::containsKey)
                             .forEach(program.getCommandSpec()::removeSubcommand);
+                    addHelpIfMissing(command.getCommandSpec());
                     program.addSubcommand(command);
                 }
             }
@@ -53,6 +56,16 @@ final class ProvidedCommands {
             program.getErr()
                     .println("dsfm: cannot load the commands of a jar: "
                             + NewerClass.describe(e).orElse(e.toString()));
+        }
+    }
+
+    /** Every usage error refers to the command's {@code --help}. */
+    private static void addHelpIfMissing(CommandSpec command) {
+        if (command.findOption("--help") == null && command.options().stream().noneMatch(OptionSpec::usageHelp)) {
+            command.addOption(OptionSpec.builder("--help")
+                    .usageHelp(true)
+                    .description("Show this help message and exit.")
+                    .build());
         }
     }
 }

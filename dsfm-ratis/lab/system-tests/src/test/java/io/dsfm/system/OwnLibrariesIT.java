@@ -163,6 +163,7 @@ final class OwnLibrariesIT {
         for (String name : List.of("greet", "update", "export")) {
             assertThat(dsfm(name).finish()).contains("hello from application");
         }
+        assertThat(dsfm("greet", "--help").finish()).contains("Usage: dsfm greet");
         assertThat(dsfm("status", "--help").finish()).contains("Usage: dsfm status");
     }
 
