@@ -52,10 +52,11 @@ final class ChainHistory {
     CheckpointMismatch compare(Input.Checkpoint checkpoint, @Nullable CheckpointMismatch found) {
         long at = checkpoint.sequence();
         boolean isKept = at > firstSequence && at <= sequence && at > sequence - CAPACITY;
-        if (found != null || !isKept) {
+        boolean isLast = at == sequence && at > 0; // known even in a restored state
+        if (found != null || !(isKept || isLast)) {
             return found;
         }
-        long ours = digests[(int) (at & CAPACITY - 1)];
+        long ours = isLast ? last : digests[(int) (at & CAPACITY - 1)];
         return ours == checkpoint.chainDigest() ? null : new CheckpointMismatch(at, ours, checkpoint.chainDigest());
     }
 }

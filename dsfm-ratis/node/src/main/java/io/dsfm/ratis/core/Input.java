@@ -1,5 +1,6 @@
 package io.dsfm.ratis.core;
 
+import io.dsfm.statemachine.Digest64;
 import org.jspecify.annotations.Nullable;
 
 /** An input as stored in the log. */
@@ -14,6 +15,7 @@ public sealed interface Input
                 Input.ChangeSettings,
                 Input.ChangeKeyLimits,
                 Input.Checkpoint,
+                Input.Decision,
                 Input.Activate,
                 Input.Running,
                 Input.Skip {
@@ -114,11 +116,18 @@ public sealed interface Input
     record ChangeKeyLimits(KeyLimits limits) implements Input {}
 
     /**
-     * A digest of the leader's released results, for other nodes to compare with. Does not change the state.
+     * The outputs that the leader has chosen as results. None is released as final before its checkpoint is safe in the
+     * log. A checkpoint precedes the requests of its entry, and may cover them. Does not change the state.
      *
      * @param chainDigest the digest of all outputs up to {@code sequence}, inclusive
      */
-    record Checkpoint(long sequence, long chainDigest) implements Input {}
+    record Checkpoint(long sequence, long chainDigest) implements Input {
+        /** Covers no result. */
+        public static final Checkpoint NONE = new Checkpoint(0, Digest64.EMPTY);
+    }
+
+    /** A decision about a dispute, in an entry of its own. It joins the {@link Decisions} once it is committed. */
+    record Decision(DecisionKind kind, long sequence, long digest) implements Input {}
 
     /**
      * Switches the group to another specification version of the application. Has no effect if the group already runs

@@ -57,6 +57,8 @@ public final class InputBatchCodec {
     static final byte SKIP_INPUT_WITH_KEY = 15;
     static final byte FAIL_INPUT = 16;
     static final byte KEY_TEXT = 17;
+    static final byte DECISION = 18;
+    private static final int DECISION_BYTES = TWO_LONGS_BYTES + 1;
     /** The kind and the length. */
     private static final int KEY_TEXT_HEADER_BYTES = 2;
 
@@ -86,6 +88,30 @@ public final class InputBatchCodec {
         // Running is encoded as a keep-alive of no client, with the version in place of the session id.
         boolean isRunning = left >= TWO_LONGS_BYTES && entry.get(at) == KEEP_ALIVE && entry.getLong(first) == NO_CLIENT;
         return isRunning ? new Input.Running((int) entry.getLong(first + Long.BYTES)) : null;
+    }
+
+    /** Returns an entry's checkpoint, or null. The leader writes at most one, before the clients' requests. */
+    public static Input.@Nullable Checkpoint checkpoint(byte[] entry) {
+        InputReader reader = new InputReader(0, entry);
+        return reader.seekCheckpoint() ? (Input.Checkpoint) reader.input() : null;
+    }
+
+    /** Overwrites the checkpoint of an entry that has one. */
+    public static void replaceCheckpoint(byte[] entry, Input.Checkpoint checkpoint) {
+        InputReader reader = new InputReader(0, entry);
+        if (!reader.seekCheckpoint()) {
+            throw new IllegalArgumentException("the entry has no checkpoint: bytes=" + entry.length);
+        }
+        write(ByteBuffer.wrap(entry).position(reader.start()), checkpoint);
+    }
+
+    /** Returns an entry's decision, or null. The leader writes one only as the first input. */
+    public static Input.@Nullable Decision decision(byte[] entry) {
+        if (entry.length <= HEADER_BYTES || entry[HEADER_BYTES] != DECISION) {
+            return null;
+        }
+        InputReader reader = new InputReader(0, entry);
+        return reader.next() ? (Input.Decision) reader.input() : null;
     }
 
     /** Reads an entry's time without validating the entry. */
@@ -123,6 +149,8 @@ public final class InputBatchCodec {
             return EXPIRE_REPLIES_BYTES;
         } else if (input instanceof Input.Skip) {
             return SKIP_BYTES;
+        } else if (input instanceof Input.Decision) {
+            return DECISION_BYTES;
         }
         return TWO_LONGS_BYTES;
     }
@@ -169,6 +197,11 @@ public final class InputBatchCodec {
             }
         } else if (input instanceof Input.Checkpoint checkpoint) {
             out.put(CHECKPOINT).putLong(checkpoint.sequence()).putLong(checkpoint.chainDigest());
+        } else if (input instanceof Input.Decision decision) {
+            out.put(DECISION)
+                    .put(decision.kind().code)
+                    .putLong(decision.sequence())
+                    .putLong(decision.digest());
         } else if (input instanceof Input.Activate activate && activate.jar() != DeployedJars.CONFIGURED) {
             out.put(ACTIVATE_JAR).putInt(activate.from()).putInt(activate.to()).putLong(activate.jar());
         } else if (input instanceof Input.Activate activate) {

@@ -97,6 +97,21 @@ final class InputReader {
         return true;
     }
 
+    /** Moves to the next checkpoint. Returns false if a request or the end of the entry comes first. */
+    boolean seekCheckpoint() {
+        while (next() && !isSubmit()) {
+            if (other instanceof Input.Checkpoint) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the offset of the current input in the entry. */
+    int start() {
+        return start;
+    }
+
     private void read() {
         byte kind = in.get();
         callerBytes = 0;
@@ -187,6 +202,7 @@ final class InputReader {
             case FIRE_TIMERS -> new Input.FireTimers(in.getInt());
             case CHANGE_SETTINGS, CHANGE_KEY_LIMITS, InputBatchCodec.CHANGE_COMPACT_KEY_LIMITS -> readChange(kind);
             case CHECKPOINT -> new Input.Checkpoint(in.getLong(), in.getLong());
+            case InputBatchCodec.DECISION -> readDecision();
             case InputBatchCodec.EXPIRE_REPLIES -> new Input.ExpireReplies(in.getLong());
             case InputBatchCodec.SKIP_INPUT -> new Input.Skip(in.getLong(), SkipKind.SKIP);
             case InputBatchCodec.SKIP_INPUT_WITH_KEY -> new Input.Skip(in.getLong(), SkipKind.SKIP_WITH_KEY);
@@ -195,6 +211,15 @@ final class InputReader {
             case ACTIVATE -> new Input.Activate(in.getInt(), in.getInt());
             default -> throw damaged("unknown kind of input " + kind);
         };
+    }
+
+    private Input readDecision() {
+        byte code = in.get();
+        DecisionKind kind = DecisionKind.of(code);
+        if (kind == null) {
+            throw damaged("unknown kind of decision " + code);
+        }
+        return new Input.Decision(kind, in.getLong(), in.getLong());
     }
 
     private Input keepAlive(long client, long session) {

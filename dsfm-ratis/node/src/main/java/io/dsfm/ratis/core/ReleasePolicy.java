@@ -29,6 +29,9 @@ public sealed interface ReleasePolicy {
         }
     }
 
+    /** Uses an outcome once a majority of the voters have computed it. Each node runs one instance. */
+    record Majority() implements ReleasePolicy {}
+
     /** Returns how many trusted instances a result needs. */
     static int instancesNeeded(ReleasePolicy policy) {
         return policy instanceof Agree agree ? agree.instances() : 1;
@@ -37,14 +40,17 @@ public sealed interface ReleasePolicy {
     /** The default. */
     ReleasePolicy EARLIEST = new Earliest();
 
-    /** Parses {@code earliest}, {@code sticky:WINDOW} or {@code agree:N}. */
+    /** Parses {@code earliest}, {@code majority}, {@code sticky:WINDOW} or {@code agree:N}. */
     static ReleasePolicy parse(String text) {
         if (text.equals("earliest")) {
             return EARLIEST;
         }
 
+        if (text.equals("majority")) {
+            return new Majority();
+        }
         String refusal = "unknown release policy: found=" + text
-                + ", accepted: earliest, sticky:WINDOW or agree:N with numbers above 0";
+                + ", accepted: earliest, majority, sticky:WINDOW or agree:N with numbers above 0";
         try {
             if (text.startsWith("sticky:") || text.startsWith("agree:")) {
                 int number = Integer.parseInt(text.substring(text.indexOf(':') + 1));

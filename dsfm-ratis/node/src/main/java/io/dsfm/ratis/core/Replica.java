@@ -144,6 +144,7 @@ public final class Replica implements AutoCloseable {
         keys.expire(cursor.timestampNanos());
         ByteBuffer bytes = ByteBuffer.wrap(batch.bytes()).asReadOnlyBuffer();
         CheckpointMismatch mismatch = null;
+        Input.Checkpoint ahead = null; // covers inputs of this entry that have yet to be executed
         inputs.onEntry();
         int announced = 0; // the number of inputs, from the current one on, that need no announcement
         for (InputReader reader = batch.reader(); cursor.sequence() < throughSequence && reader.next(); announced--) {
@@ -155,9 +156,18 @@ public final class Replica implements AutoCloseable {
                 inputs.submit(reader, batch.bytes(), bytes, listener);
             } else if (reader.input() instanceof Input.Checkpoint checkpoint) {
                 mismatch = cursor.chain.compare(checkpoint, mismatch);
+                ahead = checkpoint.sequence() > cursor.sequence() ? checkpoint : null;
             } else {
                 executeOther(reader.input(), throughSequence, listener);
             }
+            if (ahead != null && ahead.sequence() <= cursor.sequence()) {
+                mismatch = cursor.chain.compare(ahead, mismatch);
+                ahead = null;
+            }
+        }
+        if (mismatch == null && ahead != null && cursor.sequence() < throughSequence) {
+            // The leader has more results for the same entries, for example because it has fired a timer.
+            return new CheckpointMismatch(cursor.sequence(), cursor.chain.last(), ahead.chainDigest());
         }
         return mismatch;
     }

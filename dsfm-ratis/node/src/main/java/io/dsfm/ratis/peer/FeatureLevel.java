@@ -26,10 +26,12 @@ public enum FeatureLevel {
     /** The text of idempotency keys in the log. */
     KEY_TEXT(6),
     /** Calls between groups, and shards. */
-    CALLS(7);
+    CALLS(7),
+    /** A checkpoint before each release, and decisions about disputes. */
+    DISPUTES(8);
 
     /** The feature level of this build. */
-    public static final FeatureLevel LATEST = CALLS;
+    public static final FeatureLevel LATEST = DISPUTES;
 
     private final int number;
 

@@ -49,7 +49,7 @@ final class ChainHistoryTest {
 
         assertThat(chain.last()).isEqualTo(digests[60]);
         assertThat(chain.compare(new Input.Checkpoint(70, 5), null)).isNull();
-        assertThat(chain.compare(new Input.Checkpoint(60, 5), null)).isNull();
+        assertThat(chain.compare(new Input.Checkpoint(60, 5), null)).isNotNull();
         long before = digests[61];
         append(61, 61);
         assertThat(digests[61]).isEqualTo(before);

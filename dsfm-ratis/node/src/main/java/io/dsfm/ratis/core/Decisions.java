@@ -1,0 +1,72 @@
+package io.dsfm.ratis.core;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The effect of the committed {@link Input.Decision}s. A choice revokes checkpoints that precede it in the log, so every
+ * reader of the log {@linkplain #apply applies} the decisions to the entries that it reads.
+ *
+ * <p>Threading: immutable.
+ *
+ * @param lastIndex the entry of the last decision, or 0
+ * @param haltedSequence the sequence of the dispute that has halted the group, or 0
+ * @param settledSequence an operator has settled the results through this sequence
+ * @param choices in log order
+ */
+public record Decisions(long lastIndex, long haltedSequence, long settledSequence, List<Choice> choices) {
+
+    public static final Decisions NONE = new Decisions(0, 0, 0, List.of());
+
+    /** A {@link DecisionKind#CHOOSE} in the entry at {@code index}. */
+    public record Choice(long index, Input.Checkpoint chosen) {
+        boolean revokes(long earlierIndex, long sequence) {
+            return earlierIndex < index && sequence >= chosen.sequence();
+        }
+    }
+
+    /** Adds the decision in the entry at {@code index}, unless it is known. */
+    public Decisions with(long index, Input.Decision decision) {
+        if (index <= lastIndex) {
+            return this;
+        }
+        return switch (decision.kind()) {
+            case HALT -> new Decisions(index, decision.sequence(), settledSequence, choices);
+            case UPHOLD -> new Decisions(index, 0, Math.max(settledSequence, decision.sequence()), choices);
+            case CHOOSE -> {
+                List<Choice> all = new ArrayList<>(choices);
+                all.add(new Choice(index, new Input.Checkpoint(decision.sequence(), decision.digest())));
+                yield new Decisions(index, 0, decision.sequence(), List.copyOf(all));
+            }
+        };
+    }
+
+    public boolean isHalted() {
+        return haltedSequence > 0;
+    }
+
+    /** Returns the entry of the last choice, or 0. */
+    public long lastChoiceIndex() {
+        return choices.isEmpty() ? 0 : choices.get(choices.size() - 1).index;
+    }
+
+    /** Whether a snapshot that ends with this entry and this sequence may hold revoked results. */
+    public boolean isRevoked(long index, long sequence) {
+        return choices.stream().anyMatch(choice -> choice.revokes(index, sequence));
+    }
+
+    /** Returns the entry, with the chosen digest in place of a revoked checkpoint. */
+    public InputBatch apply(InputBatch batch) {
+        Input.Checkpoint written = batch.index() < lastChoiceIndex() ? InputBatchCodec.checkpoint(batch.bytes()) : null;
+        if (written == null || !isRevoked(batch.index(), written.sequence())) {
+            return batch;
+        }
+        Input.Checkpoint valid = written;
+        for (Choice choice : choices) {
+            valid = choice.revokes(batch.index(), valid.sequence()) ? choice.chosen : valid;
+        }
+        byte[] bytes = batch.bytes().clone();
+        InputBatchCodec.replaceCheckpoint(bytes, valid);
+        return InputBatchCodec.decode(batch.term(), batch.index(), bytes);
+    }
+}
