@@ -1,15 +1,18 @@
 package io.dsfm.ratis.core;
 
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses which instance's outcome becomes the result at each position, compares the other instances against it, and
  * quarantines faulty instances.
  *
- * <p>An instance that disagrees with the majority of trusted instances is quarantined. While a dispute waits for an
- * instance that could break the tie, no result is chosen. If no majority is possible, the {@link DisputePolicy}
- * applies.
+ * <p>Only the leader chooses. Until it has, an instance that disagrees with the majority of trusted instances is
+ * quarantined, and without a majority the {@link DisputePolicy} applies. Any other node takes the outcomes that
+ * {@linkplain #tryFollow match a checkpoint}, or on which all its instances agree. A decided result is never outvoted
+ * here: an instance that contradicts it {@linkplain ArbiterEffects#dissent dissents}.
  *
  * <p>A {@linkplain Outcome#isFallback fallback} loses to any ordinary outcome, and its instance is quarantined as if it
  * had thrown. Under every policy, a fallback therefore waits for all trusted instances, and for the other nodes'
@@ -57,7 +60,10 @@ public class Arbiter {
     private final ResultHistory history = new ResultHistory();
     private final OutcomeChooser chooser;
 
+    private boolean isChoosing = true;
     private long decided;
+    /** The run with the result at {@code decided}; null after a restart or a truncation. */
+    private @Nullable OutcomeRun lastResult;
     /** Outcomes up to this position, inclusive, have been discarded. */
     private long discarded;
     /** Moving average of output sizes. */
@@ -65,6 +71,8 @@ public class Arbiter {
 
     private long highest;
     private int disputes;
+    /** Those at decided positions, where the states differ behind equal outputs. */
+    private int decidedDisputes;
     /** The last fallback that lost to another node. */
     private @Nullable Outcome rejected;
 
@@ -100,12 +108,51 @@ public class Arbiter {
         Arrays.fill(admittedAt, position);
         Arrays.fill(isCatchingUp, false);
         truncations.clear(truncation);
+        lastResult = null;
         decided = position;
         discarded = position;
         highest = position;
         disputes = 0;
+        decidedDisputes = 0;
         history.restart(position);
         ring.clear();
+    }
+
+    /** Sets whether this node leads, and has computed the results of all checkpoints in its log. */
+    public void onChoosing(boolean mayChoose) {
+        if (isChoosing == mayChoose) {
+            return;
+        }
+        isChoosing = mayChoose;
+        decide();
+    }
+
+    /**
+     * Decides the results through a committed checkpoint, and returns false if no instance has computed them.
+     *
+     * @param missing the number of new results from the last decided one to the checkpoint
+     */
+    public boolean tryFollow(CheckpointAt checkpoint, long missing) {
+        long before = decided;
+        for (int i = 0; i < offered.length && decided == before; i++) {
+            long position = isTrusted[i] ? ring.positionOf(i, checkpoint.sequence(), decided + missing, offered[i]) : 0;
+            OutcomeRun run = position == 0 ? null : ring.at(position).byInstance[i];
+            if (run != null && run.chainDigestAt(position) == checkpoint.chainDigest()) {
+                while (decided < position && isTrusted[i]) {
+                    accept(ring.at(decided + 1), i);
+                }
+            } else if (run != null && ring.at(decided + 1).isDisputed) {
+                dissent(i, run.at(position), checkpoint, false);
+            }
+        }
+        decide();
+        discardCompared();
+        return decided > before;
+    }
+
+    private void dissent(int instance, Outcome own, CheckpointAt result, boolean isFirst) {
+        effects.dissent(instance, own, result, isFirst);
+        quarantine(instance, QuarantineReason.DISAGREED);
     }
 
     /**
@@ -138,6 +185,7 @@ public class Arbiter {
         offered[0] = run.lastPosition();
         highest = run.lastPosition();
         decided = highest;
+        lastResult = run;
         discarded = highest;
         isCatchingUp[0] = false;
         history.add(run);
@@ -163,6 +211,9 @@ public class Arbiter {
             outcomes = ring.begin(position, nowNanos);
         } else if (outcomes.position != position) {
             requireLate(instance, position);
+            if (isContradicted(position, outcome.chainDigestAt(position))) {
+                quarantine(instance, QuarantineReason.DISAGREED);
+            }
             return;
         }
         outcomes.add(instance, outcome);
@@ -191,7 +242,7 @@ public class Arbiter {
             }
         } else if (position > decided) {
             quarantineFallbacks(outcomes);
-        } else if (history.isFallback(position)) {
+        } else if (history.isFallback(position) && outcomes.result == null) {
             quarantine(instance, QuarantineReason.DISAGREED);
         }
         return isTrusted[instance];
@@ -244,7 +295,11 @@ public class Arbiter {
 
     /** Whether the outcome belongs to a truncated entry that the instance has not rolled back yet. */
     boolean isTruncated(int instance, OutcomeRun outcome) {
-        return outcome.logIndex() > truncations.limitOf(instance);
+        return isTruncated(instance, outcome.logIndex());
+    }
+
+    public boolean isTruncated(int instance, long index) {
+        return index > truncations.limitOf(instance);
     }
 
     private boolean isStillNeeded(OutcomeSet outcomes) {
@@ -277,8 +332,11 @@ public class Arbiter {
 
     private void compare(OutcomeSet outcomes, int instance, OutcomeRun outcome) {
         long position = outcomes.position;
-        int first = outcomes.firstExcept(instance);
-        OutcomeRun other = first < 0 ? null : outcomes.byInstance[first];
+        OutcomeRun other = outcomes.result;
+        int first = other == null ? outcomes.firstExcept(instance) : outcomes.resultInstance;
+        if (other == null && first >= 0) {
+            other = outcomes.byInstance[first];
+        }
         if (other != null && !OutcomeRun.agree(outcome, other, position)) {
             effects.divergence(Divergence.of(first, other.at(position), instance, outcome.at(position)));
             setDisputed(outcomes, true);
@@ -291,22 +349,24 @@ public class Arbiter {
     private void setDisputed(OutcomeSet outcomes, boolean isDisputed) {
         if (outcomes.isDisputed != isDisputed) {
             outcomes.isDisputed = isDisputed;
-            disputes += isDisputed ? 1 : -1;
+            int change = isDisputed ? 1 : -1;
+            disputes += change;
+            decidedDisputes += outcomes.result == null ? 0 : change;
         }
     }
 
     /** Resolves a dispute if enough instances have offered their outcomes. */
     private void resolve(OutcomeSet outcomes) {
-        int first = outcomes.first(isTrusted);
-        int right = first;
-        for (int i = 0; i < offered.length; i++) {
-            if (outcomes.agreeing(i, isTrusted) > outcomes.agreeing(right < 0 ? i : right, isTrusted)) {
-                right = i;
-            }
-        }
-        if (right < 0) {
+        removeDissenters(outcomes);
+        if (outcomes.isUnanimous(isTrusted)) {
+            setDisputed(outcomes, false);
             return;
         }
+        // Differences after the first undecided position may only be consequences.
+        if (outcomes.position > (isChoosing ? decided + 1 : decided)) {
+            return;
+        }
+        int right = outcomes.mostShared(isTrusted);
         int trusted = trustedCount();
         boolean isMajority = outcomes.agreeing(right, isTrusted) * 2 > trusted;
         if (!isMajority && isAwaited(outcomes)) {
@@ -320,10 +380,21 @@ public class Arbiter {
                 }
                 return;
             }
-            right = first;
+            right = outcomes.first(isTrusted);
         }
         setDisputed(outcomes, false);
         quarantineOthers(outcomes, right);
+    }
+
+    private void removeDissenters(OutcomeSet outcomes) {
+        long position = outcomes.position;
+        OutcomeRun result = outcomes.result;
+        for (int i = 0; i < offered.length && result != null; i++) {
+            OutcomeRun own = outcomes.byInstance[i];
+            if (isTrusted[i] && own != null && !own.at(position).hasSameResult(result.at(position))) {
+                dissent(i, own.at(position), CheckpointAt.of(result, position), true);
+            }
+        }
     }
 
     private void quarantineOthers(OutcomeSet outcomes, int right) {
@@ -347,18 +418,34 @@ public class Arbiter {
     private void advance() {
         while (decided < highest) {
             OutcomeSet outcomes = ring.at(decided + 1);
-            if (outcomes.position != decided + 1 || !isPastFallback(outcomes) || disputes > 0) {
+            if (outcomes.position != decided + 1 || !isPastFallback(outcomes)) {
                 return;
             }
-            int chosen = chooser.choose(outcomes);
-            OutcomeRun outcome = chosen < 0 ? null : outcomes.byInstance[chosen];
-            if (outcome == null) {
+            if (outcomes.isDisputed) {
+                resolve(outcomes);
+            }
+            boolean mayDecide =
+                    !outcomes.isDisputed && decidedDisputes == 0 && (isChoosing || isOfferedByAll(decided + 1));
+            int chosen = mayDecide ? chooser.choose(outcomes) : -1;
+            if (chosen < 0 || outcomes.byInstance[chosen] == null) {
                 return;
             }
-            decided++;
-            history.add(outcome, decided);
-            chooser.onDecided(decided);
-            effects.add(outcome, decided);
+            accept(outcomes, chosen);
+        }
+    }
+
+    private void accept(OutcomeSet outcomes, int instance) {
+        OutcomeRun result = Objects.requireNonNull(outcomes.byInstance[instance]);
+        outcomes.result = result;
+        outcomes.resultInstance = instance;
+        lastResult = result;
+        decided++;
+        history.add(result, decided);
+        chooser.onDecided(decided);
+        effects.add(result, decided);
+        if (outcomes.isDisputed) {
+            decidedDisputes++;
+            resolve(outcomes);
         }
     }
 
@@ -449,23 +536,9 @@ public class Arbiter {
         dropAfterHighest();
         ring.forEach(outcomes -> {
             if (outcomes.isDisputed) {
-                resolveWithout(outcomes);
+                resolve(outcomes); // one of its parties, or a possible tie-breaker, is gone
             }
         });
-    }
-
-    /** Re-evaluates a dispute after a quarantine removed one of its parties or a possible tie-breaker. */
-    private void resolveWithout(OutcomeSet outcomes) {
-        int first = outcomes.first(isTrusted);
-        int offering = 0;
-        for (int i = 0; i < offered.length; i++) {
-            offering += isTrusted[i] && outcomes.byInstance[i] != null ? 1 : 0;
-        }
-        if (first < 0 || outcomes.agreeing(first, isTrusted) == offering) {
-            setDisputed(outcomes, false);
-        } else {
-            resolve(outcomes);
-        }
     }
 
     /**
@@ -492,20 +565,19 @@ public class Arbiter {
     }
 
     /**
-     * Whether a rebuilt instance's outputs up to {@code position} differ from a trusted instance's. This catches an
+     * Whether a rebuilt instance's outputs up to {@code position} differ from the results. This catches an
      * instance that repeated its fault during the rebuild, while its outcomes were not compared.
      *
      * @param chainDigest the rebuilt instance's chain digest at {@code position}
      */
     public boolean isContradicted(long position, long chainDigest) {
-        OutcomeSet outcomes = ring.at(position);
-        for (int i = 0; i < offered.length && outcomes.position == position; i++) {
-            OutcomeRun outcome = outcomes.byInstance[i];
-            if (isTrusted[i] && outcome != null) {
-                return outcome.chainDigestAt(position) != chainDigest;
-            }
-        }
-        return false;
+        OutcomeRun result = position == decided && lastResult != null ? lastResult : ring.at(position).result;
+        return result != null && result.chainDigestAt(position) != chainDigest;
+    }
+
+    /** Returns the new results that an instance has offered after the decided ones. */
+    public Stream<Outcome> undecidedOf(int instance) {
+        return ring.resultsOf(instance, decided + 1, offered[instance]);
     }
 
     /**
@@ -518,6 +590,7 @@ public class Arbiter {
         truncations.add(truncation, toIndex, isTrusted);
         boolean isDecidedTruncated = toPosition < decided;
         decided = Math.min(decided, toPosition);
+        lastResult = isDecidedTruncated ? null : lastResult;
         history.truncate(decided);
         long kept = decided;
         while (!isDecidedTruncated && kept < highest && isKept(ring.at(kept + 1), kept + 1, toIndex)) {
@@ -551,7 +624,7 @@ public class Arbiter {
         });
     }
 
-    private int trustedCount() {
+    public int trustedCount() {
         int count = 0;
         for (boolean trusted : isTrusted) {
             count += trusted ? 1 : 0;

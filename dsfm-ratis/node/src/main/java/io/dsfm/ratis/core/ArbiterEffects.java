@@ -8,6 +8,14 @@ public interface ArbiterEffects {
 
     void divergence(Divergence divergence);
 
+    /**
+     * Reports that an instance contradicts a result, which only the group can judge. Its {@link #quarantine} follows.
+     *
+     * @param own the instance's outcome at which that showed
+     * @param isFirst whether all its earlier outcomes were compared, and agreed
+     */
+    default void dissent(int instance, Outcome own, CheckpointAt result, boolean isFirst) {}
+
     /** Requests a rebuild of an instance, which then returns through {@link Arbiter#tryReadmit}. */
     void quarantine(int instance, QuarantineReason reason);
 

@@ -17,9 +17,12 @@ final class ChainHistory {
     private long firstSequence;
     private long sequence;
     private long last = Digest64.EMPTY;
+    /** The last sequence that matched a checkpoint, or was restored. */
+    private long matched;
 
     void restart(long sequence, long digest) {
         firstSequence = sequence;
+        matched = sequence;
         this.sequence = sequence;
         last = digest;
     }
@@ -31,6 +34,7 @@ final class ChainHistory {
     void revertTo(long earlier, long digest) {
         firstSequence = Math.max(firstSequence, sequence - CAPACITY);
         sequence = earlier;
+        matched = Math.min(matched, earlier);
         last = digest;
     }
 
@@ -41,6 +45,10 @@ final class ChainHistory {
         this.sequence = sequence;
         digests[(int) (sequence & CAPACITY - 1)] = last;
         return digest;
+    }
+
+    long matched() {
+        return matched;
     }
 
     long last() {
@@ -57,6 +65,10 @@ final class ChainHistory {
             return found;
         }
         long ours = isLast ? last : digests[(int) (at & CAPACITY - 1)];
-        return ours == checkpoint.chainDigest() ? null : new CheckpointMismatch(at, ours, checkpoint.chainDigest());
+        if (ours != checkpoint.chainDigest()) {
+            return new CheckpointMismatch(at, ours, checkpoint.chainDigest());
+        }
+        matched = Math.max(matched, at);
+        return null;
     }
 }

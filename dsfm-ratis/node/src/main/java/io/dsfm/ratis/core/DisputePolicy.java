@@ -2,8 +2,8 @@ package io.dsfm.ratis.core;
 
 /** What to do when instances disagree and no outcome has a majority. */
 public enum DisputePolicy {
-    /** Release nothing until one side is quarantined for another reason, such as a checkpoint of a released output. */
+    /** Release nothing more until an operator decides. */
     HALT,
-    /** Trust the instance that finished first and quarantine the others. */
+    /** Keep the leader's choice, and rebuild the other instances. */
     TRUST_EARLIEST
 }

@@ -96,6 +96,10 @@ public final class InputBatchCodec {
         return reader.seekCheckpoint() ? (Input.Checkpoint) reader.input() : null;
     }
 
+    public static boolean isOnlyCheckpoint(byte[] entry) {
+        return entry.length == HEADER_BYTES + TWO_LONGS_BYTES && entry[HEADER_BYTES] == CHECKPOINT;
+    }
+
     /** Overwrites the checkpoint of an entry that has one. */
     public static void replaceCheckpoint(byte[] entry, Input.Checkpoint checkpoint) {
         InputReader reader = new InputReader(0, entry);

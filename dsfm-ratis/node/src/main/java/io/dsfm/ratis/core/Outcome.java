@@ -91,13 +91,17 @@ public record Outcome(
 
     /** Whether two instances produced the same outcome, judged by digest. */
     boolean agreesWith(Outcome other) {
+        return hasSameResult(other) && (stateDigest == other.stateDigest || stateDigest == 0 || other.stateDigest == 0);
+    }
+
+    /** Like {@link #agreesWith}, but ignores the state. */
+    boolean hasSameResult(Outcome other) {
         return position == other.position
                 && kind == other.kind
                 && isFallback == other.isFallback
                 && term == other.term
                 && logIndex == other.logIndex
                 && responsesAgree(response, other.response)
-                && (stateDigest == other.stateDigest || stateDigest == 0 || other.stateDigest == 0)
                 && clientId == other.clientId
                 && sessionId == other.sessionId
                 && number == other.number

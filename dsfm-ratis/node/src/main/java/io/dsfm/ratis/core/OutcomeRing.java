@@ -1,7 +1,10 @@
 package io.dsfm.ratis.core;
 
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +81,29 @@ final class OutcomeRing {
 
     void clear() {
         slots = new OutcomeSet[Math.min(INITIAL_SLOTS, slotsMax)];
+    }
+
+    /** Returns an instance's new results at the positions {@code from} to {@code through}, inclusive. */
+    Stream<Outcome> resultsOf(int instance, long from, long through) {
+        return LongStream.rangeClosed(from, through)
+                .mapToObj(position -> resultOf(instance, position))
+                .filter(Objects::nonNull);
+    }
+
+    private @Nullable Outcome resultOf(int instance, long position) {
+        OutcomeRun run = at(position).byInstance[instance];
+        return run != null && run.isNewResult() ? run.at(position) : null;
+    }
+
+    /** Returns the position in that range at which an instance has the new result with this sequence, or 0. */
+    long positionOf(int instance, long sequence, long from, long through) {
+        for (long position = from; position <= through; position++) {
+            OutcomeRun run = at(position).byInstance[instance];
+            if (run != null && run.isNewResult() && run.sequenceAt(position) == sequence) {
+                return position;
+            }
+        }
+        return 0;
     }
 
     /** Visits the sets in no particular order. The action may drop the set it visits. */

@@ -18,6 +18,12 @@ final class OutcomeSet {
     /** Number of arrivals. Outcomes of a quarantined instance stay until it is rebuilt. */
     int count;
 
+    /** The run whose outcome became the result, or null. It stays when its instance is rebuilt. */
+    @Nullable
+    OutcomeRun result;
+
+    int resultInstance;
+
     boolean isDisputed;
     /** Whether {@link ArbiterEffects#halted} was called for this position. */
     boolean isHalted;
@@ -38,6 +44,7 @@ final class OutcomeSet {
     void clear() {
         position = 0;
         count = 0;
+        result = null;
         isDisputed = false;
         isHalted = false;
         hasFallback = false;
@@ -106,6 +113,26 @@ final class OutcomeSet {
             }
         }
         throw new IllegalStateException("no outcome at this position: position=" + position);
+    }
+
+    /** Whether the outcomes of the trusted instances are equal, as far as they have arrived. */
+    boolean isUnanimous(boolean[] isTrusted) {
+        int offering = 0;
+        for (int i = 0; i < byInstance.length; i++) {
+            offering += isTrusted[i] && byInstance[i] != null ? 1 : 0;
+        }
+        return offering == 0 || agreeing(first(isTrusted), isTrusted) == offering;
+    }
+
+    /** Returns an instance whose outcome the most trusted instances share, preferring the first; or -1. */
+    int mostShared(boolean[] isTrusted) {
+        int most = first(isTrusted);
+        for (int i = 0; i < byInstance.length && most >= 0; i++) {
+            if (agreeing(i, isTrusted) > agreeing(most, isTrusted)) {
+                most = i;
+            }
+        }
+        return most;
     }
 
     /** Counts the trusted instances whose outcome equals that of {@code instance}. */

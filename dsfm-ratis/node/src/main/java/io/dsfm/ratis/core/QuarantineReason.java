@@ -5,7 +5,7 @@ public enum QuarantineReason {
     THREW,
     /** It did not produce an outcome within the stall timeout after another instance did. */
     STALLED,
-    /** Its outcome differs from the majority's or, without a majority, from the first outcome. */
+    /** Its outcome was outvoted, or contradicts a result. */
     DISAGREED,
     /** It had to roll back to a state older than every retained snapshot, so it restarts from a snapshot. */
     OVERTAKEN,

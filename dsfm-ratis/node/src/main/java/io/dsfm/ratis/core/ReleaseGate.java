@@ -7,13 +7,16 @@ import org.jspecify.annotations.Nullable;
  * Holds each outcome until its {@link ReleaseLevel} is reached, and later confirms or revokes outcomes that were
  * released before commit.
  *
+ * <p>An outcome is committed, or covered, once both its entry and a matching checkpoint are. An outcome without a new
+ * result needs the checkpoint of the results before it.
+ *
  * <p>Followers run the same gate but release only committed outcomes, because only the leader knows the covered index
  * and holds a lease.
  *
  * <p>Threading: one thread.
  *
  * <p>Invariants: {@code unsettled} (released) followed by {@code waiting} (not released) holds, in position order and
- * without gaps, all outcomes of entries above {@code commitIndex}, plus any that were offered after their entry
+ * without gaps, all outcomes that are not both released and
  * committed. No outcome is released ahead of a waiting one. {@code commitIndex} and {@code watermark} never decrease.
  *
  * <p>Failure: out-of-order calls and truncation below the commit index throw, and the node must stop.
@@ -23,10 +26,14 @@ public class ReleaseGate {
     static final class Held {
         private final OutcomeRun run;
         private final ReleaseLevel level;
+        /** The last new result in this run or before it. */
+        private final long sequence;
+
         private boolean isProvisional;
         private boolean isCommitReported;
 
-        Held(OutcomeRun run, ReleaseLevel level) {
+        Held(OutcomeRun run, ReleaseLevel level, long sequence) {
+            this.sequence = sequence;
             this.run = run;
             this.level = level;
         }
@@ -39,6 +46,19 @@ public class ReleaseGate {
     private final ReleaseEffects effects;
     private final ArrayDeque<Held> unsettled = new ArrayDeque<>();
     private final ArrayDeque<Held> waiting = new ArrayDeque<>();
+    private final ResultCheck check = new ResultCheck();
+    /** The uncommitted checkpoints that this node has appended in its current term as leader. */
+    private final ArrayDeque<CheckpointAt> appended = new ArrayDeque<>();
+    /** Those of them that are not covered. */
+    private final ArrayDeque<CheckpointAt> uncovered = new ArrayDeque<>();
+
+    /** The last result whose checkpoint is covered in this node's current term as leader. */
+    private long coveredSequence;
+    /** The last result that is both released and committed. */
+    private long settledSequence;
+    /** Results of entries up to this term need no checkpoint. */
+    private long waivedTerm;
+
     private long commitIndex;
     /** The covered index in this node's current term as leader; 0 on a follower. */
     private long coveredIndex;
@@ -66,7 +86,7 @@ public class ReleaseGate {
     }
 
     /** Resets the gate after a committed state was restored. Outcomes up to that state are not released again. */
-    public void restart(EntryId entry, long sequence, long position) {
+    public void restart(EntryId entry, long sequence, long position, long chainDigest) {
         while (!unsettled.isEmpty()) {
             Held held = unsettled.poll();
             if (held.isToBeSettled()) {
@@ -76,6 +96,10 @@ public class ReleaseGate {
             }
         }
         waiting.clear();
+        check.restart(new CheckpointAt(entry, sequence, chainDigest));
+        uncovered.clear();
+        coveredSequence = 0;
+        settledSequence = sequence;
         commitIndex = Math.max(commitIndex, entry.index());
         offeredPosition = position;
         releasedPosition = position;
@@ -96,7 +120,8 @@ public class ReleaseGate {
                     + ", expected=" + (offeredPosition + 1));
         }
         offeredPosition = run.lastPosition();
-        waiting.add(new Held(run, level));
+        check.onDecided(run);
+        waiting.add(new Held(run, level, check.decided().sequence()));
         advance();
     }
 
@@ -105,9 +130,37 @@ public class ReleaseGate {
             return;
         }
         commitIndex = index;
-        while (!unsettled.isEmpty() && unsettled.peek().run.logIndex() <= commitIndex) {
-            settle(unsettled.poll());
+        advance();
+    }
+
+    /** This node, as the leader, has appended a checkpoint of results that it has offered. */
+    public void onCheckpointAppended(CheckpointAt checkpoint) {
+        if (isLeader && checkpoint.entry().term() == term) {
+            appended.add(checkpoint);
+            uncovered.add(checkpoint);
+            advance();
         }
+    }
+
+    /** Any leader's checkpoint is committed. Call it in log order, and after the truncations that preceded the commit. */
+    public void onCheckpointCommitted(CheckpointAt checkpoint) {
+        check.onCommitted(checkpoint);
+        advance();
+    }
+
+    /** An operator's choice is committed. Unless the state is from after it, {@link #restart} must come next. */
+    public void onChosen(CheckpointAt chosen) {
+        appended.removeIf(own -> own.entry().index() < chosen.entry().index());
+        check.onChosen(chosen);
+    }
+
+    /**
+     * Releases results without a checkpoint, as a leader of version 1.0 does, which may never write one.
+     *
+     * @param throughTerm that leader's term, or 0 to require checkpoints again
+     */
+    public void waiveCheckpoints(long throughTerm) {
+        waivedTerm = throughTerm;
         advance();
     }
 
@@ -137,6 +190,9 @@ public class ReleaseGate {
         term = newTerm;
         isLeader = leads;
         coveredIndex = 0;
+        coveredSequence = 0;
+        appended.clear();
+        uncovered.clear();
         if (!leads) {
             hasLease = false;
         }
@@ -152,6 +208,9 @@ public class ReleaseGate {
             throw new IllegalStateException("the log was truncated below the commit index: toIndex=" + toIndex
                     + ", commitIndex=" + commitIndex);
         }
+        check.onTruncated(toIndex);
+        appended.removeIf(own -> own.entry().index() > toIndex);
+        uncovered.removeIf(own -> own.entry().index() > toIndex);
         while (!waiting.isEmpty() && waiting.peekLast().run.logIndex() > toIndex) {
             offeredPosition = waiting.pollLast().run.firstPosition() - 1;
         }
@@ -189,6 +248,7 @@ public class ReleaseGate {
 
     void settle(Held held) {
         settledIndex = held.run.logIndex();
+        settledSequence = held.sequence;
         raise(held.run);
         if (held.isToBeSettled()) {
             effects.confirm(held.run);
@@ -197,7 +257,9 @@ public class ReleaseGate {
     }
 
     private void reportIfCommitted(Held held) {
-        if (!held.isCommitReported && isCommitted(held.run)) {
+        if (!held.isCommitReported
+                && isCommitted(held.run)
+                && hasCheckpoint(held.run, held.sequence, ReleaseLevel.COMMITTED)) {
             held.isCommitReported = true;
             effects.committed(held.run);
         }
@@ -207,7 +269,20 @@ public class ReleaseGate {
         return run.logIndex() <= commitIndex;
     }
 
+    private void takeOwnCheckpoints() {
+        while (!appended.isEmpty() && appended.element().entry().index() <= commitIndex) {
+            check.onCommitted(appended.remove());
+        }
+        while (!uncovered.isEmpty() && uncovered.element().entry().index() <= Math.max(commitIndex, coveredIndex)) {
+            coveredSequence = uncovered.remove().sequence();
+        }
+    }
+
     private void advance() {
+        takeOwnCheckpoints();
+        while (!unsettled.isEmpty() && isFinal(unsettled.element(), ReleaseLevel.COMMITTED)) {
+            settle(unsettled.remove());
+        }
         for (Held next = next(waiting); next != null && mayRelease(next); next = next(waiting)) {
             waiting.remove(next);
             release(next);
@@ -220,7 +295,7 @@ public class ReleaseGate {
     }
 
     private boolean mayRelease(Held held) {
-        return isFinal(held.run.logIndex(), held.level)
+        return isFinal(held, held.level)
                 || held.level == ReleaseLevel.LOCAL && !areVotersChanging && mayReleaseSpeculatively();
     }
 
@@ -231,6 +306,27 @@ public class ReleaseGate {
 
     boolean isLeader() {
         return isLeader;
+    }
+
+    private boolean isFinal(Held held, ReleaseLevel level) {
+        return isFinal(held.run.logIndex(), level) && hasCheckpoint(held.run, held.sequence, level);
+    }
+
+    /** The response to a retry is final as soon as the original is. */
+    private boolean isResponseFinal(Held held) {
+        OutcomeRun run = held.run;
+        long original = run.executedIndex() < run.logIndex() ? run.sequenceAt(run.lastPosition()) : held.sequence;
+        return isFinal(run.executedIndex(), held.level) && hasCheckpoint(run, original, held.level);
+    }
+
+    private boolean hasCheckpoint(OutcomeRun run, long sequence, ReleaseLevel level) {
+        return sequence <= finalSequence(level) || run.term() <= waivedTerm && check.contradicted() == null;
+    }
+
+    /** Returns the last result whose checkpoint is safe enough for a final release at this level. */
+    public long finalSequence(ReleaseLevel level) {
+        long committed = Math.max(check.checked().sequence(), settledSequence);
+        return level == ReleaseLevel.COMMITTED ? committed : Math.max(committed, coveredSequence);
     }
 
     private boolean isFinal(long index, ReleaseLevel level) {
@@ -245,12 +341,13 @@ public class ReleaseGate {
         if (run.isNewResult()) {
             releasedSequence = run.sequenceAt(run.lastPosition());
         }
-        held.isProvisional = !isFinal(run.executedIndex(), held.level);
-        if (isFinal(run.logIndex(), held.level)) {
+        held.isProvisional = !isResponseFinal(held);
+        if (isFinal(held, held.level)) {
             raise(run);
         }
-        if (run.logIndex() <= commitIndex) {
+        if (isFinal(held, ReleaseLevel.COMMITTED)) {
             settledIndex = run.logIndex();
+            settledSequence = held.sequence;
         } else {
             unsettled.add(held);
         }
@@ -289,6 +386,15 @@ public class ReleaseGate {
             case LOCAL ->
                 !areVotersChanging && mayReleaseSpeculatively() ? Long.MAX_VALUE : Math.max(commitIndex, coveredIndex);
         };
+    }
+
+    /** Like {@link #gateFor}, for the last result that a query's state reflects. */
+    public long sequenceFor(ReleaseLevel level) {
+        return gateFor(level) == Long.MAX_VALUE ? check.decided().sequence() : finalSequence(level);
+    }
+
+    public ResultCheck check() {
+        return check;
     }
 
     /** Returns the last result that was released as final. */

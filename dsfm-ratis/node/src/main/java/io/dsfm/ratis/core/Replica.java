@@ -490,6 +490,11 @@ public final class Replica implements AutoCloseable {
         return cursor.chain.last();
     }
 
+    /** Returns the last sequence through which the outputs are known to match the checkpoints. */
+    public long matchedSequence() {
+        return cursor.chain.matched();
+    }
+
     /** Returns the log time: the highest timestamp of any executed entry. */
     public long timestampNanos() {
         return cursor.timestampNanos();

@@ -51,6 +51,12 @@ final class ResultMerger implements ArbiterEffects {
     }
 
     @Override
+    public void dissent(int instance, Outcome own, CheckpointAt result, boolean isFirst) {
+        flush();
+        next.dissent(instance, own, result, isFirst);
+    }
+
+    @Override
     public void quarantine(int instance, QuarantineReason reason) {
         flush();
         next.quarantine(instance, reason);

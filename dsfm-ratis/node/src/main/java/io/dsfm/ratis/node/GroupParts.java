@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
+import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
 import io.dsfm.ratis.node.group.election.LeaderReturn;
 import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
@@ -45,6 +46,7 @@ final class GroupParts {
     private final PeerEvents events;
     private final Leadership leadership;
     private final LeaderReturn leaderReturn;
+    private final DisputeProtocol disputes;
     private final LearnerProgress learners;
 
     /**
@@ -89,7 +91,9 @@ final class GroupParts {
                 network,
                 leadership,
                 () -> peers.changes.isInProgress() || peers.changes.areVotersChanging());
-        events = new PeerEvents(stored, network, log, executing, peers, calls, leaderReturn, lifecycle, callbacks);
+        disputes = new DisputeProtocol(leadership, network, peers.catchUp.tolerance());
+        events = new PeerEvents(
+                stored, network, log, executing, peers, calls, leaderReturn, disputes, lifecycle, callbacks);
         learners = new LearnerProgress(peers.followers, peers.snapshotPolls, storage.transfers(), execution);
     }
 
@@ -119,6 +123,10 @@ final class GroupParts {
 
     LeaderReturn leaderReturn() {
         return leaderReturn;
+    }
+
+    DisputeProtocol disputes() {
+        return disputes;
     }
 
     LearnerProgress learners() {

@@ -135,7 +135,11 @@ final class NodeEvents implements RaftListener, Execution.Listener {
         if (!execution.feed().isOpen()) { // opening wakes every instance
             execution.open();
         }
-        execution.onAppended(InputBatchCodec.decode(term, index, inputs));
+        boolean isIncomplete = inputPath.isIncomplete(inputs);
+        execution.onAppended(InputBatchCodec.decode(term, index, isIncomplete ? inputs.clone() : inputs));
+        if (isIncomplete) {
+            inputPath.complete(new EntryId(term, index), inputs);
+        }
     }
 
     @Override
@@ -144,12 +148,13 @@ final class NodeEvents implements RaftListener, Execution.Listener {
     }
 
     @Override
-    public void onCommitted(long term, long index, ByteBuffer inputs) throws IOException {
-        int sizeBytes = inputs.remaining();
-        spans.onApplied(index, InputBatchCodec.versionMarker(inputs));
-        execution.onCommitted(new EntryId(term, index));
+    public void onCommitted(long term, long index, byte[] inputs) throws IOException {
+        EntryId id = new EntryId(term, index);
+        spans.onApplied(index, InputBatchCodec.versionMarker(ByteBuffer.wrap(inputs)));
+        execution.release().checkpoints().onCommitted(id, inputs);
+        execution.onCommitted(id);
         execution.flushes().onCommitted(term);
-        snapshotParts.snapshots().onCommitted(sizeBytes);
+        snapshotParts.snapshots().onCommitted(inputs.length);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.node.group.coordination.DisputeMessages;
+import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
 import io.dsfm.ratis.node.group.coordination.FallbackMessages;
 import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.group.coordination.LimitProtocol;
@@ -44,6 +46,7 @@ final class PeerEvents implements PeerListener {
     private final PeerParts peers;
     private final CallWatch calls;
     private final LeaderReturn leaderReturn;
+    private final DisputeProtocol disputes;
     private final NodeLifecycle lifecycle;
     private final GroupParts.Callbacks callbacks;
     /** The group id that clients have been told. */
@@ -60,6 +63,7 @@ final class PeerEvents implements PeerListener {
             PeerParts peers,
             CallWatch calls,
             LeaderReturn leaderReturn,
+            DisputeProtocol disputes,
             NodeLifecycle lifecycle,
             GroupParts.Callbacks callbacks) {
         this.config = stored.config();
@@ -73,6 +77,7 @@ final class PeerEvents implements PeerListener {
         this.peers = peers;
         this.calls = calls;
         this.leaderReturn = leaderReturn;
+        this.disputes = disputes;
         this.lifecycle = lifecycle;
         this.callbacks = callbacks;
         this.announcedIdentity = join.identity();
@@ -81,6 +86,7 @@ final class PeerEvents implements PeerListener {
     /** Called once Ratis has started and may campaign. */
     void onLogOpen() {
         peers.membership.onLogOpen();
+        disputes.onLogOpen();
         isElectionDeferred = join.isAlone() && !canLeadAlone();
     }
 
@@ -94,6 +100,7 @@ final class PeerEvents implements PeerListener {
         if (leads) {
             peers.failover.onLeader();
             peers.followers.onLeader();
+            disputes.onLeader(term);
         }
         execution.onLeader(term, leads);
     }
@@ -144,6 +151,8 @@ final class PeerEvents implements PeerListener {
             housekeeping.run();
         }
         calls.tick();
+        disputes.tick(peers.sender.leaderTerm());
+        peers.guard.onTick(peers.catchUp.leaderId() != null, config.timeouts().electionMax());
         peers.heapNotices.tick(isSlowTick);
     }
 
@@ -229,6 +238,9 @@ final class PeerEvents implements PeerListener {
         }
         if (PriorityMessage.isRequest(body)) {
             return leaderReturn.onRequest(from, body);
+        }
+        if (DisputeMessages.isRequest(body)) {
+            return disputes.onRequest(from, body);
         }
         if (HeapProtocol.isRequest(body)) {
             return peers.heapNotices.onNotice(from, body);

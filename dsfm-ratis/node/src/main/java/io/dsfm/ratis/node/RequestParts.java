@@ -7,6 +7,8 @@ import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleasePolicy;
+import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
 import io.dsfm.ratis.node.release.Execution;
@@ -21,9 +23,12 @@ import io.dsfm.ratis.node.request.input.LogClock;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.peer.FeatureRequirement;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.raft.LogWriter;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.support.thread.Fatal;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -53,7 +58,10 @@ final class RequestParts {
         RatisReplica log = storage.log();
         JoinCoordinator join = group.join();
         PeerNetwork network = surroundings.network();
-        ExecutionView view = ExecutionView.of(execution, ReleaseRules.level(config));
+        ExecutionView view = ExecutionView.of(
+                execution,
+                ReleaseRules.level(config),
+                ReleasePolicy.parse(config.arbiter().policy()));
         clock = new LogClock(
                 surroundings.epochNanos(),
                 System::nanoTime,
@@ -65,14 +73,11 @@ final class RequestParts {
                 () -> builds.jars().lastIndex() > 0 || view.progress().hasSeenCaller(),
                 join::excludesLegacyNodes,
                 () -> view.progress().hasOwners(),
-                new AtomicBoolean());
+                new AtomicBoolean(),
+                () -> execution.feed().decisions().lastIndex() > 0);
         features = new GroupFeatures(stored.directory(), network, group.changes()::othersAndNewcomer, usedFeatures);
         LeaderInputs leaderInputs = new LeaderInputs(
-                ExecutionParts.settings(config),
-                () -> keyLimits(view.progress().keys()),
-                view,
-                clock::now,
-                System::nanoTime);
+                ExecutionParts.settings(config), () -> keyLimits(view.progress().keys()), view, clock::now);
         inputPath = new InputPath(
                 config.limits(),
                 leaderInputs,
@@ -82,7 +87,9 @@ final class RequestParts {
                 group.leadership()::refusal,
                 metrics,
                 fatal);
-        inputPath.pauseTimersWhile(group.peers().heapNotices::mustTimersWait);
+        inputPath.pauseTimersWhile(() -> group.peers().heapNotices.mustTimersWait()
+                || execution.release().problem() != null);
+        group.disputes().connect(this::decide);
         compatibility = new LogCompatibility(
                 join::excludesLegacyNodes,
                 () -> group.members().others(config.node()),
@@ -91,6 +98,25 @@ final class RequestParts {
                 // A node that has a snapshot never applies the first entry.
                 () -> join.identity() == JoinState.NO_IDENTITY
                         && storage.store().latest() == null);
+    }
+
+    /**
+     * Writes a decision to the log, unless another follows the one at {@code afterIndex}.
+     *
+     * @return its index once it is committed, or a {@link RefusedException}
+     */
+    CompletableFuture<Long> decide(Input.Decision decision, long afterIndex) {
+        String unsupported = features.whyNoDecisions();
+        if (unsupported != null) {
+            return CompletableFuture.failedFuture(new RefusedException(RefusalReason.FAILED, unsupported));
+        }
+        return inputPath
+                .decide(decision, afterIndex)
+                .thenCompose(appended -> appended.fate() == LogWriter.Fate.COMMITTED
+                        ? CompletableFuture.completedFuture(appended.index())
+                        : CompletableFuture.failedFuture(new RefusedException(
+                                RefusalReason.FAILED,
+                                "the leader or the dispute has changed; check with 'dsfm dispute'")));
     }
 
     LogClock clock() {

@@ -13,7 +13,8 @@ public enum FeatureRequirement {
     SKIP_WITH_KEY(FeatureLevel.LIMIT_VOTES, Harm.DIVERGES, "has skipped an input and its retries"),
     FAILED_CALL(FeatureLevel.LIMIT_VOTES, Harm.DIVERGES, "has failed a call that exceeded a limit"),
     KEY_TEXT(FeatureLevel.KEY_TEXT, Harm.STOPS, "records the text of idempotency keys"),
-    CALLS(FeatureLevel.CALLS, Harm.IGNORES, "is a shard, or has calls with other groups");
+    CALLS(FeatureLevel.CALLS, Harm.IGNORES, "is a shard, or has calls with other groups"),
+    DECISIONS(FeatureLevel.DISPUTES, Harm.STOPS, "has recorded a dispute");
 
     /** What would happen to a node below the feature level if it received the data. */
     private enum Harm {

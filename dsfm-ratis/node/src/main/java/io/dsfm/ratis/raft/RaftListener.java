@@ -3,7 +3,6 @@ package io.dsfm.ratis.raft;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +32,8 @@ public interface RaftListener {
     boolean holds(long term, long index);
 
     /**
-     * An entry is being appended, in log order and under the log's lock. The bytes must not be modified. A
+     * An entry is being appended, in log order and under the log's lock. Only the leader may still modify the
+     * bytes, if they are the array that it passed to {@link LogWriter#append}. A
      * truncation is not reported: a repeated index implies one, and {@link LogReader#termAt} shows any other.
      */
     void onAppended(long term, long index, byte[] inputs) throws IOException;
@@ -45,7 +45,7 @@ public interface RaftListener {
     void onGroupId(long groupId);
 
     /** The entry is committed, with the process's {@link Durability}. On the apply thread. */
-    void onCommitted(long term, long index, ByteBuffer inputs) throws IOException;
+    void onCommitted(long term, long index, byte[] inputs) throws IOException;
 
     /** An entry without inputs is committed, such as the first of each term. On the apply thread. */
     void onCommittedEmpty(long term);

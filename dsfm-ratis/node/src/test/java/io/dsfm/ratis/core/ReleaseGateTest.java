@@ -113,7 +113,7 @@ final class ReleaseGateTest implements EachRelease {
     void tellsOfNothingBehindAStateThatWasRestored() {
         lead();
         offer(1, 5, LOCAL);
-        gate.restart(new EntryId(1, 20), 10, 10);
+        gate.restart(new EntryId(1, 20), 10, 10, 0);
         gate.onCommitted(30);
         offer(11, 21, COMMITTED);
         assertThat(committed).containsExactly(11L);
@@ -360,7 +360,7 @@ final class ReleaseGateTest implements EachRelease {
         offer(2, 2, COMMITTED);
         effects.clear();
 
-        gate.restart(new EntryId(3, 50), 40, 60);
+        gate.restart(new EntryId(3, 50), 40, 60, 0);
 
         assertThat(effects).containsExactly("abandoned 1");
         assertThat(gate.waiting()).isZero();

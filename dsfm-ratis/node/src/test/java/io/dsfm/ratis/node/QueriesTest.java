@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
@@ -321,11 +320,6 @@ final class QueriesTest {
 
         @Override
         public void onRolledBack(Instance instance, long index) {}
-
-        @Override
-        public void onCheckpointMismatch(Instance instance, CheckpointMismatch mismatch, long index) {
-            throw new AssertionError(mismatch);
-        }
     }
 
     private final class Sink extends RecordingSink {

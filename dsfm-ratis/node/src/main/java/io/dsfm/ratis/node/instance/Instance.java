@@ -405,10 +405,11 @@ public final class Instance implements Runnable {
             faults.set(threw);
             return;
         }
-        publish();
-        if (mismatch != null && !quarantine.isRebuilding()) {
-            listener.onCheckpointMismatch(this, mismatch, batch.index());
+        // Before the progress is published, so that it counts for no vote and no acknowledgement.
+        if (mismatch != null && state() != InstanceState.QUARANTINED) {
+            writer.onContradicted(replica, mismatch);
         }
+        publish();
     }
 
     private void rollBackTo(long index, long epoch) throws IOException {
@@ -549,6 +550,10 @@ public final class Instance implements Runnable {
     /** Whether the node cannot produce results without this instance. */
     boolean isNeeded() {
         return leadLimit.isNeeded(ordinal);
+    }
+
+    public boolean isCurrentThread() {
+        return calls().thread.equals(Thread.currentThread());
     }
 
     CallGate gate() {

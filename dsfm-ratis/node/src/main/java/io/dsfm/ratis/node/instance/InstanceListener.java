@@ -1,7 +1,5 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.CheckpointMismatch;
-
 /**
  * Receives an instance's events.
  *
@@ -13,7 +11,4 @@ public interface InstanceListener {
 
     /** After a truncation, the instance has rolled back to {@code index} or earlier. */
     void onRolledBack(Instance instance, long index);
-
-    /** The instance's outputs do not match the leader's checkpoint in the entry at {@code index}. */
-    void onCheckpointMismatch(Instance instance, CheckpointMismatch mismatch, long index);
 }

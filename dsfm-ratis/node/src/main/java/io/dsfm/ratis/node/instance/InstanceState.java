@@ -8,6 +8,7 @@ package io.dsfm.ratis.node.instance;
  * TRUSTED, OFFERED     diverges, stalls or falls too far behind       QUARANTINED
  * QUARANTINED          the instance's thread notices                  STOPPED
  * any                  throws, loses its process or lacks a version   STOPPED
+ * any                  contradicts a checkpoint                       STOPPED
  * STOPPED              restores a suitable snapshot                   REBUILDING
  * REBUILDING           catches up, or is needed for results           OFFERED
  * OFFERED              the release thread accepts its state           TRUSTED

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeRun;
 import io.dsfm.ratis.core.QuarantineReason;
@@ -10,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queue from an instance to the release thread. It holds {@link OutcomeRun}s in position order, and the markers
- * {@link RolledBack}, {@link Replayed}, {@link Rebuilt} and {@link Failed}.
+ * {@link RolledBack}, {@link Replayed}, {@link Rebuilt}, {@link Contradicted} and {@link Failed}.
  *
  * <p>A run of ordinary results is queued with its first result and then grows in place. The release thread takes what
  * exists so far, so a slow input does not delay the results before it.
@@ -33,6 +35,10 @@ public final class OutcomeQueue {
 
     /** The instance stopped, and produces nothing until it is rebuilt. */
     public record Failed(QuarantineReason reason) {}
+
+    /** The instance stopped after an entry whose checkpoint it contradicts. Its outputs through {@code matchedSequence} were right. */
+    public record Contradicted(
+            EntryId entry, CheckpointMismatch mismatch, long matchedSequence, boolean wasRebuilding) {}
 
     /** A run whose last position so far is published in {@code through}. */
     private record Growing(ResultRun start, long from, AtomicLong through) {}

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeListener;
@@ -68,6 +69,14 @@ final class OutcomeWriter {
         if (!isReplay) {
             fallbackLog.onFallback(instance, fallback, replica.fallbackCause());
         }
+    }
+
+    /** Stops the instance, because it contradicts the checkpoint in its last entry. */
+    void onContradicted(Replica replica, CheckpointMismatch mismatch) {
+        boolean wasRebuilding = quarantine.isRebuilding();
+        quarantine.stop(Quarantine.DISSENTING);
+        EntryId entry = new EntryId(replica.lastTerm(), replica.lastIndex());
+        append(new OutcomeQueue.Contradicted(entry, mismatch, replica.matchedSequence(), wasRebuilding));
     }
 
     /** Queues an outcome or a marker, unless the instance is rebuilding. */

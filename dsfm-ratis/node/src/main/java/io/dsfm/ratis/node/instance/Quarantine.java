@@ -14,9 +14,12 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class Quarantine {
 
     /** A value of {@code unsoundThrough}: the instance's outputs were not wrong, so any snapshot will do. */
-    static final long SOUND = -1;
+    public static final long SOUND = -1;
     /** A value of {@code unsoundThrough}: the instance lacks a version, so no snapshot helps. */
     static final long WITHOUT_VERSION = Long.MAX_VALUE;
+
+    /** A value of {@code unsoundThrough}: the instance contradicts a checkpoint, and the release thread has yet to see why. */
+    static final long DISSENTING = Long.MAX_VALUE - 1;
 
     private static final long NOT_ASKED = -2;
 
@@ -58,6 +61,11 @@ public final class Quarantine {
     void retry(boolean isStillSound) {
         isSound = isStillSound;
         state.compareAndSet(InstanceState.OFFERED, InstanceState.QUARANTINED);
+    }
+
+    /** Sets the snapshot that a stopped instance needs after it has contradicted a checkpoint. Called by the release thread. */
+    public void onContradicted(long unsoundThroughIndex) {
+        unsoundThrough = unsoundThroughIndex;
     }
 
     /** Accepts the offered state. */

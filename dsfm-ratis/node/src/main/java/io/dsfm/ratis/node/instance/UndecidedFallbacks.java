@@ -61,6 +61,10 @@ public final class UndecidedFallbacks {
         update();
     }
 
+    public boolean isEmpty() {
+        return isEmpty;
+    }
+
     private void update() {
         isEmpty = queued.isEmpty() && taken.isEmpty();
     }

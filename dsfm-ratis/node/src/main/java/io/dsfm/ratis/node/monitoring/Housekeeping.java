@@ -4,6 +4,7 @@ import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
+import io.dsfm.ratis.node.release.CheckpointAgent;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
@@ -54,12 +55,14 @@ public final class Housekeeping implements Runnable {
     @Override
     public void run() {
         for (Instance instance : execution.instances()) {
-            if (instance.state() == InstanceState.STOPPED) {
+            if (instance.state() == InstanceState.STOPPED && mayRebuild(instance)) {
                 rebuild(instance);
             }
         }
         if (!execution.isFit()) {
-            transferLeadership(node -> true);
+            // A node without a healthy instance reports index 0, and a caretaker gains nothing from another.
+            boolean isCaretaker = execution.release().dissents().hasLostAll();
+            transferLeadership(node -> !isCaretaker || executedIndex.applyAsLong(node) > 0);
         } else if (execution.isStalled()) {
             Fault fault = execution.mostAdvanced().faults().current();
             if (fault != null && fault.call().isSkippable()) {
@@ -67,6 +70,13 @@ public final class Housekeeping implements Runnable {
                         node -> executedIndex.applyAsLong(node) >= fault.call().index());
             }
         }
+    }
+
+    private boolean mayRebuild(Instance instance) {
+        CheckpointAgent checkpoints = execution.release().checkpoints();
+        return !execution.release().dissents().isOpen(instance)
+                && !checkpoints.isContradicted()
+                && !checkpoints.needsReplay();
     }
 
     private void rebuild(Instance instance) {

@@ -75,13 +75,15 @@ public final class LocalHealth {
 
     @Nullable
     String problem() {
+        String held = execution.release().problem();
+        if (held != null) {
+            return held;
+        }
         if (!execution.isFit() || execution.isStalled()) {
             return "no healthy instance: "
                     + execution.instances().stream().map(LocalHealth::describe).collect(Collectors.joining(", "));
         }
-        if (execution.release().isHalted()) {
-            return "halted: instances disagree and none has a majority";
-        }
+
         if (isDiskFull) {
             return "the disk is full: directory=" + directory;
         }

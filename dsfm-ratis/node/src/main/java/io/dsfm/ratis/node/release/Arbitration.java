@@ -2,23 +2,32 @@ package io.dsfm.ratis.node.release;
 
 import io.dsfm.ratis.core.Arbiter;
 import io.dsfm.ratis.core.ArbiterEffects;
-import io.dsfm.ratis.core.DisputePolicy;
+import io.dsfm.ratis.core.CheckpointAt;
+import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.Divergence;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.FallbackRuling;
+import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeRun;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.ReleaseGate;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.ReleasePolicy;
+import io.dsfm.ratis.core.ResultCheck;
+import io.dsfm.ratis.core.ResultRun;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.OutcomeQueue;
 import io.dsfm.ratis.node.instance.Progress;
+import io.dsfm.ratis.node.instance.Quarantine;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
+import io.dsfm.statemachine.Digest64;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first half of the release pipeline. It feeds the instances' outcomes to the {@link Arbiter}, passes each result to
@@ -32,6 +41,7 @@ final class Arbitration implements ArbiterEffects {
 
     final Arbiter arbiter;
     final FallbackAgent fallbacks;
+    final Dissents dissents;
     private final List<Instance> instances;
     private final EntryFeed feed;
     private final DivergenceAlarm alarm;
@@ -42,7 +52,15 @@ final class Arbitration implements ArbiterEffects {
     /** By instance: whether its current rebuild has failed on an input that has an ordinary result. */
     private final boolean[] isRebuildWrong;
 
+    /** By instance: a contradiction that waits for the ruling on a fallback, which may explain it. */
+    private final OutcomeQueue.@Nullable Contradicted[] contradictions;
+    /** By instance: why it was last quarantined. */
+    private final @Nullable QuarantineReason[] reasons;
+
+    private final int instancesNeeded;
+
     private volatile boolean isHalted;
+    private volatile boolean isBlocked;
 
     Arbitration(
             List<Instance> instances,
@@ -59,14 +77,13 @@ final class Arbitration implements ArbiterEffects {
         this.pendingQueries = pendingQueries;
         this.level = rules.level();
         this.stallNanos = rules.arbiter().stall().toNanos();
-        this.arbiter = new Arbiter(
-                instances.size(),
-                rules.leadMax(),
-                ReleasePolicy.parse(rules.arbiter().policy()),
-                DisputePolicy.valueOf(rules.arbiter().dispute().name()),
-                this);
+        this.arbiter = new Arbiter(instances.size(), rules.leadMax(), rules.policy(), rules.dispute(), this);
         this.fallbacks = new FallbackAgent(arbiter, releaseCycle);
         this.isRebuildWrong = new boolean[instances.size()];
+        this.dissents = new Dissents(instances, feed, arbiter, gate.check());
+        this.contradictions = new OutcomeQueue.Contradicted[instances.size()];
+        this.reasons = new QuarantineReason[instances.size()];
+        this.instancesNeeded = ReleasePolicy.instancesNeeded(rules.policy());
     }
 
     /** Applies a pending log truncation; returns whether there was one. */
@@ -77,6 +94,7 @@ final class Arbitration implements ArbiterEffects {
         }
         long position = gate.onTruncated(truncation.rollbackIndex());
         arbiter.truncate(truncation.epoch(), truncation.rollbackIndex(), position);
+        dissents.onTruncated(truncation.rollbackIndex());
         pendingQueries.failAll();
         return true;
     }
@@ -94,15 +112,79 @@ final class Arbitration implements ArbiterEffects {
             }
         }
         arbiter.tick(nowNanos, stallNanos);
+        return isBusy;
+    }
+
+    /** Draws the consequences of the results that this turn has decided. */
+    void endTurn() {
         fallbacks.flush();
         long compared = arbiter.comparedPosition();
         for (Instance instance : instances) {
             if (arbiter.isTrusted(instance.ordinal())) {
                 instance.outcomes().fallbacks().onCompared(compared);
             }
+            takeContradiction(instance);
         }
         isHalted = arbiter.isDisputed() && isHalted;
-        return isBusy;
+        isBlocked = isHalted || arbiter.trustedCount() > 0 && arbiter.trustedCount() < instancesNeeded;
+    }
+
+    /** An instance that has failed on an input, or executed a skipped one, does not dispute the result. */
+    private void takeContradiction(Instance instance) {
+        int ordinal = instance.ordinal();
+        OutcomeQueue.Contradicted found = contradictions[ordinal];
+        boolean isTrusted = arbiter.isTrusted(ordinal);
+        if (found == null || isTrusted && !instance.outcomes().fallbacks().isEmpty() && !arbiter.isDisputed()) {
+            return;
+        }
+        contradictions[ordinal] = null;
+        boolean isVoid = isTrusted
+                ? arbiter.isTruncated(ordinal, found.entry().index())
+                : !found.wasRebuilding() && reasons[ordinal] == QuarantineReason.SKIPPED;
+        boolean isDissent = isTrusted ? !isVoid : found.wasRebuilding() && !isRebuildWrong[ordinal];
+        isRebuildWrong[ordinal] = false;
+        if (isDissent) {
+            CheckpointMismatch mismatch = found.mismatch();
+            CheckpointAt result = new CheckpointAt(found.entry(), mismatch.sequence(), mismatch.leaderChainDigest());
+            onContradicted(ordinal, result, mismatch.chainDigest(), found.matchedSequence());
+        }
+        arbiter.onUntrusted(ordinal, QuarantineReason.DISAGREED);
+        instance.quarantine()
+                .onContradicted(isVoid ? Quarantine.SOUND : found.entry().index());
+    }
+
+    /** The decided results contradict a committed checkpoint, and so does every instance that has agreed with them. */
+    void onResultsContradict(CheckpointAt checkpoint) {
+        ResultCheck check = gate.check();
+        for (int i = 0; i < instances.size(); i++) {
+            if (arbiter.isTrusted(i)) {
+                long own = Objects.requireNonNull(check.resultAt(checkpoint.sequence()))
+                        .chainDigest();
+                onContradicted(i, checkpoint, own, check.checked().sequence());
+                arbiter.onUntrusted(i, QuarantineReason.DISAGREED);
+            }
+        }
+    }
+
+    private void onContradicted(int instance, CheckpointAt result, long ownChainDigest, long matchedSequence) {
+        // With several instances, the arbiter has usually reported both outputs, which says more.
+        if (!arbiter.isDisputed()) {
+            alarm.onContradicted(instance, result, ownChainDigest);
+            arbiter.forgetResults();
+        }
+        dissents.add(instance, result, new Input.Checkpoint(result.sequence(), ownChainDigest), matchedSequence);
+    }
+
+    @Override
+    public void dissent(int instance, Outcome own, CheckpointAt result, boolean isFirst) {
+        if (!isFirst) {
+            onContradicted(
+                    instance, result, own.chainDigest(), gate.check().decided().sequence());
+        } else if (own.isNewResult()) {
+            long sequence = own.sequenceAt(own.position());
+            dissents.add(new Dissent(
+                    instance, result, new Input.Checkpoint(sequence, own.chainDigest()), sequence - 1, List.of(own)));
+        }
     }
 
     private boolean takeOutcomes(Instance instance, long nowNanos) {
@@ -120,6 +202,8 @@ final class Arbitration implements ArbiterEffects {
                 readmit(instance, rebuilt);
             } else if (next instanceof OutcomeQueue.Replayed replayed) {
                 isRebuildWrong[instance.ordinal()] |= arbiter.hasSucceeded(replayed.fallback());
+            } else if (next instanceof OutcomeQueue.Contradicted contradicted) {
+                contradictions[instance.ordinal()] = contradicted;
             } else if (next instanceof OutcomeQueue.Failed failed) {
                 arbiter.onUntrusted(instance.ordinal(), failed.reason());
             } else {
@@ -131,6 +215,9 @@ final class Arbitration implements ArbiterEffects {
                 long through = forbidden == 0 ? run.lastPosition() : forbidden - 1;
                 if (from <= through) {
                     arbiter.offer(instance.ordinal(), run.slice(from, through), nowNanos);
+                }
+                if (run.isNewResult() && arbiter.offeredPosition(instance.ordinal()) == run.lastPosition()) {
+                    dissents.onOffered(instance.ordinal(), run.sequenceAt(run.lastPosition()));
                 }
                 if (forbidden != 0) {
                     arbiter.onUntrusted(instance.ordinal(), QuarantineReason.SKIPPED);
@@ -155,6 +242,7 @@ final class Arbitration implements ArbiterEffects {
                 && !arbiter.isContradicted(rebuilt.position(), rebuilt.chainDigest())
                 && arbiter.tryReadmit(instance.ordinal(), rebuilt.position(), rebuilt.epoch())) {
             instance.quarantine().readmit();
+            dissents.onReadmitted(instance);
             alarm.onReadmitted(instance.ordinal());
         } else {
             instance.retry();
@@ -163,12 +251,29 @@ final class Arbitration implements ArbiterEffects {
 
     @Override
     public void first(OutcomeRun results) {
+        requireSameChain(results);
         // Session ownership must never be revoked.
         boolean isOfSession = switch (results.kind()) {
             case SESSION_OPENED, SESSIONS_FULL, FOREIGN_CLIENT -> true;
             default -> false;
         };
         gate.offer(results, isOfSession ? ReleaseLevel.COMMITTED : ReleaseLevel.stricter(level, results.level()));
+    }
+
+    /** A checkpoint vouches for earlier results only if they all belong to one chain of digests. */
+    private void requireSameChain(OutcomeRun run) {
+        long first = run.firstPosition();
+        long expected = gate.check().decided().chainDigest();
+        if (run instanceof ResultRun results) {
+            expected = Digest64.append(expected, results.outputDigestAt(first));
+        } else if (run.isNewResult()) {
+            expected = Digest64.append(
+                    expected, Objects.requireNonNull(run.at(first).response()).outputDigest());
+        }
+        if (run.chainDigestAt(first) != expected) {
+            throw new IllegalStateException("an outcome does not continue the results before it: position=" + first
+                    + ", index=" + run.logIndex());
+        }
     }
 
     @Override
@@ -178,6 +283,8 @@ final class Arbitration implements ArbiterEffects {
 
     @Override
     public void quarantine(int instance, QuarantineReason reason) {
+        reasons[instance] = reason;
+        dissents.onQuarantined();
         // An instance that stopped itself may already have been rebuilt.
         if (!reason.isReported()) {
             instances.get(instance).distrust(reason);
@@ -204,16 +311,15 @@ final class Arbitration implements ArbiterEffects {
     }
 
     void distrust(int instance, QuarantineReason reason) {
-        if (reason == QuarantineReason.DISAGREED) { // with the leader's checkpoint
-            arbiter.forgetResults();
-        }
         arbiter.onUntrusted(instance, reason);
     }
 
-    /** Resumes after the outcome at {@code position}, the last in a restored snapshot. */
-    void restart(long position) {
+    /** Resumes after a restored snapshot. */
+    void restart(Progress restored) {
+        Arrays.fill(contradictions, null);
+        dissents.restart(restored.sequence());
         instances.forEach(instance -> instance.outcomes().clear()); // superseded by the snapshot
-        arbiter.restart(position, feed.restartReader(instances.size()));
+        arbiter.restart(restored.position(), feed.restartReader(instances.size()));
     }
 
     /** The last entry that a trusted instance has executed. */
@@ -232,6 +338,20 @@ final class Arbitration implements ArbiterEffects {
     long offeredBy(Instance instance) {
         boolean canAnswer = arbiter.isTrusted(instance.ordinal()) && instance.state() != InstanceState.RESTORING;
         return canAnswer ? arbiter.offeredPosition(instance.ordinal()) : -1;
+    }
+
+    /** The first instance's last entry if all its outcomes are decided, otherwise 0. */
+    long decidedIndex() {
+        Progress progress = instances.get(0).progress();
+        return progress.position() <= arbiter.decidedPosition() ? progress.index() : 0;
+    }
+
+    boolean hasSeveralInstances() {
+        return instances.size() > 1;
+    }
+
+    boolean isBlocked() {
+        return isBlocked;
     }
 
     boolean isHalted() {

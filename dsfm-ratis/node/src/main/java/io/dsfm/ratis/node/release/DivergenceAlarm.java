@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.release;
 
+import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.Divergence;
 import io.dsfm.ratis.core.QuarantineReason;
 import java.util.concurrent.atomic.AtomicLong;
@@ -49,6 +50,16 @@ public final class DivergenceAlarm {
         }
     }
 
+    void onContradicted(int instance, CheckpointAt checkpoint, long ownChainDigest) {
+        raise(new Divergence(
+                Divergence.LEADER,
+                instance,
+                checkpoint.sequence(),
+                checkpoint.entry().index(),
+                "outputs up to this sequence differ from the leader's results: leader="
+                        + Long.toHexString(checkpoint.chainDigest()) + ", here=" + Long.toHexString(ownChainDigest)));
+    }
+
     void onQuarantine(int instance, QuarantineReason reason) {
         quarantines.incrementAndGet(instance);
         LOG.error("QUARANTINED: node={}, instance={}, reason={}", node, name(instance), reason);
@@ -60,9 +71,7 @@ public final class DivergenceAlarm {
 
     void onHalted(long position) {
         LOG.error(
-                "HALTED: node={}, instances disagree and none has a majority: position={}. With two instances, if an output"
-                        + " was already released, the next log entry ends the halt and quarantines the other instance;"
-                        + " 'arbiter.policy: agree:2' makes a halt last",
+                "HALTED: node={}, instances disagree and none has a majority: position={}; see 'dsfm dispute'",
                 node,
                 position);
     }

@@ -1,17 +1,15 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.CheckpointMismatch;
-import io.dsfm.ratis.core.Divergence;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.WatchedInput;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceListener;
+import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.LeadLimit;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
@@ -157,6 +155,21 @@ public final class Execution implements InstanceListener {
                 instance.signal();
             }
         }
+    }
+
+    /** Lets the instances race on the entry that is being appended, and returns whether its outcomes were decided in time. */
+    public boolean awaitDecided(long index, long timeoutNanos) {
+        onAppendEnded();
+        return release.awaitDecided(index, timeoutNanos);
+    }
+
+    public boolean isInstanceThread() {
+        for (Instance instance : instances) {
+            if (instance.isCurrentThread()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public FlushDelay flushes() {
@@ -413,7 +426,9 @@ public final class Execution implements InstanceListener {
             if (instance.isTrusted()) {
                 long executed = feed.executedOfLog(
                         instance.ordinal(), () -> instance.progress().index());
-                most = Math.max(most, executed);
+                // Checked again, because an instance that contradicts a checkpoint stops before it publishes its
+                // progress.
+                most = instance.isTrusted() ? Math.max(most, executed) : most;
             }
         }
         return most;
@@ -507,7 +522,7 @@ public final class Execution implements InstanceListener {
 
     @Override
     public void onProgress(Instance instance) {
-        boolean isIdle = instance.progress().index() >= feed.lastIndex();
+        boolean isIdle = instance.progress().index() >= feed.lastIndex() || instance.state() == InstanceState.STOPPED;
         boolean shouldReport = isIdle || instance.progress().index() % REPORT_EVERY == 0;
         if (shouldReport) {
             listener.onExecuted(instance.progress()); // first, because the leader is waiting for it
@@ -531,20 +546,5 @@ public final class Execution implements InstanceListener {
                 instance,
                 index,
                 instance.progress().index());
-    }
-
-    @Override
-    public void onCheckpointMismatch(Instance instance, CheckpointMismatch mismatch, long index) {
-        alarm.raise(new Divergence(
-                Divergence.LEADER,
-                instance.ordinal(),
-                mismatch.sequence(),
-                index,
-                "outputs up to this sequence differ from the leader's results: leader="
-                        + Long.toHexString(mismatch.leaderChainDigest()) + ", here="
-                        + Long.toHexString(mismatch.chainDigest())));
-        // The leader's outputs have been released, and this node must not contradict them after a failover.
-        release.distrust(instance.ordinal(), QuarantineReason.DISAGREED);
-        stream.onMismatch(mismatch.sequence(), mismatch.leaderChainDigest());
     }
 }

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node.release;
 
+import io.dsfm.ratis.core.ReleaseGate;
+import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.util.Comparator;
@@ -25,9 +27,11 @@ final class PendingQueries {
         private byte[] answer = {};
         /** The index of the last entry that the answer reflects. */
         private long index;
+        /** The last result that the answer reflects. */
+        private long sequence;
         /** Breaks ties in arrival order. */
         private long number;
-        /** Whether the fallbacks that the answer reflects have become results. */
+        /** Whether the outcomes that the answer reflects have been compared with the results. */
         private BooleanSupplier isDecided = () -> true;
 
         private Held(CompletableFuture<byte[]> reply, PriorityQueue<Held> queue) {
@@ -55,9 +59,10 @@ final class PendingQueries {
     }
 
     /** An instance answered from its state at {@code index}. Ignored if the query has already failed. */
-    void onAnswer(Held query, long index, BooleanSupplier isDecided, byte[] answer) {
+    void onAnswer(Held query, long index, long sequence, BooleanSupplier isDecided, byte[] answer) {
         if (asked.remove(query)) {
             query.index = index;
+            query.sequence = sequence;
             query.isDecided = isDecided;
             query.answer = answer;
             query.number = answers++;
@@ -70,16 +75,20 @@ final class PendingQueries {
         query.reply.completeExceptionally(failure);
     }
 
-    /** Sends the answers that reflect no entry after the index that applies to them; returns whether there were any. */
-    boolean release(long releasableIndex, long commitIndex) {
-        boolean isBusy = release(answered, releasableIndex);
-        return release(uncommitted, commitIndex) || isBusy;
+    /** Sends the answers that reflect only releasable entries and results; returns whether there were any. */
+    boolean release(ReleaseGate gate, ReleaseLevel level) {
+        boolean isBusy = release(answered, gate.gateFor(level), gate.sequenceFor(level));
+        return release(uncommitted, gate.gateFor(ReleaseLevel.COMMITTED), gate.sequenceFor(ReleaseLevel.COMMITTED))
+                || isBusy;
     }
 
-    private static boolean release(PriorityQueue<Held> answered, long releasableIndex) {
+    private static boolean release(PriorityQueue<Held> answered, long releasableIndex, long releasableSequence) {
         boolean isBusy = false;
         for (Held next = answered.peek();
-                next != null && next.index <= releasableIndex && next.isDecided.getAsBoolean();
+                next != null
+                        && next.index <= releasableIndex
+                        && next.sequence <= releasableSequence
+                        && next.isDecided.getAsBoolean();
                 next = answered.peek()) {
             answered.remove();
             next.reply.complete(next.answer);

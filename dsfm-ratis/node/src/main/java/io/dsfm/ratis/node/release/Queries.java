@@ -51,12 +51,15 @@ record Queries(
         Executor releaseCycle) {
 
     /** The state that an answer reflects. */
-    private record Reflected(long index, BooleanSupplier isDecided) {
+    private record Reflected(long index, long sequence, long position, BooleanSupplier isDecided) {
 
         /** Call it on the instance's thread. */
         static Reflected of(Instance instance, Replica replica) {
             return new Reflected(
-                    replica.lastIndex(), instance.outcomes().fallbacks().decided());
+                    replica.lastIndex(),
+                    replica.sequence(),
+                    replica.position(),
+                    instance.outcomes().fallbacks().decided());
         }
     }
 
@@ -148,7 +151,10 @@ record Queries(
     }
 
     private void onAnswer(Asked asked, Reflected state, byte[] answer) {
-        releaseCycle.execute(() -> held.onAnswer(asked.begun, state.index, state.isDecided, answer));
+        // The instance would have been quarantined if one of the outcomes that it has offered contradicted a result.
+        BooleanSupplier isCompared =
+                () -> offeredPosition.applyAsLong(asked.instance) >= state.position && state.isDecided.getAsBoolean();
+        releaseCycle.execute(() -> held.onAnswer(asked.begun, state.index, state.sequence, isCompared, answer));
     }
 
     private void onFailed(Asked asked, Throwable failure) {

@@ -1,10 +1,11 @@
 package io.dsfm.ratis.node.release;
 
 import com.codahale.metrics.MetricRegistry;
+import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.CoverTracker;
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Input.Checkpoint;
 import io.dsfm.ratis.core.InstanceScore;
+import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.ReleaseGate;
@@ -25,9 +26,11 @@ import io.dsfm.ratis.proto.ReleaseTimes;
 import io.dsfm.ratis.support.thread.DutyThread;
 import io.dsfm.ratis.support.thread.Fatal;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -52,7 +55,7 @@ public final class ReleaseAgent {
     private final EntryFeed feed;
     private final Arbitration arbitration;
     private final ResultPublisher publisher;
-    private final CheckpointTracker checkpoints;
+    private final CheckpointAgent checkpoints;
     private final ReleaseTimer times;
     private final ReleaseGate gate;
     private final ReleaseLevel level;
@@ -73,9 +76,12 @@ public final class ReleaseAgent {
     private final Queries queries;
 
     private volatile Runnable afterwards = () -> {};
-    private volatile Released released = new Released(0, 0, CheckpointTracker.NONE, Watermark.NONE, 0, 0);
+    private volatile Released released = new Released(0, 0, Watermark.NONE, 0, 0);
     /** Null until a client asks for the timing of a request. */
     private volatile @Nullable EntryTimes entryTimes;
+
+    /** The thread that waits in {@link #awaitDecided}, or null. */
+    private volatile @Nullable Thread appending;
 
     private volatile int waiting;
     private volatile long comparedPosition;
@@ -133,7 +139,7 @@ public final class ReleaseAgent {
                 this::drain,
                 () -> IDLE_NANOS,
                 e -> fatal.onFatal("the release thread failed: " + e.getMessage(), e));
-        this.checkpoints = new CheckpointTracker(arbitration.arbiter, this.instances.size());
+        this.checkpoints = new CheckpointAgent(feed, gate, arbitration, rules, this::command);
         this.queryBans = new QueryBans(nanoClock);
         this.queryPool = new QueryPool(rules.arbiter().stall());
         this.queries = new Queries(
@@ -186,10 +192,17 @@ public final class ReleaseAgent {
         if (level == ReleaseLevel.LOCAL && isLeader) {
             gate.onLease(lease.getAsBoolean());
         }
+        checkpoints.takeCommitted(commitIndex);
         isBusy |= arbitration.doWork(passTime());
+        boolean wasContradicted = checkpoints.isContradicted();
+        checkpoints.follow();
+        arbitration.endTurn();
+        if (checkpoints.isContradicted() && !wasContradicted) {
+            publisher.onContradicted(Objects.requireNonNull(gate.check().contradicted()));
+        }
         hops.executed.onReached(arbitration.mostExecuted().index(), lastClockNanos);
 
-        if (!isSuspended) {
+        if (!isSuspended && !checkpoints.needsReplay()) {
             gate.onCommitted(commitIndex);
         }
         hops.committed.onReached(commitIndex, lastClockNanos);
@@ -200,14 +213,19 @@ public final class ReleaseAgent {
         if (isLeader && level != ReleaseLevel.COMMITTED) {
             countOwnAcknowledgement();
         }
-        isBusy |= pendingQueries.release(gate.gateFor(level), gate.gateFor(ReleaseLevel.COMMITTED));
+        if (checkpoints.needsReplay() || checkpoints.isHalted()) {
+            pendingQueries.failAll();
+        }
+        isBusy |= pendingQueries.release(gate, level);
         publish();
         publisher.flush();
         times.record();
+        LockSupport.unpark(appending);
         return isBusy;
     }
 
     private void publish() {
+        checkpoints.publish(voters, isSuspended); // first, since awaitDecided waits for the position
         comparedPosition = arbitration.arbiter.comparedPosition();
         if (decidedPosition != arbitration.arbiter.decidedPosition()) {
             decidedPosition = arbitration.arbiter.decidedPosition();
@@ -219,19 +237,16 @@ public final class ReleaseAgent {
         }
         coveredIndex = cover.coveredIndex();
         waiting = gate.waiting();
-        Checkpoint checkpoint =
-                checkpoints.update(publisher.finalPosition(), publisher.finalSequence(), publisher.finalChainDigest());
+
         Released before = released;
         boolean isSame = before.index() == gate.releasedIndex()
                 && before.sequence() == publisher.finalSequence()
-                && before.checkpoint().equals(checkpoint)
                 && before.watermark().equals(gate.watermark())
                 && before.revoked() == publisher.revoked();
         if (!isSame) {
             released = new Released(
                     gate.releasedIndex(),
                     publisher.finalSequence(),
-                    checkpoint,
                     gate.watermark(),
                     publisher.provisional(),
                     publisher.revoked());
@@ -261,6 +276,7 @@ public final class ReleaseAgent {
             isLeader = leads;
             durableIndex = 0;
             gate.onLeader(newTerm, leads);
+            checkpoints.onLeader(newTerm, leads);
             times.onLeader(leads);
             cover.onTerm(newTerm, leads);
             if (!leads) {
@@ -287,6 +303,34 @@ public final class ReleaseAgent {
                 onExecuted(voterIndex, nodeTerm, lastExecuted);
             }
         });
+    }
+
+    /** A follower has computed the results through this one. */
+    public void onComputed(String node, CheckpointAt last) {
+        atNextTurn(() -> checkpoints.onComputed(node, last));
+    }
+
+    /** Waits until the outcomes of the entry at {@code index} are decided, and returns false after the timeout. */
+    boolean awaitDecided(long index, long timeoutNanos) {
+        long deadlineNanos = System.nanoTime() + timeoutNanos;
+        appending = Thread.currentThread();
+        for (long leftNanos = timeoutNanos;
+                leftNanos > 0 && !isDecided(index);
+                leftNanos = deadlineNanos - System.nanoTime()) {
+            LockSupport.parkNanos(this, leftNanos);
+        }
+        appending = null;
+        return isDecided(index);
+    }
+
+    private boolean isDecided(long index) {
+        for (int i = 0; i < instances.size(); i++) {
+            Progress progress = instances.get(i).progress();
+            if (progress.index() >= index && progress.position() <= decidedPosition) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -414,8 +458,13 @@ public final class ReleaseAgent {
         return ask(() -> {
             isSuspended = false;
             pendingQueries.failAll(); // their answers may reflect rolled-back state
-            arbitration.restart(restored.position());
-            gate.restart(new EntryId(restored.term(), restored.index()), restored.sequence(), restored.position());
+            arbitration.restart(restored);
+            gate.restart(
+                    new EntryId(restored.term(), restored.index()),
+                    restored.sequence(),
+                    restored.position(),
+                    restored.chainDigest());
+            checkpoints.restart(restored);
             publisher.restart(restored.sequence(), restored.chainDigest());
             lost.forEach(instance -> arbitration.distrust(instance.ordinal(), QuarantineReason.LOST));
             publish();
@@ -476,7 +525,38 @@ public final class ReleaseAgent {
 
     /** Whether release is halted because instances disagree and none has a majority. */
     public boolean isHalted() {
-        return arbitration.isHalted();
+        return checkpoints.isHalted();
+    }
+
+    /** Whether this node's state may be on the losing side of a dispute. It must then supply no snapshot or backup. */
+    public boolean isDisputed() {
+        return checkpoints.isDisputed();
+    }
+
+    /** Returns why the group releases no results, or null. */
+    public @Nullable String problem() {
+        return checkpoints.problem();
+    }
+
+    public CheckpointAgent checkpoints() {
+        return checkpoints;
+    }
+
+    public Dissents dissents() {
+        return arbitration.dissents;
+    }
+
+    public CompletableFuture<NodeStance> stance() {
+        return ask(checkpoints::stance);
+    }
+
+    /** Returns a trusted instance's outputs after the last committed checkpoint. */
+    public CompletableFuture<List<Outcome>> unconfirmedOf(Instance instance) {
+        return ask(() -> arbitration
+                .dissents
+                .unconfirmedOf(instance.ordinal())
+                .limit(Dissents.OUTPUTS_MAX)
+                .toList());
     }
 
     /** All trusted instances agree up to this position, inclusive. */

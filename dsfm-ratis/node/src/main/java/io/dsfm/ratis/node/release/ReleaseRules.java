@@ -1,7 +1,9 @@
 package io.dsfm.ratis.node.release;
 
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.DisputePolicy;
 import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.ReleasePolicy;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -22,6 +24,19 @@ public record ReleaseRules(
         int leadMax,
         NodeConfig.Arbitration arbiter,
         BooleanSupplier lease) {
+
+    public ReleasePolicy policy() {
+        return ReleasePolicy.parse(arbiter.policy());
+    }
+
+    DisputePolicy dispute() {
+        return DisputePolicy.valueOf(arbiter.dispute().name());
+    }
+
+    /** Whether a released output stands without a count. Under the majority policy, it was counted before its release. */
+    public boolean trustsReleased() {
+        return dispute() == DisputePolicy.TRUST_EARLIEST || policy() instanceof ReleasePolicy.Majority;
+    }
 
     public static ReleaseLevel level(NodeConfig config) {
         return ReleaseLevel.valueOf(config.release().name());

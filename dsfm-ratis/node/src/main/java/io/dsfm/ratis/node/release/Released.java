@@ -1,6 +1,5 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.Input.Checkpoint;
 import io.dsfm.ratis.core.Watermark;
 
 /**
@@ -8,10 +7,8 @@ import io.dsfm.ratis.core.Watermark;
  *
  * @param index the entry of the last released outcome
  * @param sequence the sequence of the last final result
- * @param checkpoint a final result against which all instances may be checked; see {@link CheckpointTracker}
  * @param watermark the last result that a new leader must have executed
  * @param provisional the number of results released as provisional
  * @param revoked the number of results revoked
  */
-public record Released(
-        long index, long sequence, Checkpoint checkpoint, Watermark watermark, long provisional, long revoked) {}
+public record Released(long index, long sequence, Watermark watermark, long provisional, long revoked) {}

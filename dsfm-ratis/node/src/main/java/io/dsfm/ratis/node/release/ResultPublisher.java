@@ -5,6 +5,7 @@ import static io.dsfm.ratis.node.release.ClientSinks.NO_SESSION;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
+import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeKind;
 import io.dsfm.ratis.core.OutcomeRun;
@@ -21,7 +22,6 @@ import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SessionOpened;
 import io.dsfm.ratis.proto.Settlement;
-import io.dsfm.statemachine.Digest64;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -45,9 +45,9 @@ public final class ResultPublisher implements ReleaseEffects {
     private final Counter keyRefusals = new Counter();
     private final Settings settings;
     private long releasedPosition;
-    private long finalPosition;
+
     private long finalSequence;
-    private long finalChainDigest = Digest64.EMPTY;
+
     private long provisional;
     private long revoked;
 
@@ -190,9 +190,7 @@ public final class ResultPublisher implements ReleaseEffects {
 
     private void onFinal(OutcomeRun run) {
         if (run.isNewResult()) {
-            finalPosition = run.lastPosition();
             finalSequence = run.sequenceAt(run.lastPosition());
-            finalChainDigest = run.chainDigestAt(run.lastPosition());
         }
     }
 
@@ -250,9 +248,7 @@ public final class ResultPublisher implements ReleaseEffects {
 
     /** Skips to {@code sequence} after a snapshot was restored. */
     void restart(long sequence, long chainDigest) {
-        finalPosition = 0;
         finalSequence = sequence;
-        finalChainDigest = chainDigest;
         stream.onRestored(sequence, chainDigest);
     }
 
@@ -279,14 +275,9 @@ public final class ResultPublisher implements ReleaseEffects {
         return finalSequence;
     }
 
-    /** The position of the result at {@link #finalSequence}, or 0 if that result is in a restored snapshot. */
-    long finalPosition() {
-        return finalPosition;
-    }
-
-    /** The digest of all outputs up to {@link #finalSequence}. */
-    long finalChainDigest() {
-        return finalChainDigest;
+    /** An instance contradicts this checkpoint. Under a leader of version 1.0, its results may have been streamed already. */
+    void onContradicted(CheckpointAt checkpoint) {
+        stream.onMismatch(checkpoint.sequence(), checkpoint.chainDigest());
     }
 
     long provisional() {

@@ -57,7 +57,7 @@ public record ResultTraces(
         Predicate<Input> isCheckpoint =
                 later -> later instanceof Input.Checkpoint checkpoint && checkpoint.sequence() >= call.sequence();
         try {
-            InputBatch batch = feed.read(call.index(), through);
+            InputBatch batch = feed.read(call.index() - 1, through); // a quick call's checkpoint is in its own entry
             while (batch != null && batch.inputs().stream().noneMatch(isCheckpoint)) {
                 batch = feed.read(batch.index(), through);
             }

@@ -108,6 +108,9 @@ final class FeatureSupport {
     }
 
     private String feature() {
+        if (level == FeatureLevel.DISPUTES) {
+            return "decisions about disputes";
+        }
         if (level == FeatureLevel.CALLS) {
             return "calls between groups";
         }

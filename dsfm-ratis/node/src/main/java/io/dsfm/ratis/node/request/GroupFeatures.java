@@ -26,6 +26,7 @@ public final class GroupFeatures {
     private final FeatureSupport replyExpiry;
     private final FeatureSupport keyText;
     private final FeatureSupport calls;
+    private final FeatureSupport decisions;
     private final UsedFeatures used;
 
     /**
@@ -45,6 +46,7 @@ public final class GroupFeatures {
         replyExpiry = support(FeatureLevel.REPLY_EXPIRY, () -> false);
         keyText = support(FeatureLevel.KEY_TEXT, used::hasKeyText);
         calls = support(FeatureLevel.CALLS, used.calls()::get);
+        decisions = support(FeatureLevel.DISPUTES, used.decisions());
     }
 
     private FeatureSupport support(FeatureLevel level, BooleanSupplier isUsed) {
@@ -88,10 +90,19 @@ public final class GroupFeatures {
 
     /** Returns why those inputs must wait, or null if they need not. */
     public @Nullable String whyNoCalls() {
-        if (supportsCalls()) {
+        return whyNot(calls);
+    }
+
+    /** Returns why no decision about a dispute may be written, or null if one may. */
+    public @Nullable String whyNoDecisions() {
+        return whyNot(decisions);
+    }
+
+    private static @Nullable String whyNot(FeatureSupport feature) {
+        if (feature.isSupported()) {
             return null;
         }
-        return Objects.requireNonNullElse(calls.refusal(), "a member has not declared its feature level yet");
+        return Objects.requireNonNullElse(feature.refusal(), "a member has not declared its feature level yet");
     }
 
     /** Whether this node knows that the service is founded. */
@@ -119,6 +130,7 @@ public final class GroupFeatures {
         jarsAndCallers.remember();
         keyText.remember();
         calls.remember();
+        decisions.remember();
         if (expiresReplies) {
             replyExpiry.remember();
         }

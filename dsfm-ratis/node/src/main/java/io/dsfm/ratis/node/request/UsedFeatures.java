@@ -23,6 +23,7 @@ import java.util.function.Supplier;
  * @param excludesLegacyNodes whether the group was created without nodes of version 0.1
  * @param owners whether the log records the senders of inputs
  * @param calls whether the service is founded, as a shard or for calls
+ * @param decisions whether the log has a decision about a dispute
  */
 public record UsedFeatures(
         LongSupplier term,
@@ -31,7 +32,8 @@ public record UsedFeatures(
         BooleanSupplier jarsOrCallers,
         BooleanSupplier excludesLegacyNodes,
         BooleanSupplier owners,
-        AtomicBoolean calls) {
+        AtomicBoolean calls,
+        BooleanSupplier decisions) {
 
     boolean hasKeys() {
         return keys.get().isUsed();
@@ -51,6 +53,9 @@ public record UsedFeatures(
 
     /** Returns the requirement with the highest feature level. */
     public FeatureRequirement requirement() {
+        if (decisions.getAsBoolean()) {
+            return FeatureRequirement.DECISIONS;
+        }
         if (calls.get()) {
             return FeatureRequirement.CALLS;
         }

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * The steps that every snapshot job takes: it reaches an instance's state, and waits until that state is committed.
  *
  * <p>Instances execute speculatively, but a snapshot must contain only committed entries. It may therefore be published
- * only when its last entry is committed and all trusted instances agree up to that entry.
+ * only when its last entry and the checkpoint of its results are committed, all trusted instances agree up to that
+ * entry, and no dispute is open.
  *
  * <p>Threading: a dedicated thread runs the job and blocks in it. Any thread may cancel it or ask for its progress.
  */
@@ -143,7 +144,10 @@ final class JobSteps {
         while (true) {
             boolean isCommitted = execution.feed().committed().index() >= index
                     && leastExecuted() >= index
-                    && execution.release().comparedPosition() >= position;
+                    && execution.release().comparedPosition() >= position
+                    && execution.release().checkpoints().finalSequence() >= sequence
+                    && !execution.release().isDisputed();
+            requireNoHalt();
             // Checked second: the entry that was committed may have replaced the snapshot's.
             if (!isValid.getAsBoolean() || !execution.feed().isOpen()) {
                 throw new ObsoleteException("its entries were truncated, or its instance was quarantined or restored");
@@ -180,7 +184,14 @@ final class JobSteps {
         }
     }
 
+    private void requireNoHalt() throws NothingToTakeException {
+        if (execution.release().isHalted()) {
+            throw new NothingToTakeException("the state is disputed; see 'dsfm dispute'");
+        }
+    }
+
     void requireState() throws NothingToTakeException {
+        requireNoHalt();
         if (!execution.isFit()) {
             throw new NothingToTakeException("this node has no healthy instance");
         }

@@ -152,7 +152,7 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
                 hasApplied = true;
                 listener.onGroupId(identity(entry));
             }
-            var inputs = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
+            byte[] inputs = LogData.of(entry.getStateMachineLogEntry());
             listener.onCommitted(entry.getTerm(), entry.getIndex(), inputs);
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         } catch (IOException | RuntimeException e) {

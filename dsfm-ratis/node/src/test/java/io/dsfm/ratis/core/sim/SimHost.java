@@ -149,7 +149,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
             instance.rebuild(instance.machine, instance.replica, snapshot);
         }
         arbiter.restart(snapshot.position(), truncations);
-        gate.restart(snapshot.executed(), snapshot.sequence(), snapshot.position());
+        gate.restart(snapshot.executed(), snapshot.sequence(), snapshot.position(), instances[0].replica.chainDigest());
         checker.onRestart(node.id, snapshot.position());
     }
 

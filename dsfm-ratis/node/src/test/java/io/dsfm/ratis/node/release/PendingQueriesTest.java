@@ -2,6 +2,8 @@ package io.dsfm.ratis.node.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.core.ReleaseGate;
+import io.dsfm.ratis.core.ReleaseLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +17,7 @@ final class PendingQueriesTest {
 
     private CompletableFuture<byte[]> ask(int number, long index) {
         CompletableFuture<byte[]> shown = new CompletableFuture<>();
-        answers.onAnswer(answers.begin(shown, false), index, () -> true, new byte[] {(byte) number});
+        answers.onAnswer(answers.begin(shown, false), index, 0, () -> true, new byte[] {(byte) number});
         shown.thenAccept(answer -> gone.add((int) answer[0]));
         return shown;
     }
@@ -27,13 +29,13 @@ final class PendingQueriesTest {
         ask(3, 7);
         ask(4, 0);
 
-        assertThat(answers.release(4, 0)).isTrue();
+        assertThat(release(4, 0)).isTrue();
         assertThat(gone).containsExactly(4);
-        assertThat(answers.release(4, 0)).isFalse();
-        assertThat(answers.release(6, 0)).isTrue();
+        assertThat(release(4, 0)).isFalse();
+        assertThat(release(6, 0)).isTrue();
         assertThat(gone).containsExactly(4, 2);
         ask(5, 3);
-        assertThat(answers.release(7, 0)).isTrue();
+        assertThat(release(7, 0)).isTrue();
         assertThat(gone).containsExactly(4, 2, 5, 1, 3);
     }
 
@@ -44,9 +46,9 @@ final class PendingQueriesTest {
         PendingQueries.Held late = answers.begin(asked, false);
 
         answers.failAll();
-        answers.onAnswer(late, 6, () -> true, new byte[] {2});
+        answers.onAnswer(late, 6, 0, () -> true, new byte[] {2});
 
-        assertThat(answers.release(10, 0)).isFalse();
+        assertThat(release(10, 0)).isFalse();
         assertThat(answered).isCompletedExceptionally();
         assertThat(asked).isCompletedExceptionally();
         assertThat(gone).isEmpty();
@@ -60,7 +62,7 @@ final class PendingQueriesTest {
         answers.onFailed(query, new IllegalStateException("no"));
 
         assertThat(shown).isCompletedExceptionally();
-        assertThat(answers.release(10, 0)).isFalse();
+        assertThat(release(10, 0)).isFalse();
     }
 
     @Test
@@ -68,17 +70,25 @@ final class PendingQueriesTest {
         CompletableFuture<byte[]> strict = new CompletableFuture<>();
         CompletableFuture<byte[]> ordinary = new CompletableFuture<>();
         CompletableFuture<byte[]> truncated = new CompletableFuture<>();
-        answers.onAnswer(answers.begin(strict, true), 5, () -> true, new byte[0]);
-        answers.onAnswer(answers.begin(ordinary, false), 6, () -> true, new byte[0]);
-        answers.onAnswer(answers.begin(truncated, true), 7, () -> true, new byte[0]);
+        answers.onAnswer(answers.begin(strict, true), 5, 0, () -> true, new byte[0]);
+        answers.onAnswer(answers.begin(ordinary, false), 6, 0, () -> true, new byte[0]);
+        answers.onAnswer(answers.begin(truncated, true), 7, 0, () -> true, new byte[0]);
 
-        answers.release(Long.MAX_VALUE, 4);
+        release(Long.MAX_VALUE, 4);
         assertThat(ordinary).isCompleted();
         assertThat(strict).isNotDone();
 
-        answers.release(Long.MAX_VALUE, 5);
+        release(Long.MAX_VALUE, 5);
         answers.failAll();
         assertThat(strict).isCompleted();
         assertThat(truncated).isCompletedExceptionally();
+    }
+
+    private boolean release(long coveredIndex, long commitIndex) {
+        ReleaseGate gate = new ReleaseGate(null);
+        gate.onLeader(1, true);
+        gate.onCovered(coveredIndex);
+        gate.onCommitted(commitIndex);
+        return answers.release(gate, ReleaseLevel.COVERED);
     }
 }

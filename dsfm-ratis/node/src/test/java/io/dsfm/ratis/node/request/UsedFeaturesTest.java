@@ -30,7 +30,8 @@ final class UsedFeaturesTest {
             () -> hasCallers,
             () -> excludesLegacyNodes,
             () -> hasOwners,
-            new AtomicBoolean());
+            new AtomicBoolean(),
+            () -> false);
 
     @Test
     void anUpgradeAloneRequiresNothing() {

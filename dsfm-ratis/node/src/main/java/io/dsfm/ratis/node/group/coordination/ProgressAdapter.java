@@ -20,6 +20,8 @@ public record ProgressAdapter(
         ProgressMessage message = ProgressMessage.decode(body);
         if (message instanceof ProgressMessage.Executed report) {
             progress.onExecuted(from, report);
+        } else if (message instanceof ProgressMessage.Computed report) {
+            progress.onComputed(from, report);
         } else if (message instanceof ProgressMessage.LeaderReport report) {
             recovery.onLeader(report);
             catchUp.onLeader(report);

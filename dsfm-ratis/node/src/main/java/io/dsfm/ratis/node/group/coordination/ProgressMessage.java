@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.group.coordination;
 
+import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinRule;
 import io.dsfm.ratis.core.JoinStatus;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The one-way messages that nodes exchange in addition to Raft's RPCs. {@code last} is the last entry in the sender's
  * log, and {@code version} is null if the membership has never changed.
  *
- * <p>The bytes must not change. All messages but the two join replies share the layout of version 0.1: code, term,
+ * <p>The bytes must not change. All messages but {@link Computed} and the two join replies share the layout of version 0.1: code, term,
  * entry, watermark, id and flag.
  */
 sealed interface ProgressMessage {
@@ -28,9 +29,11 @@ sealed interface ProgressMessage {
     byte REMOVED = 7;
     byte STALENESS_REQUEST = 8;
     byte STALENESS_REPLY = 9;
+    byte COMPUTED = 10;
     byte FOUNDERS_REPLY = 55;
 
     int SHARED_BYTES = 2 + 7 * Long.BYTES;
+    int COMPUTED_BYTES = 1 + 4 * Long.BYTES;
     int JOIN_REPLY_BYTES = 4 + 6 * Long.BYTES;
 
     /** Marks the id of a join poll on the wire. All other ids are smaller. */
@@ -52,6 +55,15 @@ sealed interface ProgressMessage {
         @Override
         public byte[] encode() {
             return encodeShared(EXECUTED, term, entry, watermark, NO_POLL, cannotLead);
+        }
+    }
+
+    /** Follower to leader, under the majority policy: its last result. */
+    record Computed(CheckpointAt last) implements ProgressMessage {
+        @Override
+        public byte[] encode() {
+            return DisputeMessages.put(ByteBuffer.allocate(COMPUTED_BYTES).put(COMPUTED), last)
+                    .array();
         }
     }
 
@@ -168,6 +180,9 @@ sealed interface ProgressMessage {
     static ProgressMessage decode(byte[] body) {
         ByteBuffer in = ByteBuffer.wrap(body);
         byte code = in.hasRemaining() ? in.get() : 0;
+        if (code == COMPUTED && body.length == COMPUTED_BYTES) {
+            return new Computed(DisputeMessages.checkpoint(in));
+        }
         if (code == FOUNDERS_REPLY && in.remaining() >= JOIN_REPLY_BYTES) {
             JoinReply head = decodeJoinReply(in.position(2), null); // past the nested reply's code
             Set<Long> founders = new HashSet<>();

@@ -84,6 +84,10 @@ public final class ProgressProtocol {
         }
     }
 
+    void onComputed(String follower, ProgressMessage.Computed report) {
+        execution.release().onComputed(follower, report.last());
+    }
+
     public void announceWatermark(Watermark released, boolean isSlowTick) {
         if (sender.isLeader() && (!released.equals(announcedWatermark) || isSlowTick)) {
             announcedWatermark = released;

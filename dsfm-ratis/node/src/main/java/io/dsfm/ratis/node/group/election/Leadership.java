@@ -45,7 +45,7 @@ public record Leadership(
 
     /** Whether this node is the leader and can produce results, possibly after a short wait. */
     public boolean acceptsRequests() {
-        return log.isLeader() && execution.isFit() && !execution.release().isHalted() && !hasFailed();
+        return log.isLeader() && execution.isFit() && execution.release().problem() == null && !hasFailed();
     }
 
     private boolean hasFailed() {
@@ -102,12 +102,14 @@ public record Leadership(
         if (!log.isLeaderReady()) {
             return "the leader is not ready yet: it is executing its log";
         }
+        String problem = execution.release().problem();
+        if (problem != null) {
+            return "results are " + problem;
+        }
         if (!execution.isFit()) {
             return "the leader has no healthy instance and will transfer leadership";
         }
-        if (execution.release().isHalted()) {
-            return "results are halted: instances disagree and none of their outputs has a majority";
-        }
+
         if (isLeaseMissing()) {
             return "the leader's lease has expired: results are released only after commit";
         }

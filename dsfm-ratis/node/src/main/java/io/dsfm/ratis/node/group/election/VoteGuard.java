@@ -11,6 +11,7 @@ import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -20,6 +21,9 @@ import org.slf4j.event.Level;
 /**
  * Applies the {@link VoteRule} to Ratis's elections, both to other candidates and to this node's own candidacy, and
  * backs up each vote.
+ *
+ * <p>A node whose instances contradict a checkpoint is unfit. If no other node wins, it campaigns as a <i>caretaker</i>, which
+ * serves nothing. Its log may be the longest, and only a leader can pass that on, or record an operator's decision.
  *
  * <p>Threading: any thread; only {@link #appliedIndex} blocks.
  */
@@ -31,6 +35,9 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
 
     private static final long EXECUTION_CHECK_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
+    /** Leaves any fit node enough elections to win first. */
+    private static final int CARETAKER_TIMEOUTS = 3;
+
     private final String self;
     private final Members members;
     private final RecoveryState recovery;
@@ -40,6 +47,11 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
     private final DivisionMonitor division;
     private final FastFailover failover;
     private final RateLimitedWarning warning = new RateLimitedWarning();
+
+    /** When this node last had a leader, or could have been one. Confined to the tick thread. */
+    private long ledNanos = System.nanoTime();
+
+    private volatile boolean isCaretakerNeeded;
 
     /** Creates the guard of node {@code self}. Closing it closes {@code votes}. */
     public VoteGuard(
@@ -61,9 +73,26 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
         this.failover = failover;
     }
 
+    public void onTick(boolean hasLeader, Duration electionTimeout) {
+        long nowNanos = System.nanoTime();
+        if (hasLeader || !isContradicting()) {
+            ledNanos = nowNanos;
+        }
+        isCaretakerNeeded = nowNanos - ledNanos > CARETAKER_TIMEOUTS * electionTimeout.toNanos();
+    }
+
+    private boolean isContradicting() {
+        return execution.release().dissents().hasLostAll()
+                || execution.release().checkpoints().needsReplay();
+    }
+
     @Override
     public long appliedIndex() {
         division.onVoteAsked();
+        if (isCaretakerNeeded) {
+            EntryId lastLog = log.lastEntry();
+            return recovery.candidacyIndex(lastLog.index(), lastLog);
+        }
         long deadlineNanos = System.nanoTime() + EXECUTION_WAIT_NANOS;
         while (!hasExecutedItsLog()
                 && System.nanoTime() - deadlineNanos < 0
@@ -89,7 +118,7 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
         EntryId lastLog = log.lastEntry();
         long lastInputs = execution.feed().lastIndex();
         long executed = execution.executedOfLog();
-        if (!execution.isFit()) {
+        if (!execution.isFit() || isContradicting()) {
             return VoteRule.UNFIT;
         }
         return recovery.candidacyIndex(

@@ -1,6 +1,8 @@
 package io.dsfm.ratis.node.instance.feed;
 
+import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.UncommittedTail;
@@ -81,6 +83,7 @@ public final class EntryFeed {
 
     private volatile EntryId committed = EntryId.NONE;
     private volatile Skips skips = Skips.NONE;
+    private volatile Decisions decisions = Decisions.NONE;
 
     /** Creates a closed feed. The last of the {@code readers} only watches truncations. */
     public EntryFeed(int readers, LogReader log) {
@@ -346,7 +349,17 @@ public final class EntryFeed {
     }
 
     private @Nullable InputBatch withSkips(@Nullable InputBatch batch) {
-        return batch == null ? null : skips.apply(batch);
+        return batch == null ? null : skips.apply(decisions.apply(batch));
+    }
+
+    /** The decisions that this node knows to be committed. They apply to every entry that the feed returns. */
+    public Decisions decisions() {
+        return decisions;
+    }
+
+    /** Call it before {@link #onCommitted} for the same entry. */
+    public synchronized void onDecision(long index, Input.Decision decision) {
+        decisions = decisions.with(index, decision);
     }
 
     /** The inputs that are held or skipped. Every entry that the feed returns includes its skips. */

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.instance.feed;
 
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.InputBatchCodec;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +34,8 @@ public final class FlushDelay {
     private final AtomicLong awaitedTerm = new AtomicLong(NONE_AWAITED);
 
     private volatile boolean isEnded;
+    /** Whether the checkpoint of an urgent entry may still follow. Guarded by the log's lock. */
+    private boolean isCheckpointUrgent;
 
     public FlushDelay(Duration pause) {
         pauseNanos = pause.toNanos();
@@ -40,9 +43,13 @@ public final class FlushDelay {
 
     /** An entry is being appended. Called before it is queued for the worker thread. */
     public void onAppended(InputBatch batch) {
-        if (pauseNanos > 0 && batch.needsCommit()) {
+        if (pauseNanos > 0
+                && (batch.needsCommit() || isCheckpointUrgent && InputBatchCodec.isOnlyCheckpoint(batch.bytes()))) {
+            isCheckpointUrgent = true;
             urgentIndex = batch.index();
             LockSupport.unpark(waiting);
+        } else {
+            isCheckpointUrgent = false;
         }
     }
 

@@ -1,9 +1,12 @@
 package io.dsfm.ratis.node.request.input;
 
+import io.dsfm.ratis.core.CheckpointAt;
+import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.node.instance.Progress;
+import io.dsfm.ratis.node.release.CheckpointAgent;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.node.release.Released;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +29,25 @@ public interface ExecutionView {
     @Nullable
     Progress executedAll();
 
-    Released released();
+    /** The checkpoint that results wait for, if it may be written in this term and after the decision at this index. */
+    Input.Checkpoint dueCheckpoint(long term, long decisionIndex);
+
+    void onCheckpointAppended(CheckpointAt checkpoint);
+
+    /** The entry of the last committed decision, or 0. */
+    long decisionIndex();
+
+    /** Whether this thread can wait for an entry's checkpoint without delaying it. */
+    boolean canAwaitDecided();
+
+    /** Waits until the outcomes of the entry that is being appended are decided, and returns false after the timeout. */
+    boolean awaitDecided(long index, long timeoutNanos);
 
     /** The highest index whose results may be released at the group's level. */
     long releasableIndex();
 
-    static ExecutionView of(Execution execution, ReleaseLevel level) {
+    static ExecutionView of(Execution execution, ReleaseLevel level, ReleasePolicy policy) {
+        CheckpointAgent checkpoints = execution.release().checkpoints();
         return new ExecutionView() {
             @Override
             public void onAppendEnded() {
@@ -54,8 +70,28 @@ public interface ExecutionView {
             }
 
             @Override
-            public Released released() {
-                return execution.release().released();
+            public Input.Checkpoint dueCheckpoint(long term, long decisionIndex) {
+                return checkpoints.due(term, decisionIndex);
+            }
+
+            @Override
+            public void onCheckpointAppended(CheckpointAt checkpoint) {
+                checkpoints.onAppended(checkpoint);
+            }
+
+            @Override
+            public long decisionIndex() {
+                return execution.feed().decisions().lastIndex();
+            }
+
+            @Override
+            public boolean canAwaitDecided() {
+                return !(policy instanceof ReleasePolicy.Majority) && !execution.isInstanceThread();
+            }
+
+            @Override
+            public boolean awaitDecided(long index, long timeoutNanos) {
+                return execution.awaitDecided(index, timeoutNanos);
             }
 
             @Override
@@ -70,7 +106,9 @@ public interface ExecutionView {
 
             private long committedIndex() {
                 // Results are released before Ratis reports the commit, and the next request may arrive in between.
-                return Math.max(execution.feed().committed().index(), released().index());
+                return Math.max(
+                        execution.feed().committed().index(),
+                        execution.release().released().index());
             }
         };
     }

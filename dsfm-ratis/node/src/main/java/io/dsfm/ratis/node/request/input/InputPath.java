@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Batches inputs into log entries on the leader. Everything that arrives while earlier entries are in flight goes into
  * the next entry, so batches grow with the load; see {@link Pipeline}. The leader's own inputs go first in an
- * entry: see {@link VersionBarrier} and {@link LeaderInputs}.
+ * entry: see {@link VersionBarrier}, {@link LeaderInputs} and {@link CheckpointWriter}.
  *
  * <p>Threading: any thread offers inputs and then calls {@link #drain}, which appends inline unless another thread
  * already is (see {@link DutyThread}). The background thread appends due timers, and inputs that had to wait for room.
@@ -67,6 +67,7 @@ public final class InputPath {
 
     private final VersionBarrier versions;
     private final TimerTrigger timers;
+    private final CheckpointWriter checkpoints;
     private final BooleanSupplier hasInputs = this::hasInputs;
 
     private final InputQueue waiting;
@@ -79,6 +80,8 @@ public final class InputPath {
     private volatile boolean isRecheckPending;
 
     private long lastTimestampNanos;
+    /** Whether a result of the last entry with requests waits for replication, and so for that of its checkpoint. */
+    private boolean wasUrgent;
 
     /** {@code refusals} explains to a client why its input was refused. */
     public InputPath(
@@ -103,6 +106,7 @@ public final class InputPath {
         this.inputsPerEntry = registry.histogram("input.inputsPerEntry");
         this.versions = new VersionBarrier(execution, nanoClock);
         this.timers = leaderInputs.timers();
+        this.checkpoints = new CheckpointWriter(execution);
         this.waiting = new InputQueue(limits, HeapShare.bytes());
         this.duty = new DutyThread(
                 "input-path",
@@ -184,6 +188,23 @@ public final class InputPath {
         return committed;
     }
 
+    /** Appends a decision, unless this node does not lead or the log has another decision after {@code afterIndex}. */
+    public CompletableFuture<LogWriter.Appended> decide(Input.Decision decision, long afterIndex) {
+        CompletableFuture<LogWriter.Appended> appended = checkpoints.request(decision, afterIndex);
+        duty.signal();
+        return appended;
+    }
+
+    /** Whether this is the very array that is being appended, and {@link #complete} must follow. */
+    public boolean isIncomplete(byte[] entry) {
+        return checkpoints.isAppending(entry);
+    }
+
+    /** Writes the checkpoint into an entry, inside {@link LogWriter#append} and before the log stores it. May wait briefly. */
+    public void complete(EntryId id, byte[] entry) {
+        checkpoints.complete(id, entry);
+    }
+
     /** Appends as many waiting inputs as there is room for, inline unless another thread already is. */
     public void drain() {
         duty.run();
@@ -207,7 +228,19 @@ public final class InputPath {
      */
     public boolean mayAppend() {
         dropReleased();
-        return hasWaiting() && !pipeline.isFull() && !isHeldBack();
+        if (pipeline.isFull()) {
+            return isCheckpointOverdue();
+        }
+        return isCheckpointDue() || hasWaiting() && !isHeldBack();
+    }
+
+    private boolean isCheckpointDue() {
+        return checkpoints.isDue(log.term());
+    }
+
+    /** Whether a checkpoint cannot wait for room in the pipeline, because no commit will make any. */
+    private boolean isCheckpointOverdue() {
+        return inFlight.get() == 0 && isCheckpointDue();
     }
 
     public int waiting() {
@@ -224,7 +257,14 @@ public final class InputPath {
         if (isRecheckPending && nanoClock.getAsLong() - recheckNanos >= 0) {
             isRecheckPending = false;
         }
-        if (!log.isLeaderReady()) {
+        checkpoints.onTerm(log.term());
+        boolean isReady = log.isLeaderReady();
+        CheckpointWriter.Request decision = checkpoints.poll(isReady);
+        if (decision != null) {
+            append(List.of(decision.decision()), null).thenAccept(decision.appended()::complete);
+            return true;
+        }
+        if (!isReady) {
             // A new leader keeps its inputs until its first entry is committed.
             boolean isLeader = log.isLeader();
             versions.onNotReady(isLeader);
@@ -234,12 +274,16 @@ public final class InputPath {
             return false;
         }
         if (!hasRoom()) {
+            if (isCheckpointOverdue()) {
+                append(List.of(checkpoints.next()), null);
+            }
             return false;
         }
         if (versions.hasRequest()) {
             return versions.tryActivate(input -> append(List.of(input), null));
         }
-        if (hasWaiting() && isHeldBack()) {
+        boolean isCheckpointDue = isCheckpointDue();
+        if (!isCheckpointDue && hasWaiting() && isHeldBack()) {
             return false;
         }
         // Read before the barrier, so that an input that arrives in between cannot precede the term's version marker.
@@ -248,16 +292,17 @@ public final class InputPath {
         if (!versions.tryPass(own, log.term(), hasInputs)) {
             return false;
         }
-        leaderInputs.addDue(own, hasClientInputs);
+        leaderInputs.addDue(own);
         WaitingEntry clients = hasClientInputs ? waiting.poll() : null;
         boolean recordsKeyText = leaderInputs.addKeyLimits(own, clients != null && clients.hasKey());
         // Not decided on arrival: before the barrier, a new leader may not have executed the log's limits yet.
         if (clients != null && !recordsKeyText) {
             clients.dropKeyTexts();
         }
-        if (own.isEmpty() && clients == null) {
+        if (own.isEmpty() && clients == null && !isCheckpointDue) {
             return false;
         }
+        own.add(checkpoints.next());
         append(own, clients);
         return true;
     }
@@ -303,7 +348,7 @@ public final class InputPath {
 
     /** Whether there is a reason to append. An empty log counts, because its first entry defines the group id. */
     private boolean hasInputs() {
-        return execution.lastIndex() == 0 || hasWaiting() || timers.isDue(execution.progress());
+        return execution.lastIndex() == 0 || hasWaiting() || isCheckpointDue() || timers.isDue(execution.progress());
     }
 
     /** Appends an entry with the leader's own inputs, followed by those of clients. */
@@ -311,10 +356,12 @@ public final class InputPath {
         lastTimestampNanos = leaderInputs.nextTimestampNanos(lastTimestampNanos);
         byte[] entry = encode(own, clients);
         appendedEntries.inc();
-        appendedInputs.inc(inputs(own, clients));
+        boolean hasCheckpoint = own.get(own.size() - 1) instanceof Input.Checkpoint;
+        int inputs = inputs(own, clients) - (hasCheckpoint ? 1 : 0);
+        appendedInputs.inc(inputs);
         appendedBytes.inc(entry.length);
-        inputsPerEntry.update(inputs(own, clients));
-        boolean isUrgent = clients != null && clients.isUrgent();
+        inputsPerEntry.update(inputs);
+        wasUrgent = clients == null ? wasUrgent && inputs == 0 : clients.isUrgent();
         Senders senders = clients == null ? null : clients.senders();
         if (clients != null) {
             waiting.recycle(clients);
@@ -323,13 +370,20 @@ public final class InputPath {
         inFlightBytes.addAndGet(entry.length);
         long before = execution.lastIndex();
         long startNanos = nanoClock.getAsLong();
-        CompletableFuture<LogWriter.Appended> result = log.append(entry, isUrgent);
+        if (hasCheckpoint) {
+            checkpoints.begin(entry, inputs > 0);
+        }
+        CompletableFuture<LogWriter.Appended> result = log.append(entry, wasUrgent);
+        checkpoints.end();
         execution.onAppendEnded();
         long index = execution.lastIndex();
         boolean isLogged = index > before;
         if (isLogged) {
             pipeline.add(new EntryId(log.term(), index), startNanos);
             leaderInputs.onLogged(own, index);
+            if (own.get(0) instanceof Input.Decision) {
+                checkpoints.onDecisionLogged(index);
+            }
         }
         // Registered last, because a failure undoes onLogged.
         result.thenAccept(appended -> onAppended(entry, own, senders, appended, isLogged));

@@ -9,27 +9,21 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Decides what the leader itself puts into an entry: the timestamp, changed settings, due timers and checkpoints.
+ * Decides what the leader itself puts into an entry: the timestamp, changed settings and due timers.
  *
  * <p>Threading: the input path's duty cycle; any thread may call {@link #onAppended}.
  */
 public final class LeaderInputs {
 
-    private static final long CHECKPOINT_NANOS = 50_000_000L;
-
     private final Settings settings;
     private final Supplier<KeyLimits> keyLimits;
     private final ExecutionView execution;
     private final LongSupplier logTime;
-    private final LongSupplier nanoClock;
     private final TimerTrigger timers;
     private final InFlightInput settingsChange = new InFlightInput();
     private final InFlightInput keyLimitsChange = new InFlightInput();
     /** Whether the last limits that this node appended record the text of keys. */
     private boolean hasAppendedTextLimits;
-
-    private long checkpointNanos;
-    private long checkpointSequence;
 
     /**
      * Creates the source of the leader's inputs.
@@ -39,18 +33,12 @@ public final class LeaderInputs {
      * @param logTime the timestamp for entries, in nanoseconds since the epoch
      */
     public LeaderInputs(
-            Settings settings,
-            Supplier<KeyLimits> keyLimits,
-            ExecutionView execution,
-            LongSupplier logTime,
-            LongSupplier nanoClock) {
+            Settings settings, Supplier<KeyLimits> keyLimits, ExecutionView execution, LongSupplier logTime) {
         this.settings = settings;
         this.keyLimits = keyLimits;
         this.execution = execution;
         this.logTime = logTime;
-        this.nanoClock = nanoClock;
         this.timers = new TimerTrigger(execution, logTime);
-        this.checkpointNanos = nanoClock.getAsLong() - CHECKPOINT_NANOS;
     }
 
     TimerTrigger timers() {
@@ -61,16 +49,13 @@ public final class LeaderInputs {
         return Math.max(previousNanos, logTime.getAsLong());
     }
 
-    void addDue(List<Input> own, boolean hasClientInputs) {
+    void addDue(List<Input> own) {
         Progress reached = execution.progress();
         boolean needsSettings = reached.index() == 0 || !reached.settings().equals(settings);
         if (needsSettings && settingsChange.tryBegin(reached.index())) {
             own.add(new Input.ChangeSettings(settings));
         }
         timers.addIfDue(own, reached);
-        if (!own.isEmpty() || hasClientInputs) { // a checkpoint never gets an entry of its own
-            addCheckpoint(own, execution.released().checkpoint());
-        }
     }
 
     /**
@@ -89,16 +74,6 @@ public final class LeaderInputs {
         }
         // While limits are needed, the last ones that were appended are in this entry, or not executed yet.
         return reached.keys().limits().recordsText() || (needsLimits && hasAppendedTextLimits);
-    }
-
-    /** A checkpoint carries the digest of the released results, against which every instance checks its outputs. */
-    private void addCheckpoint(List<Input> own, Input.Checkpoint checkpoint) {
-        long nowNanos = nanoClock.getAsLong();
-        if (checkpoint.sequence() != checkpointSequence && nowNanos - checkpointNanos >= CHECKPOINT_NANOS) {
-            checkpointNanos = nowNanos;
-            checkpointSequence = checkpoint.sequence();
-            own.add(checkpoint);
-        }
     }
 
     /** The entry is in this node's log. The next timers wait for its execution, but not for Ratis to report its commit. */

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.CheckpointAt;
+import io.dsfm.ratis.core.DecisionKind;
+import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.InputBatchCodec;
@@ -16,12 +19,10 @@ import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.RequestKey;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.core.Versions;
-import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.network.gateway.RecordingSink;
 import io.dsfm.ratis.network.gateway.Requests;
 import io.dsfm.ratis.network.gateway.Submits;
 import io.dsfm.ratis.node.instance.Progress;
-import io.dsfm.ratis.node.release.Released;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.raft.LogWriter;
@@ -31,7 +32,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -55,7 +55,11 @@ final class InputPathTest implements LogWriter {
     private long logTime = 1;
     private long nanos;
     private KeyLimits keyLimits = KeyLimits.INITIAL;
-    private Released released = new Released(0, 0, new Input.Checkpoint(0, 0), Watermark.NONE, 0, 0);
+    private Input.Checkpoint due = Input.Checkpoint.NONE;
+    /** What the instances decide while an append waits for them. */
+    private Input.Checkpoint dueAfterWait = Input.Checkpoint.NONE;
+
+    private InputPath created;
     private byte[] lastEntry = {};
     private Progress mostAdvanced = progress(1, Versions.ANY);
     private @Nullable Progress level = progress(0, Versions.ANY);
@@ -80,6 +84,9 @@ final class InputPathTest implements LogWriter {
         CompletableFuture<Appended> appended = new CompletableFuture<>();
         underWay.add(appended);
         underWayBytes += entry.length;
+        if (created.isIncomplete(entry)) {
+            created.complete(new EntryId(term, lastIndex + 1), entry);
+        }
         lastEntry = entry;
         wasUrgent = isUrgent;
         lastIndex++;
@@ -244,28 +251,44 @@ final class InputPathTest implements LogWriter {
         assertThat(path.doWork()).isTrue();
     }
 
-    /** The machine's clock may be set back by hours. */
     @Test
-    void checkpointsDoNotDependOnTheTimeOfDay() {
+    void aQuickCallsCheckpointIsInItsOwnEntry() {
         InputPath path = path();
-        assertThat(checkpoints(path, 1)).isEqualTo(1);
-        logTime = -TimeUnit.HOURS.toNanos(1);
-        nanos += TimeUnit.MILLISECONDS.toNanos(10);
-        assertThat(checkpoints(path, 2)).as("too soon").isZero();
-        nanos += TimeUnit.MILLISECONDS.toNanos(50);
+        dueAfterWait = new Input.Checkpoint(1, 77);
+        offer(path, input(1));
 
-        assertThat(checkpoints(path, 3)).isEqualTo(1);
+        path.drain();
+
+        assertThat(underWay).hasSize(1);
+        assertThat(InputBatchCodec.checkpoint(lastEntry)).isEqualTo(dueAfterWait);
     }
 
-    /** How many the entry has that an input goes into when {@code sequence} is released. */
-    private int checkpoints(InputPath path, long sequence) {
-        released = new Released(0, sequence, new Input.Checkpoint(sequence, 0), Watermark.NONE, 0, 0);
-        offer(path, input(sequence));
-        path.doWork();
-        underWay.remove().complete(new Appended(Fate.COMMITTED, sequence));
-        return (int) InputBatchCodec.decode(1, 1, lastEntry).inputs().stream()
-                .filter(Input.Checkpoint.class::isInstance)
-                .count();
+    @Test
+    void aSlowCallsCheckpointGetsAnEntryWithoutAnotherInput() {
+        InputPath path = path();
+        offer(path, input(1));
+        path.drain();
+        assertThat(InputBatchCodec.checkpoint(lastEntry)).isEqualTo(Input.Checkpoint.NONE);
+
+        due = new Input.Checkpoint(1, 77);
+        assertThat(path.mayAppend()).isTrue();
+        path.drain();
+
+        assertThat(underWay).hasSize(2);
+        assertThat(InputBatchCodec.decode(1, 1, lastEntry).inputs()).containsExactly(due);
+    }
+
+    @Test
+    void aDecisionThatAnotherHasOvertakenIsRefused() {
+        InputPath path = path();
+        Input.Decision first = new Input.Decision(DecisionKind.UPHOLD, 5, 0);
+        path.decide(first, 0);
+        CompletableFuture<Appended> second = path.decide(new Input.Decision(DecisionKind.HALT, 5, 0), 0);
+
+        path.drain();
+
+        assertThat(InputBatchCodec.decision(lastEntry)).isEqualTo(first);
+        assertThat(second).isCompletedWithValue(new Appended(Fate.REFUSED, 0));
     }
 
     /** One that has yet to undo what was cut off the log may be of a version that the group has never had. */
@@ -534,8 +557,27 @@ final class InputPathTest implements LogWriter {
             }
 
             @Override
-            public Released released() {
-                return released;
+            public Input.Checkpoint dueCheckpoint(long term, long decisionIndex) {
+                return due;
+            }
+
+            @Override
+            public void onCheckpointAppended(CheckpointAt checkpoint) {}
+
+            @Override
+            public long decisionIndex() {
+                return 0;
+            }
+
+            @Override
+            public boolean canAwaitDecided() {
+                return true;
+            }
+
+            @Override
+            public boolean awaitDecided(long index, long timeoutNanos) {
+                due = dueAfterWait;
+                return true;
             }
 
             @Override
@@ -553,9 +595,9 @@ final class InputPathTest implements LogWriter {
                 return releasableIndex;
             }
         };
-        return new InputPath(
+        created = new InputPath(
                 limits,
-                new LeaderInputs(Settings.INITIAL, () -> keyLimits, view, () -> logTime, () -> nanos),
+                new LeaderInputs(Settings.INITIAL, () -> keyLimits, view, () -> logTime),
                 this,
                 view,
                 () -> nanos,
@@ -564,6 +606,7 @@ final class InputPathTest implements LogWriter {
                 (what, cause) -> {
                     throw new AssertionError(what, cause);
                 });
+        return created;
     }
 
     private void offer(InputPath path, Submit request) {

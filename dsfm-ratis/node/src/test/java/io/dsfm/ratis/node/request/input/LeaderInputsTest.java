@@ -2,17 +2,15 @@ package io.dsfm.ratis.node.request.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.Settings;
-import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
-import io.dsfm.ratis.node.release.Released;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Which inputs the leader adds to an entry, and that it adds none twice. */
@@ -32,11 +30,10 @@ final class LeaderInputsTest {
     private KeyUsage keys = KeyUsage.NONE;
     private long deadlineNanos = Long.MAX_VALUE;
 
-    private long releasedSequence;
     private long logTimeNanos = 1_000;
-    private long nowNanos;
+
     private final LeaderInputs inputs =
-            new LeaderInputs(Settings.INITIAL, () -> KEY_LIMITS, new View(), () -> logTimeNanos, () -> nowNanos);
+            new LeaderInputs(Settings.INITIAL, () -> KEY_LIMITS, new View(), () -> logTimeNanos);
 
     private final class View implements ExecutionView {
         @Override
@@ -58,14 +55,26 @@ final class LeaderInputsTest {
         }
 
         @Override
-        public Released released() {
-            return new Released(
-                    executedIndex,
-                    releasedSequence,
-                    new Input.Checkpoint(releasedSequence, digestAt(releasedSequence)),
-                    Watermark.NONE,
-                    0,
-                    0);
+        public Input.Checkpoint dueCheckpoint(long term, long decisionIndex) {
+            return Input.Checkpoint.NONE;
+        }
+
+        @Override
+        public void onCheckpointAppended(CheckpointAt checkpoint) {}
+
+        @Override
+        public long decisionIndex() {
+            return 0;
+        }
+
+        @Override
+        public boolean canAwaitDecided() {
+            return true;
+        }
+
+        @Override
+        public boolean awaitDecided(long index, long timeoutNanos) {
+            return false;
         }
 
         @Override
@@ -74,17 +83,9 @@ final class LeaderInputsTest {
         }
     }
 
-    private static long digestAt(long sequence) {
-        return -sequence;
-    }
-
-    private static Input checkpoint(long sequence) {
-        return new Input.Checkpoint(sequence, digestAt(sequence));
-    }
-
-    private List<Input> due(boolean hasClientInputs) {
+    private List<Input> due() {
         List<Input> own = new ArrayList<>();
-        inputs.addDue(own, hasClientInputs);
+        inputs.addDue(own);
         return own;
     }
 
@@ -102,88 +103,64 @@ final class LeaderInputsTest {
 
     @Test
     void anEmptyLogGetsTheSettingsEvenIfTheyAreTheInitialOnes() {
-        assertThat(due(true)).isEmpty();
+        assertThat(due()).isEmpty();
 
         executedIndex = 0;
 
-        assertThat(due(false)).containsExactly(CHANGE_SETTINGS);
+        assertThat(due()).containsExactly(CHANGE_SETTINGS);
     }
 
     @Test
     void changedSettingsAreRepeatedOnlyIfTheirEntryHadNoEffect() {
         settings = OTHER_SETTINGS;
-        List<Input> own = due(false);
+        List<Input> own = due();
         assertThat(own).containsExactly(CHANGE_SETTINGS);
-        assertThat(due(false)).as("during the append").isEmpty();
+        assertThat(due()).as("during the append").isEmpty();
 
         inputs.onAppended(own, 11, true);
-        assertThat(due(false)).as("before the execution").isEmpty();
+        assertThat(due()).as("before the execution").isEmpty();
 
         executedIndex = 11; // another leader's entry has taken its place
-        assertThat(due(false)).containsExactly(CHANGE_SETTINGS);
+        assertThat(due()).containsExactly(CHANGE_SETTINGS);
     }
 
     @Test
     void aFailedAppendMakesItsInputsDueAgain() {
         settings = OTHER_SETTINGS;
         deadlineNanos = logTimeNanos;
-        List<Input> own = due(false);
+        List<Input> own = due();
         inputs.onLogged(own, 11);
 
         assertThat(inputs.onAppended(own, FAILED, true)).isTrue();
-        assertThat(due(false)).containsExactly(CHANGE_SETTINGS, FIRE_TIMERS);
+        assertThat(due()).containsExactly(CHANGE_SETTINGS, FIRE_TIMERS);
     }
 
     @Test
     void theNextTimersWaitForTheExecutionOfTheLastOnes() {
         deadlineNanos = logTimeNanos + 1;
-        assertThat(due(false)).isEmpty();
+        assertThat(due()).isEmpty();
 
         logTimeNanos++;
-        List<Input> own = due(false);
+        List<Input> own = due();
         assertThat(own).containsExactly(FIRE_TIMERS);
         inputs.onLogged(own, 11);
-        assertThat(due(false)).isEmpty();
+        assertThat(due()).isEmpty();
 
         executedIndex = 11;
-        assertThat(due(false)).containsExactly(FIRE_TIMERS);
+        assertThat(due()).containsExactly(FIRE_TIMERS);
     }
 
     @Test
     void theLateCommitOfEarlierTimersDoesNotRepeatThoseInFlight() {
         deadlineNanos = logTimeNanos;
-        List<Input> earlier = due(false);
+        List<Input> earlier = due();
         inputs.onLogged(earlier, 11);
         executedIndex = 11;
-        assertThat(due(false)).containsExactly(FIRE_TIMERS);
+        assertThat(due()).containsExactly(FIRE_TIMERS);
 
         inputs.onAppended(earlier, 11, true);
 
-        assertThat(due(false)).isEmpty();
-    }
-
-    @Test
-    void aCheckpointNeverGetsAnEntryOfItsOwn() {
-        releasedSequence = 7;
-
-        assertThat(due(false)).isEmpty();
-        assertThat(due(true)).containsExactly(checkpoint(7));
-    }
-
-    @Test
-    void aCheckpointNeedsNewResultsAnd50MillisecondsSinceTheLast() {
-        releasedSequence = 7;
-        due(true);
-        releasedSequence = 8;
-
-        nowNanos += TimeUnit.MILLISECONDS.toNanos(49);
-        assertThat(due(true)).isEmpty();
-
-        nowNanos += TimeUnit.MILLISECONDS.toNanos(1);
-        assertThat(due(true)).containsExactly(checkpoint(8));
-
-        nowNanos += TimeUnit.SECONDS.toNanos(1);
-        assertThat(due(true)).isEmpty();
+        assertThat(due()).isEmpty();
     }
 
     @Test

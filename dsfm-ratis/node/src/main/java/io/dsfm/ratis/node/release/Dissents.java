@@ -1,0 +1,152 @@
+package io.dsfm.ratis.node.release;
+
+import io.dsfm.ratis.core.Arbiter;
+import io.dsfm.ratis.core.CheckpointAt;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.ResultCheck;
+import io.dsfm.ratis.core.Stance;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.feed.EntryFeed;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which instances contradict a result. A dissenter keeps its state, and is not rebuilt, until the group has upheld
+ * that result.
+ *
+ * <p>Threading: the release duty cycle. Any thread may call the public methods.
+ */
+public final class Dissents {
+
+    /** Bounds the outputs that are kept as evidence. It covers the entries in flight at the default limits. */
+    static final int OUTPUTS_MAX = 16_384;
+
+    private final List<Instance> instances;
+    private final EntryFeed feed;
+    private final Arbiter arbiter;
+    private final ResultCheck check;
+    /** By instance: its last new result that the arbiter has seen. */
+    private final long[] offeredSequence;
+
+    private volatile List<Dissent> open = List.of();
+    private volatile boolean hasLostAll;
+
+    Dissents(List<Instance> instances, EntryFeed feed, Arbiter arbiter, ResultCheck check) {
+        this.instances = instances;
+        this.feed = feed;
+        this.arbiter = arbiter;
+        this.check = check;
+        offeredSequence = new long[instances.size()];
+    }
+
+    /** Returns the dissents that the group has not settled. */
+    public List<Dissent> open() {
+        return open;
+    }
+
+    public boolean isOpen(Instance instance) {
+        return of(instance.ordinal()) != null;
+    }
+
+    /** Whether this node has no trusted instance after a dissent, even a settled one. */
+    public boolean hasLostAll() {
+        return hasLostAll;
+    }
+
+    private @Nullable Dissent of(int instance) {
+        return open.stream()
+                .filter(each -> each.instance() == instance)
+                .findAny()
+                .orElse(null);
+    }
+
+    void onOffered(int instance, long sequence) {
+        offeredSequence[instance] = sequence;
+    }
+
+    void onReadmitted(Instance instance) {
+        hasLostAll = false;
+        onOffered(
+                instance.ordinal(),
+                Math.min(instance.progress().sequence(), check.decided().sequence()));
+    }
+
+    void onQuarantined() {
+        hasLostAll = (hasLostAll || !open.isEmpty()) && arbiter.trustedCount() == 0;
+    }
+
+    /** Adds a dissent from a checkpoint. Call it before the quarantine, which discards the instance's outputs. */
+    void add(int instance, CheckpointAt result, Input.Checkpoint own, long matchedSequence) {
+        List<Outcome> outputs = unconfirmedOf(instance)
+                .filter(each -> each.sequenceAt(each.position()) > matchedSequence)
+                .takeWhile(each -> each.sequenceAt(each.position()) <= own.sequence())
+                .limit(OUTPUTS_MAX)
+                .toList();
+        add(new Dissent(instance, result, own, matchedSequence, outputs));
+    }
+
+    void add(Dissent dissent) {
+        if (of(dissent.instance()) == null) {
+            open = Stream.concat(open.stream(), Stream.of(dissent)).toList();
+            onQuarantined();
+        }
+    }
+
+    /** Returns a trusted instance's new results after the last checked one. */
+    Stream<Outcome> unconfirmedOf(int instance) {
+        if (!arbiter.isTrusted(instance)) {
+            return Stream.empty();
+        }
+        Stream<Outcome> decided =
+                check.unchecked().takeWhile(each -> each.position() <= arbiter.offeredPosition(instance));
+        return Stream.concat(decided, arbiter.undecidedOf(instance));
+    }
+
+    /** The group has upheld the results through this sequence. */
+    void onUpheld(long sequence) {
+        open = open.stream().filter(each -> each.result().sequence() > sequence).toList();
+    }
+
+    /** A dissent from a truncated choice is void, and its instance may have been right. */
+    void onTruncated(long toIndex) {
+        for (Dissent dissent : open) {
+            if (dissent.result().entry().index() > toIndex) {
+                instances.get(dissent.instance()).allowAnySnapshot();
+            }
+        }
+        open = open.stream()
+                .filter(each -> each.result().entry().index() <= toIndex)
+                .toList();
+        Arrays.setAll(
+                offeredSequence,
+                i -> arbiter.undecidedOf(i).count()
+                        + Math.min(offeredSequence[i], check.decided().sequence()));
+    }
+
+    void restart(long sequence) {
+        open = List.of();
+        hasLostAll = false;
+        Arrays.fill(offeredSequence, sequence);
+    }
+
+    /** Returns each instance's stance. A dissent counts once its result is committed. */
+    List<Stance> stances() {
+        return instances.stream().map(this::stance).toList();
+    }
+
+    private Stance stance(Instance instance) {
+        Dissent dissent = of(instance.ordinal());
+        if (dissent == null) {
+            long agreed = Math.min(
+                    offeredSequence[instance.ordinal()], check.checked().sequence());
+            return new Stance(agreed, null, arbiter.isTrusted(instance.ordinal()));
+        }
+        CheckpointAt result = dissent.result();
+        boolean isCommitted = feed.committed().index() >= result.entry().index()
+                && check.lastCommitted().sequence() >= result.sequence();
+        return new Stance(dissent.matchedSequence(), isCommitted ? result : null, !isCommitted);
+    }
+}

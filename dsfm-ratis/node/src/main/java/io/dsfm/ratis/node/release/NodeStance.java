@@ -1,0 +1,16 @@
+package io.dsfm.ratis.node.release;
+
+import io.dsfm.ratis.core.CheckpointAt;
+import io.dsfm.ratis.core.Stance;
+import java.util.List;
+
+/**
+ * Where a node stands on the results.
+ *
+ * @param decisionIndex the last decision that this reflects
+ * @param decided its last result, which may have no checkpoint yet
+ * @param checkedSequence its last result that matches a committed checkpoint
+ * @param isBlocked whether its own instances cannot supply the next result, because they are tied or too few
+ */
+public record NodeStance(
+        long decisionIndex, CheckpointAt decided, long checkedSequence, boolean isBlocked, List<Stance> instances) {}

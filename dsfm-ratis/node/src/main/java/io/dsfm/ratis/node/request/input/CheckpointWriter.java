@@ -1,0 +1,133 @@
+package io.dsfm.ratis.node.request.input;
+
+import io.dsfm.ratis.core.CheckpointAt;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.raft.LogWriter;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts the leader's checkpoints and decisions into its entries.
+ *
+ * <p>An entry gets its index only while it is being appended, and cannot be executed before. So it is encoded with the previous
+ * checkpoint, which {@link #complete} overwrites if the instances finish the entry at once. Otherwise a later entry has it.
+ *
+ * <p>Threading: the input path's duty cycle. Any thread may call {@link #isDue} and {@link #request}.
+ */
+final class CheckpointWriter {
+
+    /** How long an append waits for execution. It blocks an event loop, and saves a round trip and an fsync. */
+    private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** After a wait in vain, the next entries do not wait. Their number doubles each time, up to this limit. */
+    private static final int BACKOFF_MAX = 64;
+
+    record Request(Input.Decision decision, long afterIndex, CompletableFuture<LogWriter.Appended> appended) {}
+
+    private final ExecutionView execution;
+    private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
+
+    private volatile long term;
+    /** The last checkpoint that this node has written in {@code term}, since its last decision. */
+    private volatile Input.Checkpoint written = Input.Checkpoint.NONE;
+    /** The entry of the last decision that this node has written in {@code term}, or 0. */
+    private volatile long decisionIndex;
+    /** The entry with a checkpoint that is being appended, or null. */
+    private volatile byte @Nullable [] appending;
+
+    private boolean hasCalls;
+    private int backoff;
+    private int entriesWithoutWait;
+
+    CheckpointWriter(ExecutionView execution) {
+        this.execution = execution;
+    }
+
+    void onTerm(long current) {
+        if (current != term) {
+            written = Input.Checkpoint.NONE;
+            decisionIndex = 0;
+            term = current;
+        }
+    }
+
+    /** Whether results wait for a checkpoint that no append in progress will carry. */
+    boolean isDue(long currentTerm) {
+        if (currentTerm != term) {
+            return execution.dueCheckpoint(currentTerm, 0).sequence() > 0;
+        }
+        return appending == null && next().sequence() > written.sequence();
+    }
+
+    Input.Checkpoint next() {
+        Input.Checkpoint due = execution.dueCheckpoint(term, decisionIndex);
+        return due.sequence() > written.sequence() ? due : written;
+    }
+
+    /** Precedes the append of an entry that has a checkpoint. {@code mayHaveResults} says whether waiting can help. */
+    void begin(byte[] entry, boolean mayHaveResults) {
+        hasCalls = mayHaveResults;
+        appending = entry;
+    }
+
+    void end() {
+        appending = null;
+    }
+
+    boolean isAppending(byte[] entry) {
+        return entry == appending;
+    }
+
+    /** Gives the entry that is being appended its final checkpoint. The instances must have a copy of the entry. */
+    void complete(EntryId id, byte[] entry) {
+        onTerm(id.term()); // this node may have been deposed and elected again since it encoded the entry
+        if (hasCalls && execution.canAwaitDecided()) {
+            awaitDecided(id.index());
+        }
+        Input.Checkpoint last = next();
+        InputBatchCodec.replaceCheckpoint(entry, last);
+        if (last.sequence() > written.sequence()) {
+            written = last;
+            execution.onCheckpointAppended(new CheckpointAt(id, last));
+        }
+    }
+
+    private void awaitDecided(long index) {
+        if (entriesWithoutWait > 0) {
+            entriesWithoutWait--;
+        } else if (execution.awaitDecided(index, WAIT_NANOS)) {
+            backoff = 0;
+        } else {
+            entriesWithoutWait = backoff;
+            backoff = Math.min(BACKOFF_MAX, 2 * backoff + 1);
+        }
+    }
+
+    CompletableFuture<LogWriter.Appended> request(Input.Decision decision, long afterIndex) {
+        Request request = new Request(decision, afterIndex, new CompletableFuture<>());
+        requests.add(request);
+        return request.appended;
+    }
+
+    /** Returns the next decision to append, or null. Refuses those that another decision has overtaken. */
+    @Nullable
+    Request poll(boolean isLeaderReady) {
+        Request next = requests.poll();
+        while (next != null
+                && (!isLeaderReady || next.afterIndex < Math.max(decisionIndex, execution.decisionIndex()))) {
+            next.appended.complete(new LogWriter.Appended(LogWriter.Fate.REFUSED, 0));
+            next = requests.poll();
+        }
+        return next;
+    }
+
+    /** No checkpoint follows a decision until the release pipeline has seen it, because it may revoke them. */
+    void onDecisionLogged(long index) {
+        decisionIndex = index;
+        written = Input.Checkpoint.NONE;
+    }
+}
