@@ -158,7 +158,7 @@ final class InputPathTest implements LogWriter {
 
         assertThat(path.mayAppend()).isTrue();
         assertThat(path.doWork()).isTrue();
-        assertThat(InputBatchCodec.decode(1, 1, lastEntry).inputs()).hasSize(2);
+        assertThat(withoutCheckpoint()).hasSize(2);
     }
 
     @Test
@@ -359,9 +359,7 @@ final class InputPathTest implements LogWriter {
         offer(path, input(2, 0).toBuilder().setIdempotencyKey("key").build());
 
         assertThat(path.doWork()).isTrue();
-        assertThat(InputBatchCodec.decode(1, 1, lastEntry).inputs())
-                .hasSize(2)
-                .startsWith(new Input.ChangeKeyLimits(keyLimits));
+        assertThat(withoutCheckpoint()).hasSize(2).startsWith(new Input.ChangeKeyLimits(keyLimits));
     }
 
     @Test
@@ -408,6 +406,7 @@ final class InputPathTest implements LogWriter {
         path.doWork();
 
         List<Input> expected = List.of(
+                Input.Checkpoint.NONE,
                 new Input.Submit(
                         1, 2, 7, 4, false, 0, 2, ReleaseLevel.COVERED, owner, RequestKey.of("caller", "key"), ""),
                 new Input.Submit(1, 2, 7, 4, true, 0, 0, ReleaseLevel.LOCAL, owner, null, ""));
@@ -437,7 +436,7 @@ final class InputPathTest implements LogWriter {
         List<Long> numbers = new ArrayList<>();
         while (path.doWork()) {
             assertThat(lastEntry.length).isLessThanOrEqualTo(2_048);
-            List<Input> inputs = InputBatchCodec.decode(1, 1, lastEntry).inputs();
+            List<Input> inputs = withoutCheckpoint();
             sizes.add(inputs.size());
             inputs.forEach(input -> numbers.add(((Input.Submit) input).requestNumber()));
         }
@@ -529,6 +528,12 @@ final class InputPathTest implements LogWriter {
 
         assertThat(underWay).hasSize(1);
         assertThat(versions()).containsExactly(new Input.Running(1));
+    }
+
+    private List<Input> withoutCheckpoint() {
+        return InputBatchCodec.decode(1, 1, lastEntry).inputs().stream()
+                .filter(input -> !(input instanceof Input.Checkpoint))
+                .toList();
     }
 
     /** What the last entry says of versions. */
