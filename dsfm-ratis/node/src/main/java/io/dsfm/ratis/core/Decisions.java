@@ -41,6 +41,12 @@ public record Decisions(long lastIndex, long haltedSequence, long settledSequenc
         };
     }
 
+    /** Adds the decision in an encoded entry, if it has one. */
+    public Decisions after(long index, byte[] entry) {
+        Input.Decision decision = InputBatchCodec.decision(entry);
+        return decision == null ? this : with(index, decision);
+    }
+
     public boolean isHalted() {
         return haltedSequence > 0;
     }
@@ -68,5 +74,12 @@ public record Decisions(long lastIndex, long haltedSequence, long settledSequenc
         byte[] bytes = batch.bytes().clone();
         InputBatchCodec.replaceCheckpoint(bytes, valid);
         return InputBatchCodec.decode(batch.term(), batch.index(), bytes);
+    }
+
+    /** Like {@link #apply(InputBatch)}, for an encoded entry. */
+    public byte[] apply(long term, long index, byte[] entry) {
+        return index < lastChoiceIndex()
+                ? apply(InputBatchCodec.decode(term, index, entry)).bytes()
+                : entry;
     }
 }

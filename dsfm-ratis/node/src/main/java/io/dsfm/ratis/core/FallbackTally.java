@@ -27,13 +27,9 @@ public final class FallbackTally {
         }
     }
 
-    /** Records the checkpoints of an entry that was executed to its end without a mismatch. */
-    public void onChecked(InputBatch batch) {
-        for (Input input : batch.inputs()) {
-            if (input instanceof Input.Checkpoint checkpoint) {
-                checkedSequence = Math.max(checkedSequence, checkpoint.sequence());
-            }
-        }
+    /** The outputs through this sequence match a checkpoint. */
+    public void onChecked(long sequence) {
+        checkedSequence = sequence;
     }
 
     /** Returns a note for the user; empty if there was no fallback. */

@@ -55,6 +55,9 @@ final class InputExecutor {
     /** Whether the last call was one that the group has failed. */
     boolean isFailureRecorded;
 
+    private int timersFired;
+    private int timersLimit;
+
     MachineCall.Listener calls = MachineCall.Listener.NONE;
     ReplicaObserver observer = ReplicaObserver.NONE;
     LongSupplier stepClock = () -> 0;
@@ -342,11 +345,19 @@ final class InputExecutor {
 
     /** Takes at most one background step, and fires the timers that are due. */
     void fireTimers(int limit, long throughSequence, OutcomeListener listener) {
-        for (int fired = 0; fired < limit && cursor.sequence() < throughSequence; fired++) {
-            TimerTable.Timer timer = fired == 0 && nextStepNanos() != TimerTable.NO_DEADLINE
+        timersFired = 0;
+        timersLimit = limit;
+        resumeTimers(throughSequence, listener);
+    }
+
+    /** Fires the timers that the last {@link #fireTimers} has left because of its last sequence. */
+    void resumeTimers(long throughSequence, OutcomeListener listener) {
+        for (; timersFired < timersLimit && cursor.sequence() < throughSequence; timersFired++) {
+            TimerTable.Timer timer = timersFired == 0 && nextStepNanos() != TimerTable.NO_DEADLINE
                     ? new TimerTable.Timer(cursor.timestampNanos(), STEP_ID)
                     : timers.pollDue(cursor.timestampNanos());
             if (timer == null) {
+                timersLimit = 0;
                 return;
             }
             boolean isStep = timer.timerId() == STEP_ID && stepNanos != TimerTable.NO_DEADLINE;

@@ -43,6 +43,8 @@ public final class Replica implements AutoCloseable {
     private long activationIndex;
 
     private long activationSequence;
+    /** The rest of the entry in which execution has stopped at a sequence. */
+    private @Nullable InputReader rest;
 
     /** Creates a replica in the initial state, which accepts {@code outputBytesMax} of output per input. */
     public Replica(StateMachine machine, int outputBytesMax) {
@@ -142,12 +144,30 @@ public final class Replica implements AutoCloseable {
         cursor.nextEntry(batch);
         sessions.expire(cursor.timestampNanos(), settings.sessionTimeoutNanos());
         keys.expire(cursor.timestampNanos());
+        inputs.onEntry();
+        return executeInputs(batch, batch.reader(), throughSequence, listener);
+    }
+
+    /** Continues the last entry, if its execution has stopped at a sequence. */
+    public @Nullable CheckpointMismatch resume(InputBatch batch, long throughSequence, Consumer<Outcome> outcomes) {
+        inputs.resumeTimers(throughSequence, OutcomeListener.of(outcomes));
+        return rest == null ? null : executeInputs(batch, rest, throughSequence, OutcomeListener.of(outcomes));
+    }
+
+    /** Compares recent outputs with a checkpoint from an entry that is not executed. */
+    public @Nullable CheckpointMismatch compare(Input.Checkpoint checkpoint) {
+        return cursor.chain.compare(checkpoint, null);
+    }
+
+    private @Nullable CheckpointMismatch executeInputs(
+            InputBatch batch, InputReader reader, long throughSequence, OutcomeListener listener) {
+        rest = throughSequence == Long.MAX_VALUE ? null : reader;
         ByteBuffer bytes = ByteBuffer.wrap(batch.bytes()).asReadOnlyBuffer();
         CheckpointMismatch mismatch = null;
         Input.Checkpoint ahead = null; // covers inputs of this entry that have yet to be executed
-        inputs.onEntry();
+
         int announced = 0; // the number of inputs, from the current one on, that need no announcement
-        for (InputReader reader = batch.reader(); cursor.sequence() < throughSequence && reader.next(); announced--) {
+        for (; cursor.sequence() < throughSequence && reader.next(); announced--) {
             PipelinedMachine pipelined = slot.pipelined();
             if (pipelined != null && announced <= 0 && !inputs.hasSkips() && !cursor.isEraNew) {
                 announced = inputs.announce(pipelined, reader, batch.bytes(), throughSequence);

@@ -281,7 +281,12 @@ final class NodeParts {
                 execution::executedOfLog,
                 storage.archives());
         return new BackupSender(
-                source, this::backupOrigin, storage::durableCommitIndex, group.calls()::mayYetFail, BACKUP_TIMEOUT);
+                source,
+                this::backupOrigin,
+                storage::durableCommitIndex,
+                group.calls()::mayYetFail,
+                execution.release()::isDisputed,
+                BACKUP_TIMEOUT);
     }
 
     private BackupHeader.Origin backupOrigin() {

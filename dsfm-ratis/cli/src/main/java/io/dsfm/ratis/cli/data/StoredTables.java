@@ -69,19 +69,39 @@ final class StoredTables implements AutoCloseable {
     }
 
     void load(RestorePoint at) throws Exception {
+        long sequence;
         try (PastReplay replay = source.selected().open(at, at)) {
-            replay.run(at, "--at", new EntryListener() {
-                @Override
-                public void beforeEntry(InputBatch entry) {
-                    progress.show(() -> "replayed to " + replay.position());
-                }
-            });
+            run(replay, at);
             replay.warning().ifPresent(err::println);
-            close();
-            replica = replay.replica();
-            rows = new SnapshotRows(TEMPORARY, replica.machine()::writeSnapshot);
-            addSchema(replay.build());
+            sequence = replay.replica().sequence();
+            replay.confirm("--at");
+            if (replay.replica().sequence() == sequence) {
+                keep(replay);
+                return;
+            }
         }
+        // The checkpoint also covers later inputs, so the check has passed the wanted state.
+        RestorePoint confirmed = new RestorePoint(sequence, at.timestampNanos());
+        try (PastReplay replay = source.selected().open(confirmed, confirmed)) {
+            run(replay, confirmed);
+            keep(replay);
+        }
+    }
+
+    private void run(PastReplay replay, RestorePoint at) throws Exception {
+        replay.run(at, "--at", new EntryListener() {
+            @Override
+            public void beforeEntry(InputBatch entry) {
+                progress.show(() -> "replayed to " + replay.position());
+            }
+        });
+    }
+
+    private void keep(PastReplay replay) throws IOException {
+        close();
+        replica = replay.replica();
+        rows = new SnapshotRows(TEMPORARY, replica.machine()::writeSnapshot);
+        addSchema(replay.build());
     }
 
     private void addSchema(StateMachineProvider build) {

@@ -27,7 +27,9 @@ record BackupSource(NodeAddress node, long throughIndex, String notice) {
         NodeAnswer<Status> leader = GroupLeader.find(states).orElseThrow();
         Status leading = Objects.requireNonNull(leader.value());
         // Only the leader's indexes count: a partitioned node may have released results at 'local' that never commit.
-        long throughIndex = Math.max(leading.getCommitIndex(), leading.getReleasedIndex());
+        // At 'covered', a released result's checkpoint may be in any later entry.
+        long throughIndex =
+                Math.max(leading.getLastLogIndex(), Math.max(leading.getCommitIndex(), leading.getReleasedIndex()));
         if (named != null) {
             return new BackupSource(named, throughIndex, "");
         }
@@ -37,6 +39,7 @@ record BackupSource(NodeAddress node, long throughIndex, String notice) {
             Status status = state.value();
             if (status != null
                     && status.getRole().equals("FOLLOWER")
+                    && (status.getReady() || !leading.getReady())
                     && status.getGroupIdentity().equals(leading.getGroupIdentity())
                     && status.getCommitIndex() > newestIndex) {
                 newestIndex = status.getCommitIndex();

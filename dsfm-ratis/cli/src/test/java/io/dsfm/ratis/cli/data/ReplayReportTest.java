@@ -175,7 +175,7 @@ final class ReplayReportTest {
     }
 
     private static ReplayStart start() {
-        return new ReplayStart(null, 0, 0, 5, new LogSurvey(9, 30, "an incompletely written entry, at byte 17"));
+        return new ReplayStart(null, 0, 0, 5, new LogSurvey(9, 30, "an incompletely written entry, at byte 17"), 30);
     }
 
     /** A reply, an event, a timer scheduled and one cancelled, as the core encodes them. */

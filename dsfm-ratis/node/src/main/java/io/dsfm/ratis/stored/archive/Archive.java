@@ -4,8 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.PathText;
+import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.EntryMark;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.stored.backup.RestorePoint;
+import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -32,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * One group's snapshots, committed log and jars.
  *
  * <p>Invariants: the key of a chunk, snapshot or jar determines its meaning, so writers need no fencing. A chunk is
- * written after its jars and its predecessor, and a snapshot after the log that leads to it. A snapshot is deleted
+ * written after its jars, its decisions and its predecessor, and a snapshot after the log that leads to it. A snapshot is deleted
  * before the log that follows it.
  *
  * <p>Threading: any thread.
@@ -224,8 +228,39 @@ public record Archive(ObjectStore store, UnaryOperator<InputStream> meter) {
         putText(ArchiveHead.KEY, head.toString());
     }
 
-    /** Lists the snapshots, oldest first. */
+    /** Records the decisions in the entries of a chunk that is about to be written. */
+    public void addDecisions(List<BackupEntry> entries) throws IOException {
+        for (BackupEntry entry : entries) {
+            Input.Decision decision = InputBatchCodec.decision(entry.inputs());
+            if (decision != null) {
+                put(new ArchivedDecision(entry.index(), decision).key(), entry.inputs());
+            }
+        }
+    }
+
+    List<ArchivedDecision> listDecisions() throws IOException {
+        return keys(ArchivedDecision.FOLDER).stream()
+                .flatMap(ArchivedDecision::parse)
+                .toList();
+    }
+
+    Decisions decisions() throws IOException {
+        Decisions all = Decisions.NONE;
+        for (ArchivedDecision each : listDecisions()) {
+            all = all.with(each.index(), each.decision());
+        }
+        return all;
+    }
+
+    /** Lists the snapshots that no choice has revoked, oldest first. */
     public List<ArchivedSnapshot> snapshots() throws IOException {
+        Decisions decisions = decisions();
+        return allSnapshots().stream()
+                .filter(each -> !decisions.isRevoked(each.index(), each.sequence()))
+                .toList();
+    }
+
+    private List<ArchivedSnapshot> allSnapshots() throws IOException {
         return keys(ArchivedSnapshot.FOLDER).stream()
                 .flatMap(ArchivedSnapshot::parse)
                 .toList();
@@ -298,7 +333,7 @@ public record Archive(ObjectStore store, UnaryOperator<InputStream> meter) {
             throw new DamagedBackupException(oldest.key() + ": it is from another history than the log");
         }
         List<String> expired = new ArrayList<>();
-        snapshots().stream().filter(old -> old.index() < oldest.index()).forEach(old -> expired.add(old.key()));
+        allSnapshots().stream().filter(old -> old.index() < oldest.index()).forEach(old -> expired.add(old.key()));
         expired.addAll(jars().expiredBefore(start));
         Predicate<LogChunk> isNeeded = chunk -> chunk.index() > oldest.index();
         chunks(0, isNeeded).stream().filter(isNeeded.negate()).forEach(chunk -> expired.add(chunk.key()));

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.stored.archive;
 
+import io.dsfm.ratis.core.DecisionKind;
+import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.EntryMark;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
@@ -27,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -44,6 +47,9 @@ public record ArchiveRange(
         Archive archive, ArchivedSnapshot snapshot, List<LogChunk> chunks, long throughIndex, long throughMillis) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveRange.class);
+
+    /** An entry is archived only after its execution, so its checkpoint follows soon. */
+    private static final int CHUNKS_TO_CHECKPOINT = 8;
 
     static ArchiveRange of(Archive archive, @Nullable RestorePoint start, RestorePoint until) throws IOException {
         ArchiveHead head = archive.head(); // first, so that the listings include all that it promises
@@ -68,9 +74,42 @@ public record ArchiveRange(
         }
         // The head reveals chunks that are missing at the end.
         long lastIndex = chunks.stream().anyMatch(isBeyond) ? end.index() : Math.max(end.index(), head.index());
-        List<LogChunk> needed =
-                chunks.stream().filter(chunk -> chunk.index() > first.index()).toList();
+        List<LogChunk> needed = new ArrayList<>(chunks);
+        if (chunks.stream().anyMatch(isBeyond)) {
+            long lastSequence = snapshots.stream()
+                    .filter(each -> !each.isAtOrBefore(until))
+                    .mapToLong(ArchivedSnapshot::sequence)
+                    .reduce(until.sequence(), Math::min);
+            for (LogChunk chunk : following(archive, lastIndex, lastSequence)) {
+                if (chunk.afterIndex() <= lastIndex) {
+                    needed.add(chunk);
+                    lastIndex = chunk.index();
+                }
+            }
+        }
+        needed.removeIf(chunk -> chunk.index() <= first.index());
         return new ArchiveRange(archive, first, needed, Math.max(lastIndex, first.index()), end.throughMillis());
+    }
+
+    /** Lists the later chunks that may have the checkpoint of the results through a sequence, or a dispute about them. */
+    private static List<LogChunk> following(Archive archive, long afterIndex, long sequence) throws IOException {
+        long disputeIndex = lastDecisionAbout(archive, sequence);
+        AtomicInteger count = new AtomicInteger();
+        return archive.chunks(
+                afterIndex, chunk -> count.incrementAndGet() >= CHUNKS_TO_CHECKPOINT && chunk.index() >= disputeIndex);
+    }
+
+    /** Returns the entry of the last halt at or before a sequence, or of the decision that ended it; 0 if there is none. */
+    private static long lastDecisionAbout(Archive archive, long sequence) throws IOException {
+        long index = 0;
+        boolean wasHalted = false;
+        for (ArchivedDecision each : archive.listDecisions()) {
+            boolean halts = each.decision().kind() == DecisionKind.HALT
+                    && each.decision().sequence() <= sequence;
+            index = halts || wasHalted ? each.index() : index;
+            wasHalted = halts;
+        }
+        return index;
     }
 
     /** Returns the snapshots at which the range may start; at least one. */
@@ -175,12 +214,16 @@ public record ArchiveRange(
 
     private void writeLog(EntryMark start, long identity, BackupWriter writer) throws IOException {
         EntryMark last = start;
+        Decisions decisions = archive.decisions();
         try (ChunkReader reader = new ChunkReader(archive, identity, chunks)) {
             for (int i = 0; i < chunks.size() && chunks.get(i).afterIndex() <= last.index(); i++) {
                 ChunkContent content = reader.next();
                 for (BackupEntry entry : content.after(last)) {
                     if (entry.index() <= throughIndex) {
-                        writer.entry(entry);
+                        writer.entry(new BackupEntry(
+                                entry.term(),
+                                entry.index(),
+                                decisions.apply(entry.term(), entry.index(), entry.inputs())));
                     }
                 }
                 last = content.last();

@@ -201,6 +201,7 @@ final class LogArchiver {
         if (!entries.isEmpty()) {
             EntryMark last = ChunkContent.mark(entries.get(entries.size() - 1));
             LogChunk chunk = new LogChunk(last.index(), head.index(), last.term(), last.timestampNanos());
+            archive.addDecisions(entries);
             archive.put(chunk.key(), compress(content));
             head = head.after(chunk, last.digest());
             bytes.addAndGet(content.length);

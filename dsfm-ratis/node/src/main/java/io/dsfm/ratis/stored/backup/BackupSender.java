@@ -14,6 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -39,6 +40,7 @@ public final class BackupSender implements AutoCloseable {
     private final Supplier<Origin> origin;
     private final LongSupplier settledIndex;
     private final LongPredicate mayYetFail;
+    private final BooleanSupplier isDisputed;
     private final Duration timeout;
     private final Map<Long, BackupTransfer> transfers = new HashMap<>();
     private final ExecutorService offers = new ThreadPoolExecutor(
@@ -55,6 +57,7 @@ public final class BackupSender implements AutoCloseable {
      *
      * @param settledIndex the highest index that is both committed and fsynced
      * @param mayYetFail whether the group may still fail a call in the entries up to an index
+     * @param isDisputed whether this node's state may be on the losing side of a dispute
      * @param timeout how long a backup waits for the next request, and for the log to reach the requested index
      */
     public BackupSender(
@@ -62,7 +65,9 @@ public final class BackupSender implements AutoCloseable {
             Supplier<Origin> origin,
             LongSupplier settledIndex,
             LongPredicate mayYetFail,
+            BooleanSupplier isDisputed,
             Duration timeout) {
+        this.isDisputed = isDisputed;
         this.source = source;
         this.origin = origin;
         this.settledIndex = settledIndex;
@@ -99,6 +104,11 @@ public final class BackupSender implements AutoCloseable {
                         + " s without a request, or the node was restarted");
             }
             return known;
+        }
+        boolean hasState = !request.hasArchive() || request.getPartCase() == BackupRequest.PartCase.SNAPSHOT;
+        if (hasState && isDisputed.getAsBoolean()) {
+            throw new IOException(
+                    "this node's state is disputed; see 'dsfm dispute', or back up another node with --from");
         }
         int limit = request.hasArchive() ? TRANSFERS_MAX_FOR_ARCHIVE : TRANSFERS_MAX;
         if (transfers.size() >= limit) {

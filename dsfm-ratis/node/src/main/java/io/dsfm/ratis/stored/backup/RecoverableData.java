@@ -1,6 +1,7 @@
 package io.dsfm.ratis.stored.backup;
 
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.DecisionKind;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
@@ -28,7 +29,7 @@ import java.nio.file.Path;
  * @param joinState {@code FULL} with {@link JoinState#NO_IDENTITY} if its file is corrupt
  * @param last the last intact entry, of any kind
  * @param timestampNanos the log time of the last entry with inputs
- * @param releasedSequence the last result known to have been released
+ * @param releasedSequence the last result that was stored or has a checkpoint
  * @param damage describes the damage after {@code last}; empty if there is none
  */
 public record RecoverableData(
@@ -124,6 +125,8 @@ public record RecoverableData(
                 for (Input input : batch.inputs()) {
                     if (input instanceof Input.Checkpoint checkpoint) {
                         releasedSequence = Math.max(releasedSequence, checkpoint.sequence());
+                    } else if (input instanceof Input.Decision decision && decision.kind() == DecisionKind.CHOOSE) {
+                        releasedSequence = decision.sequence();
                     }
                 }
             }

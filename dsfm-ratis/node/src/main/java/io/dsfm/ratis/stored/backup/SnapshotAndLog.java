@@ -1,6 +1,7 @@
 package io.dsfm.ratis.stored.backup;
 
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
@@ -8,6 +9,7 @@ import io.dsfm.ratis.raft.segment.OpenSegments;
 import io.dsfm.ratis.raft.segment.SegmentFile.EntryReader;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.support.disk.StepwiseTruncation;
 import java.io.Closeable;
@@ -38,8 +40,10 @@ final class SnapshotAndLog implements Closeable {
     private final @Nullable FileChannel snapshotFile;
     private final int snapshotVersion;
     private final OpenSegments log;
+    private final Decisions decisions;
 
-    private SnapshotAndLog(@Nullable SnapshotName snapshot, OpenSegments log) throws IOException {
+    private SnapshotAndLog(@Nullable SnapshotName snapshot, OpenSegments log, Decisions decisions) throws IOException {
+        this.decisions = decisions;
         this.snapshot = snapshot;
         this.log = log;
         if (snapshot != null) {
@@ -118,18 +122,28 @@ final class SnapshotAndLog implements Closeable {
      * Opens the log first and then verifies the snapshot, because verification is slow.
      *
      * @param snapshot null to open the log alone
-     * @return null if the log does not continue from the snapshot
+     * @return null if the log does not continue from the snapshot, or revokes it
      * @throws IOException if the snapshot is corrupt
      */
     private static @Nullable SnapshotAndLog open(RaftDirectory group, @Nullable SnapshotName snapshot, Extent extent)
-            throws IOException {
+            throws IOException, DamagedDataException {
         OpenSegments log = OpenSegments.after(
                 group.segments(), snapshot == null ? -1 : snapshot.index(), extent == Extent.SALVAGE);
         boolean isUsable =
                 (extent == Extent.SALVAGE || log.missing().isEmpty()) && (snapshot != null || !log.isEmpty());
         SnapshotAndLog opened = null;
         try {
-            opened = isUsable ? new SnapshotAndLog(snapshot, log) : null;
+            if (isUsable) {
+                Decisions decisions =
+                        LoggedDecisions.in(log, snapshot == null ? 0 : snapshot.index() + 1, Long.MAX_VALUE);
+                boolean isRevoked = snapshot != null
+                        && decisions.lastChoiceIndex() > 0
+                        && LoggedDecisions.revoke(
+                                decisions,
+                                snapshot,
+                                DataIdentity.read(group.storage().resolve("..")));
+                opened = isRevoked ? null : new SnapshotAndLog(snapshot, log, decisions);
+            }
             return opened;
         } finally {
             if (opened == null) {
@@ -170,6 +184,13 @@ final class SnapshotAndLog implements Closeable {
             });
         }
         return version[0];
+    }
+
+    /** Returns the decisions after the snapshot, through an entry. */
+    Decisions decisions(long throughIndex) throws IOException {
+        return decisions.lastIndex() <= throughIndex
+                ? decisions
+                : LoggedDecisions.in(log, covered().index() + 1, throughIndex);
     }
 
     /** Describes the gap that ends the log, or returns an empty string. */

@@ -6,7 +6,6 @@ import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.backup.RestorePoint;
-import io.dsfm.ratis.stored.results.NewestResult;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import java.io.Closeable;
 import java.io.IOException;
@@ -34,15 +33,11 @@ record DirectoryHistory(StoredData data, Range range, long committedSequence, Cl
     /** Opens a directory as {@link History#open} describes. */
     static History open(Path directory, @Nullable RestorePoint start)
             throws IOException, ConfigException, DamagedDataException {
-        // First, so that a running node cannot commit other entries than those that are opened here.
-        long storedSequence = NewestResult.in(directory.resolve("stream"))
-                .map(NewestResult::sequence)
-                .orElse(0L);
         StoredData data = StoredData.open(directory);
         try {
             // A node stores only committed results. Without any, the leader's checkpoints are the best evidence.
-            long committedSequence = storedSequence != 0
-                    ? storedSequence
+            long committedSequence = data.streamedSequence() != 0
+                    ? data.streamedSequence()
                     : data.log().survey(StoredLog.BEGINNING).releasedSequence();
             return new DirectoryHistory(data, rangeFrom(data, chooseSnapshot(data, start)), committedSequence, data);
         } catch (IOException | DamagedDataException | RuntimeException e) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot, or the initial state, and the log entries after it, from a data directory, a backup or an archive. The
- * entries include the skips and failures that the group recorded.
+ * entries include the effects of the skips, failures and choices that the group recorded.
  *
  * <p>Threading: one thread. A history can be read once: first the snapshot, and then the entries.
  */
@@ -75,7 +75,9 @@ public interface History extends Closeable {
     /** Passes the snapshot to a reader. Does nothing if there is none. */
     void readSnapshot(SnapshotFile.Reader state) throws IOException;
 
-    /** Passes the entries after the snapshot to a reader. Nothing is read after the entry that the reader stops at. */
+    /**
+     * Passes the entries after the snapshot to a reader, until it stops. Another call passes the rest, and may repeat entries.
+     */
     void readEntries(StoredLog.BatchReader entries) throws IOException, DamagedDataException;
 
     /** Whether an entry is known to be committed. {@code sequence} is that of the last input before the entry. */

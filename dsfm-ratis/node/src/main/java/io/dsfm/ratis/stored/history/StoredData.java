@@ -3,12 +3,16 @@ package io.dsfm.ratis.stored.history;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.Decisions;
+import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.raft.segment.OpenSegments;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.backup.LoggedDecisions;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.directory.SkipFile;
+import io.dsfm.ratis.stored.results.NewestResult;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import java.io.Closeable;
 import java.io.IOException;
@@ -33,9 +37,11 @@ import org.jspecify.annotations.Nullable;
  * damaged.
  *
  * @param identity the node and group that the data belongs to
- * @param snapshots newest first
+ * @param snapshots newest first, without the revoked ones
+ * @param streamedSequence the last result that the node has stored, which it does only after the commit; 0 if there is none
  */
-public record StoredData(Path directory, DataIdentity identity, List<SnapshotName> snapshots, StoredLog log)
+public record StoredData(
+        Path directory, DataIdentity identity, List<SnapshotName> snapshots, StoredLog log, long streamedSequence)
         implements Closeable {
 
     /** A running node may rename a file between listing and opening, but rarely several times in a row. */
@@ -44,18 +50,36 @@ public record StoredData(Path directory, DataIdentity identity, List<SnapshotNam
     public static StoredData open(Path directory) throws IOException, ConfigException, DamagedDataException {
         DataIdentity identity = identity(directory);
         RaftDirectory storage = storage(directory);
+        // First, so that a running node cannot commit other entries than those that are opened here.
+        long streamed = NewestResult.in(directory.resolve("stream"))
+                .map(NewestResult::sequence)
+                .orElse(0L);
         for (int attempt = 1; ; attempt++) {
             try {
                 // List the snapshots first. The log then connects to at least one of them, even after a concurrent
                 // purge.
                 List<SnapshotName> snapshots = snapshots(storage);
-                StoredLog log = new StoredLog(SkipFile.read(storage.path()), OpenSegments.in(storage.segments()));
-                return new StoredData(directory, identity, snapshots, log);
+                Skips skips = SkipFile.read(storage.path());
+                OpenSegments segments = OpenSegments.in(storage.segments());
+                Decisions decisions = decisions(segments);
+                List<SnapshotName> valid = snapshots.stream()
+                        .filter(each -> !LoggedDecisions.revoke(decisions, each, identity))
+                        .toList();
+                return new StoredData(directory, identity, valid, new StoredLog(skips, decisions, segments), streamed);
             } catch (NoSuchFileException e) {
                 if (attempt == OPEN_ATTEMPTS) {
                     throw e;
                 }
             }
+        }
+    }
+
+    private static Decisions decisions(OpenSegments segments) throws IOException {
+        try {
+            return LoggedDecisions.in(segments, StoredLog.BEGINNING, Long.MAX_VALUE);
+        } catch (IOException e) {
+            segments.close();
+            throw e;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.stored.history;
 
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Skips;
@@ -25,8 +26,10 @@ public final class StoredLog implements Closeable {
 
     private final OpenSegments segments;
     private final Skips skips;
+    private final Decisions decisions;
 
-    StoredLog(Skips skips, OpenSegments segments) {
+    StoredLog(Skips skips, Decisions decisions, OpenSegments segments) {
+        this.decisions = decisions;
         this.segments = segments;
         this.skips = skips;
     }
@@ -90,7 +93,7 @@ public final class StoredLog implements Closeable {
         } catch (IllegalArgumentException e) {
             throw StoredData.damaged(segments.lastRead(), String.valueOf(e.getMessage()));
         }
-        return reader.onBatch(skips.apply(batch));
+        return reader.onBatch(skips.apply(decisions.apply(batch)));
     }
 
     @Override

@@ -139,7 +139,9 @@ public final class Impact {
             opened.run(new Follower());
             isReplayed = true;
             opened.reportEnd(hasReachedRange(), progress);
-            return finish();
+            Summary summary = finish();
+            opened.confirm();
+            return summary;
         }
     }
 
@@ -276,7 +278,7 @@ public final class Impact {
                             + ", the fixed build sends other calls; their effects in other groups are"
                             + " not compared, and the logged replies follow in their order, even if they now belong to other calls");
         }
-        listener.onInput(difference);
+        replay.report(() -> listener.onInput(difference));
     }
 
     private static String sentCalls(Side side) {
@@ -287,7 +289,8 @@ public final class Impact {
         advance();
         boolean isService = replay.rows().isService() && fork.rows().isService();
         if (isService) {
-            new RowComparison(replay.rows(), fork.rows(), fork.causes()).forEachDifference(listener::onRow);
+            new RowComparison(replay.rows(), fork.rows(), fork.causes())
+                    .forEachDifference(row -> replay.report(() -> listener.onRow(row)));
         }
         long first = firstSequence == NO_SEQUENCE ? replica.sequence() + 1 : firstSequence;
         return new Summary(first, replica.sequence(), isService, differentOutputs, replay.position());

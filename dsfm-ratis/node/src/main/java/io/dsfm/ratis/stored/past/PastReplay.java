@@ -38,7 +38,7 @@ public final class PastReplay implements Closeable {
     }
 
     /**
-     * Restores the snapshot and executes the inputs.
+     * Restores the snapshot and executes the inputs. Show nothing of the final state before {@link #confirm}.
      *
      * @param start the latest acceptable snapshot
      * @param stopOption the option that sets the end of the replay, for messages
@@ -54,16 +54,29 @@ public final class PastReplay implements Closeable {
         try {
             group.run(listener);
         } catch (MismatchException e) {
-            throw new ReplayException(
-                    ReplayException.Kind.DIFFERENCE,
-                    "this build does not reproduce the group's results: " + position() + "; "
-                            + e.suspectOr("use the jar that the group ran"),
-                    null);
+            throw differs(e, stopOption);
         }
         if (group.engine().endedBeforeSequence()) {
             throw new IOException("the committed history ends before sequence " + until.sequence() + ": " + position());
         }
+    }
+
+    /** Checks the last results against their checkpoint. The replica may move past the end of the replay. */
+    public void confirm(String stopOption) throws IOException {
+        try {
+            group.confirm();
+        } catch (MismatchException e) {
+            throw differs(e, stopOption);
+        }
         ReplayException.requireConfirmed(group.limits(), stopOption);
+    }
+
+    private ReplayException differs(MismatchException e, String stopOption) {
+        return new ReplayException(
+                ReplayException.Kind.DIFFERENCE,
+                "this build does not reproduce the group's results: " + position() + "; "
+                        + e.suspectOr("use the jar that the group ran") + group.confirmedPart(stopOption),
+                null);
     }
 
     /** Returns why inputs before the requested end may be missing, if so. */

@@ -62,7 +62,9 @@ public final class RowHistory {
             Tracker tracker = new Tracker(replay, progress, changes);
             replay.run(tracker);
             replay.reportEnd(range.isReachedBy(replay.replica()), progress);
-            return new Summary(tracker.count, replay.position());
+            Summary summary = new Summary(tracker.count, replay.position());
+            replay.confirm();
+            return summary;
         }
     }
 
@@ -156,7 +158,8 @@ public final class RowHistory {
             byte[] next = key == null ? null : rows.get(table, key);
             if (!Arrays.equals(row, next) && range.isReachedBy(replay.replica())) {
                 String before = row == null ? "null" : known.json(table, row);
-                changes.accept(new Change(cause.get(), before, rows.json(table, next)));
+                Change change = new Change(cause.get(), before, rows.json(table, next));
+                replay.report(() -> changes.accept(change));
                 if (known != null) {
                     count++;
                 }

@@ -10,6 +10,7 @@ import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.replay.EntryListener;
+import io.dsfm.ratis.stored.replay.HeldReports;
 import io.dsfm.ratis.stored.replay.ReplayedInput;
 import io.dsfm.ratis.stored.tables.LiveRows;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -47,6 +48,7 @@ public final class RowReplay implements Closeable {
     private final PastReplay replay;
     private final Replica replica;
     private final PastRange range;
+    private final HeldReports reports = new HeldReports();
 
     /** Null until the starting state is restored. */
     private @Nullable LiveRows rows;
@@ -73,6 +75,18 @@ public final class RowReplay implements Closeable {
         adapter.betweenEntries();
     }
 
+    /** Holds a report about the current state until a checkpoint matches, or until {@link #confirm}. */
+    public void report(Runnable report) {
+        reports.add(replica.sequence(), report);
+        reports.reportThrough(replica.matchedSequence());
+    }
+
+    /** Checks the last results, and makes the remaining reports. The replica and the rows are unusable afterwards. */
+    public void confirm() throws IOException {
+        replay.confirm("--until");
+        reports.reportThrough(Long.MAX_VALUE);
+    }
+
     /** Turns the engine's entries and the replica's calls into a watcher's. */
     private final class Adapter implements EntryListener, MachineCall.Listener {
         private final Watcher watcher;
@@ -89,6 +103,11 @@ public final class RowReplay implements Closeable {
             betweenEntries();
             entry = next;
             requests = ReplayedInput.requests(next);
+        }
+
+        @Override
+        public void afterEntry(InputBatch executed) {
+            reports.reportThrough(replica.matchedSequence());
         }
 
         void betweenEntries() {

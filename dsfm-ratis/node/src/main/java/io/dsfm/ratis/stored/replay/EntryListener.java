@@ -14,12 +14,8 @@ public interface EntryListener {
     /** Receives each outcome while the replica is in the state just after it. */
     default void onOutcome(Outcome outcome) {}
 
-    /**
-     * Called after an entry whose checkpoints, as far as they were reached, match the replica's outputs.
-     *
-     * @param isWhole false if the replay has reached its last sequence, so that it may have stopped inside the entry
-     */
-    default void afterEntry(InputBatch entry, boolean isWhole) {}
+    /** Called after an entry whose checkpoint, if it was reached, matches the replica's outputs. */
+    default void afterEntry(InputBatch entry) {}
 
     /** Called instead of {@link #afterEntry} if a checkpoint shows that the group released other results. */
     default void onMismatch(CheckpointMismatch mismatch) {}

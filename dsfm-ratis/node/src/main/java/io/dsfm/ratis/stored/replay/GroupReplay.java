@@ -3,6 +3,7 @@ package io.dsfm.ratis.stored.replay;
 import io.dsfm.ratis.application.version.ProviderVersions;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
@@ -24,7 +25,8 @@ import java.util.List;
  *   <li>a call that a limit fails here must be {@linkplain LimitFailures confirmed} by a checkpoint.
  * </ul>
  *
- * <p>Call {@link #restoreSnapshot}, then {@link #run}, and check {@link #limits} before using the state.
+ * <p>Call {@link #restoreSnapshot}, then {@link #run}, and copy the state. Use the copy only after {@link #confirm} and a
+ * check of {@link #limits}.
  *
  * <p>Threading: one thread; single use.
  *
@@ -64,6 +66,23 @@ public final class GroupReplay implements AutoCloseable {
 
     public void run(EntryListener listener) throws IOException, DamagedDataException {
         engine.add(replica, check, listener).run();
+    }
+
+    /**
+     * Compares the last results with their checkpoint, if the history has one. It may cover later inputs too, which the replica
+     * then executes without listeners.
+     */
+    public void confirm() throws IOException {
+        replica.calls(new MachineCall.Listener() {});
+        check.confirm(engine);
+    }
+
+    /** Advises an end that needs no further checkpoint, as the end of a message. It is empty if there is none. */
+    public String confirmedPart(String stopOption) {
+        long matched = replica.matchedSequence();
+        return matched == 0
+                ? ""
+                : "; " + stopOption + " " + matched + " stops at the last result that matches a checkpoint";
     }
 
     /** Returns the engine, which knows how the replay ended. */

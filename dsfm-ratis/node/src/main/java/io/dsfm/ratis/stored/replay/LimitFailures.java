@@ -1,8 +1,6 @@
 package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.application.jar.OlderBudgets;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
 import java.util.NavigableMap;
@@ -63,22 +61,9 @@ public final class LimitFailures {
                 .ifPresent(description -> unconfirmed.put(sequence, description));
     }
 
-    /**
-     * Records the checkpoints of an entry that was executed without a mismatch.
-     *
-     * @param isWhole false if the execution may have stopped inside the entry, before it reached a checkpoint
-     */
-    public void onChecked(InputBatch batch, boolean isWhole) {
-        if (unconfirmed.isEmpty()) {
-            return;
-        }
-        for (Input input : batch.inputs()) {
-            if (input instanceof Input.Checkpoint checkpoint) {
-                unconfirmed.headMap(checkpoint.sequence(), true).clear();
-            } else if (!isWhole && (input instanceof Input.Submit || input instanceof Input.FireTimers)) {
-                return;
-            }
-        }
+    /** The outputs through this sequence match a checkpoint. */
+    public void onChecked(long sequence) {
+        unconfirmed.headMap(sequence, true).clear();
     }
 
     /** Returns the likely cause of a difference at or before a sequence, if a limit has failed a call by then. */

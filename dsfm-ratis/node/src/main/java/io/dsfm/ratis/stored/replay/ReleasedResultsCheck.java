@@ -1,9 +1,11 @@
 package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
+import java.io.IOException;
 
 /**
  * Ends a replay with a {@link MismatchException} as soon as a checkpoint contradicts it, and tracks the
@@ -26,14 +28,31 @@ final class ReleasedResultsCheck implements EntryListener {
     }
 
     @Override
-    public void afterEntry(InputBatch entry, boolean isWhole) {
-        limits.onChecked(entry, isWhole);
+    public void afterEntry(InputBatch entry) {
+        limits.onChecked(replica.matchedSequence());
     }
 
     @Override
     public void onMismatch(CheckpointMismatch mismatch) {
         throw new MismatchException(
                 mismatch.sequence(), limits.suspect(mismatch.sequence()).orElse(null));
+    }
+
+    /** Checks the results after the last executed checkpoint. The replica may execute later inputs for that. */
+    void confirm(ReplayEngine engine) throws IOException {
+        if (replica.matchedSequence() >= replica.sequence()) {
+            return;
+        }
+        CoveringCheckpoint covering = engine.covering(replica.sequence());
+        try {
+            CheckpointMismatch mismatch = covering.compare(replica, this::onOutcome);
+            if (mismatch != null) {
+                onMismatch(mismatch);
+            }
+        } catch (ExecutionException e) {
+            throw new MismatchException(covering.sequence(), e.getMessage() + LimitFailures.advice(e));
+        }
+        limits.onChecked(replica.matchedSequence());
     }
 
     LimitFailures limits() {

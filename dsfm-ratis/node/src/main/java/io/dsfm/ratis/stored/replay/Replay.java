@@ -2,12 +2,9 @@ package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.CheckpointMismatch;
-import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.FallbackTally;
-import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.history.History;
@@ -27,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Replays a stored log through one or two variants. Two variants are compared after every input, first by output and
  * then by state digest. Outputs are also compared with the leader's checkpoints of released results.
  *
- * <p>Entries are executed whole, but results after the end of the range are neither reported nor compared.
+ * <p>Entries are executed whole, but results after the end of the range are not reported. A result is reported
+ * once its checkpoint matches, or at the end if it has none.
  *
  * <p>Threading: one thread; single use.
  *
@@ -45,6 +43,7 @@ public final class Replay {
 
     private final FallbackTally fallbacks = new FallbackTally();
     private final LimitFailures limits = new LimitFailures();
+    private final HeldReports reports = new HeldReports();
     private Consumer<Outcome> results;
     private long checkpoints;
     /** The last sequence at which the outputs matched a checkpoint. */
@@ -118,10 +117,8 @@ public final class Replay {
                     "the range starts after the end of this node's log: from=" + range.from() + ", lastSequence="
                             + last.sequence() + "; accepted: --from with a sequence up to lastSequence, or 'first'");
         }
-        if (reportedSequence != last.sequence() && !(difference instanceof Difference.BetweenVariants)) {
-            Replica replica = first.replica;
-            last = new DigestPoint(replica.sequence(), last.index(), last.timestampNanos(), replica.resultDigest());
-            listener.onDigest(last);
+        if (reportedSequence != last.sequence() && difference == null) {
+            listener.onDigest(last); // the starting state
         }
         long settled = Math.min(Math.max(start.settledSequence(), snapshotSequence), last.sequence());
         long executed = last.sequence() - start.sequence();
@@ -137,9 +134,51 @@ public final class Replay {
         }
         try {
             engine.run(this::afterEntry);
+            confirm(engine);
         } catch (VersionException e) {
             throw VariantRun.missing(e);
         }
+        if (first.failure != null && difference == null && last.sequence() < range.to()) {
+            throw ReplayException.threw(first.variant(), first.failure);
+        }
+    }
+
+    /** Reports the results that still wait for their checkpoint, unless it contradicts them. */
+    private void confirm(ReplayEngine engine) throws IOException {
+        boolean isComplete = difference == null && (first.failure == null || last.sequence() >= range.to());
+        if (isComplete && reportedSequence != last.sequence() && range.from() <= Math.max(1, last.sequence())) {
+            last = new DigestPoint(
+                    first.replica.sequence(), last.index(), last.timestampNanos(), first.replica.resultDigest());
+            holdDigest();
+        }
+        if (difference instanceof Difference.FromReleased || agreedSequence >= last.sequence()) {
+            reports.reportThrough(agreedSequence);
+            return;
+        }
+        CoveringCheckpoint covering = engine.covering(last.sequence());
+        if (covering.sequence() == 0) {
+            reports.reportThrough(last.sequence());
+            return;
+        }
+        // Two variants agree up to the last result, so either can confirm it.
+        for (VariantRun run : runs) {
+            run.compare(covering);
+        }
+        onChecked();
+        if (agreedSequence < last.sequence()) {
+            listener.onNote("the outputs after sequence " + agreedSequence
+                    + " are left out, because the replay does not reproduce their checkpoint at sequence "
+                    + covering.sequence());
+            if (difference == null && first.mismatch == null && first.failure != null) {
+                throw ReplayException.threw(first.variant(), first.failure);
+            }
+        }
+    }
+
+    private void holdDigest() {
+        DigestPoint point = last;
+        reports.add(point.sequence(), () -> listener.onDigest(point));
+        reportedSequence = point.sequence();
     }
 
     /** Names the limits that may have caused a difference. */
@@ -163,22 +202,9 @@ public final class Replay {
                 }
             }
         }
-        if (difference == null) {
-            checkReleased(batch);
-        }
-        if (first.mismatch == null && first.failure == null) {
-            fallbacks.onChecked(batch);
-        }
-        if (runs.stream().allMatch(run -> run.mismatch == null)) {
-            limits.onChecked(batch, runs.stream().allMatch(run -> run.failure == null));
-        }
-        boolean isDone = last.sequence() >= range.to();
-        ExecutionException thrown = first.failure;
-        if (thrown != null && difference == null && !isDone) {
-            throw ReplayException.threw(first.variant(), thrown);
-        }
+        onChecked();
         listener.onProgress(batch.index(), last.sequence());
-        return difference == null && !isDone;
+        return difference == null && first.failure == null && last.sequence() < range.to();
     }
 
     private void reportSteps() {
@@ -199,19 +225,23 @@ public final class Replay {
                 snapshotSequence = answer.sequence();
             }
             if (answer.sequence() >= range.from()) {
-                results.accept(step.outcome());
+                reports.add(answer.sequence(), () -> results.accept(step.outcome()));
             }
             if (range.isReported(answer.sequence())) {
-                listener.onDigest(last);
-                reportedSequence = last.sequence();
+                holdDigest();
             }
         }
     }
 
-    private void checkReleased(InputBatch batch) {
+    /** Follows the variants' comparisons with a checkpoint. */
+    private void onChecked() {
+        long matched = runs.stream()
+                .mapToLong(run -> run.replica.matchedSequence())
+                .max()
+                .orElseThrow();
         for (VariantRun run : runs) {
             CheckpointMismatch mismatch = run.mismatch;
-            if (mismatch != null && mismatch.sequence() <= range.to()) {
+            if (difference == null && mismatch != null && (mismatch.sequence() <= range.to() || matched < range.to())) {
                 difference = new Difference.FromReleased(
                         run.variant(),
                         agreedSequence,
@@ -221,13 +251,15 @@ public final class Replay {
                 return;
             }
         }
-        for (Input input : batch.inputs()) {
-            if (input instanceof Input.Checkpoint checkpoint
-                    && checkpoint.sequence() > agreedSequence
-                    && checkpoint.sequence() <= first.replica.sequence()) {
-                checkpoints++;
-                agreedSequence = checkpoint.sequence();
-            }
+        if (matched > agreedSequence) {
+            checkpoints++;
+            agreedSequence = matched;
         }
+        fallbacks.onChecked(first.replica.matchedSequence());
+        limits.onChecked(runs.stream()
+                .mapToLong(run -> run.replica.matchedSequence())
+                .min()
+                .orElseThrow());
+        reports.reportThrough(agreedSequence);
     }
 }

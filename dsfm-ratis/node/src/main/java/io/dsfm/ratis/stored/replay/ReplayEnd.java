@@ -7,7 +7,7 @@ import java.util.Optional;
  *
  * @param executed the number of inputs executed
  * @param last the final state
- * @param settledSequence the last sequence that is known to be committed, because a snapshot or checkpoint covers
+ * @param settledSequence the last sequence that is known to be committed, because a snapshot or a stored result shows
  *     it; at most the sequence of {@code last}
  * @param checkpoints the number of checkpoints that the outputs were compared with
  * @param difference the difference that stopped the replay, if any

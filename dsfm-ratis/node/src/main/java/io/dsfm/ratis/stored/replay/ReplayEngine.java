@@ -2,6 +2,7 @@ package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
@@ -9,11 +10,13 @@ import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.stored.backup.RestorePoint;
+import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.stored.history.StoredLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Feeds the entries of a {@link History} to one replica, or to several in lockstep. It decides which inputs are executed,
@@ -22,7 +25,7 @@ import java.util.List;
  * <p>A replay ends at the first of these:
  *
  * <ul>
- *   <li>the last sequence, even inside an entry. Nothing more is read, so later damage does not matter;
+ *   <li>the last sequence, even inside an entry. Later damage does not matter;
  *   <li>an entry after the last time;
  *   <li>with {@link Extent#COMMITTED}, an entry that may change the state and is not known to be committed. The later
  *       entries are only {@linkplain #omittedChanges counted};
@@ -55,6 +58,16 @@ public final class ReplayEngine {
     private long omittedChanges;
     /** The latest time of an entry that was read, whether or not it was executed. */
     private long readNanos;
+    /** The last entry that was executed, or the one after the last time. */
+    private @Nullable InputBatch lastEntry;
+
+    private long readIndex;
+    /** Whether reading has failed after the end of the replay. */
+    private boolean isDamaged;
+    /** Null until a change is omitted. */
+    private @Nullable CoveringCheckpoint amongOmitted;
+
+    private Decisions decisions = Decisions.NONE;
 
     public ReplayEngine(History history, RestorePoint until, Extent extent) {
         this.history = history;
@@ -79,12 +92,54 @@ public final class ReplayEngine {
     /** Replays, and calls {@code afterAll} whenever all replicas have executed an entry. It may end the replay early. */
     public void run(StoredLog.BatchReader afterAll) throws IOException, DamagedDataException {
         if (!hasReachedLastSequence()) {
-            history.readEntries(entry -> onEntry(entry, afterAll));
+            read(entry -> onEntry(entry, afterAll));
         }
+    }
+
+    /** Continues after the last entry that was read. */
+    private void read(StoredLog.BatchReader reader) throws IOException, DamagedDataException {
+        history.readEntries(entry -> {
+            if (entry.index() <= readIndex) {
+                return true;
+            }
+            readIndex = entry.index();
+            decisions = decisions.after(entry.index(), entry.bytes());
+            return reader.onBatch(entry);
+        });
+    }
+
+    /** Reads beyond the end of the replay, as far as the history is intact. */
+    private void readOn(StoredLog.BatchReader reader) throws IOException {
+        try {
+            if (!isDamaged) {
+                read(reader);
+            }
+        } catch (DamagedBackupException | DamagedDataException | IllegalArgumentException e) {
+            isDamaged = true;
+        }
+    }
+
+    /** After the replay, finds the checkpoint for a sequence that no executed checkpoint covers. */
+    CoveringCheckpoint covering(long sequence) throws IOException {
+        if (amongOmitted != null) {
+            return amongOmitted;
+        }
+        CoveringCheckpoint covering = new CoveringCheckpoint(sequence);
+        if (lastEntry != null && covering.onBatch(lastEntry)) {
+            readOn(covering);
+        }
+        return covering;
+    }
+
+    /** Reads the rest of the history, and returns the sequence of the dispute that has halted it, or 0. Call it last. */
+    public long haltedSequence() throws IOException {
+        readOn(entry -> true);
+        return decisions.haltedSequence();
     }
 
     /** Returns whether to read another entry. */
     private boolean onEntry(InputBatch entry, StoredLog.BatchReader afterAll) {
+        lastEntry = entry;
         readNanos = Math.max(readNanos, entry.timestampNanos());
         if (readNanos > until.timestampNanos()) {
             return false;
@@ -94,6 +149,10 @@ public final class ReplayEngine {
         }
         // Until a change is omitted, even uncommitted entries are executed, for their checkpoints.
         if (omittedChanges > 0) {
+            if (amongOmitted == null) {
+                amongOmitted = new CoveringCheckpoint(sequence());
+            }
+            amongOmitted.onBatch(entry);
             return true;
         }
         for (Lane lane : lanes) {
@@ -116,8 +175,8 @@ public final class ReplayEngine {
         if (mismatch != null) {
             listeners.forEach(listener -> listener.onMismatch(mismatch));
         } else {
-            boolean isWhole = lane.replica().sequence() < until.sequence();
-            listeners.forEach(listener -> listener.afterEntry(entry, isWhole));
+
+            listeners.forEach(listener -> listener.afterEntry(entry));
         }
     }
 

@@ -17,14 +17,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The starting state of a replay, and the log after it. The initial state has no snapshot, and index 0. */
-public record ReplayStart(@Nullable SnapshotName snapshot, long index, long sequence, long digest, LogSurvey survey) {
+public record ReplayStart(
+        @Nullable SnapshotName snapshot,
+        long index,
+        long sequence,
+        long digest,
+        LogSurvey survey,
+        long streamedSequence) {
 
     /**
-     * Returns the last sequence that is known to be committed, because a snapshot or checkpoint covers it. Later inputs
+     * Returns the last sequence that is known to be committed, because a snapshot or a stored result shows it. Later inputs
      * are in this node's log, but the directory does not show whether they were committed.
      */
     public long settledSequence() {
-        return Math.max(sequence, survey.releasedSequence());
+        return Math.max(sequence, streamedSequence);
     }
 
     /** Returns the snapshot and the surveyed log. {@code version} is that of the starting state. */
@@ -84,7 +90,13 @@ public record ReplayStart(@Nullable SnapshotName snapshot, long index, long sequ
             }
             Replica first = runs.get(0).replica;
             LogSurvey survey = data.log().survey(first.lastIndex() + 1);
-            return new ReplayStart(snapshot, first.lastIndex(), first.sequence(), first.resultDigest(), survey);
+            return new ReplayStart(
+                    snapshot,
+                    first.lastIndex(),
+                    first.sequence(),
+                    first.resultDigest(),
+                    survey,
+                    data.streamedSequence());
         }
         if (!damaged.isEmpty()) {
             throw new DamagedDataException(

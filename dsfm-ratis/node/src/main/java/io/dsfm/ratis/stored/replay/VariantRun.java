@@ -164,6 +164,18 @@ final class VariantRun implements EntryListener, AutoCloseable {
         failure = thrown;
     }
 
+    /** Executes up to a checkpoint after the end of the replay, unless this variant has failed before it. */
+    void compare(CoveringCheckpoint covering) {
+        if (mismatch != null || failure != null && covering.sequence() >= replica.sequence()) {
+            return;
+        }
+        try {
+            mismatch = covering.compare(replica, outcome -> {});
+        } catch (ExecutionException e) {
+            failure = e;
+        }
+    }
+
     /** Finds the first input of the latest entry, up to sequence {@code to}, on which another variant differs. */
     @Nullable
     Difference compare(VariantRun other, long to) {

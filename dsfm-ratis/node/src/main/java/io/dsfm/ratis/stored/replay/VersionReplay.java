@@ -51,7 +51,8 @@ public final class VersionReplay {
         try (VariantRun first = new VariantRun(versions.earlier(), List.of(), outputBytesMax, sequence -> false)) {
             start = ReplayStart.find(data, List.of(first), range, note -> messages.accept("note: " + note));
             int version = first.replica.version();
-            if (OlderBudgets.includes(versions.earlier())) {
+            if (OlderBudgets.includes(versions.earlier())
+                    || range.to() < start.survey().releasedSequence()) {
                 checkBaseline(start.history(data, version), first, range.to());
             }
             history = start.history(data, version);
@@ -82,12 +83,17 @@ public final class VersionReplay {
         return findings;
     }
 
-    /** Runs the earlier version alone, since the comparison would report its budget failures as the group's results. */
+    /**
+     * Runs the earlier version alone. The comparison would report its budget failures as the group's results, and cannot pass
+     * the end of the range to reach a checkpoint.
+     */
     private static void checkBaseline(History history, VariantRun run, long to)
             throws IOException, DamagedDataException {
         ReleasedResultsCheck check = new ReleasedResultsCheck(run.replica);
         try {
-            engine(history, to).add(run.replica, check).run();
+            ReplayEngine engine = engine(history, to).add(run.replica, check);
+            engine.run();
+            check.confirm(engine);
         } catch (MismatchException e) {
             throw differs(run.variant(), e.sequence(), e.suspectOr(OTHER_BASELINE));
         } catch (ExecutionException e) {

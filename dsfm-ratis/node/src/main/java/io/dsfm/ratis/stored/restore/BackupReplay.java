@@ -3,7 +3,6 @@ package io.dsfm.ratis.stored.restore;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.FallbackTally;
-import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
@@ -55,7 +54,7 @@ final class BackupReplay implements AutoCloseable {
     }
 
     /**
-     * Replays the backup. Call {@link #requireConfirmed} before using the state.
+     * Replays the backup. Call {@link #requireConfirmed} before publishing the state.
      *
      * @throws DamagedBackupException if it is corrupt before the restore point
      */
@@ -73,13 +72,51 @@ final class BackupReplay implements AutoCloseable {
         return replica;
     }
 
-    /** Rejects a state that may lack an acknowledged call. {@code stopOption} is as in {@link LimitFailures#refusal}. */
-    void requireConfirmed(String stopOption) throws RestoreException {
+    /**
+     * Rejects a state that contradicts a released result, or may lack an acknowledged call. The replica may move past the restore
+     * point. {@code stopOption} is as in {@link LimitFailures#refusal}.
+     */
+    void requireConfirmed(String stopOption) throws IOException, RestoreException {
+        try {
+            group.confirm();
+        } catch (VersionException e) {
+            throw new RestoreException(Kind.NOT_THERE, missing(e).getMessage() + group.confirmedPart("--until"), e);
+        } catch (MismatchException e) {
+            throw differs(e);
+        }
+        fallbacks.onChecked(replica.matchedSequence());
         Optional<String> refusal = group.limits().refusal(stopOption);
         if (refusal.isPresent()) {
             throw new RestoreException(Kind.DIFFERENCE, refusal.get());
         }
         fallbacks.note(provider.variant()).ifPresent(note -> LOG.warn("{}", note));
+    }
+
+    /** Warns of outputs through the restored sequence that the group may have released differently. */
+    void warnOfUnchecked(long sequence) {
+        if (replica.matchedSequence() < sequence) {
+            LOG.warn(
+                    "the backup has no checkpoint for its last inputs; if the group released their results, restore with the variant that computed them: firstSequence={}, lastSequence={}",
+                    replica.matchedSequence() + 1,
+                    sequence);
+        }
+    }
+
+    /** The new group is not halted, so only an operator who names the sequence gets a disputed state. */
+    void requireUndisputed(long sequence) throws IOException, RestoreException {
+        long disputed = group.engine().haltedSequence();
+        if (disputed == 0 || sequence < disputed) {
+            return;
+        }
+        if (!until.hasSequence()) {
+            throw new RestoreException(
+                    Kind.DIFFERENCE,
+                    "the group was halted, because its instances dispute a result: sequence=" + disputed
+                            + "; decide with 'dsfm dispute' first. If the group is lost, --until " + sequence
+                            + " keeps the disputed results"
+                            + (disputed > 1 ? ", and --until " + (disputed - 1) + " drops them" : ""));
+        }
+        LOG.warn("the restored state keeps a disputed result, for which the group was halted: sequence={}", disputed);
     }
 
     /** Rejects a restore time after the backup was taken, since the backup lacks the inputs in between. */
@@ -130,13 +167,19 @@ final class BackupReplay implements AutoCloseable {
                             + (replica.sequence() - 1) + " restores the state before this input",
                     e);
         } catch (MismatchException e) {
-            throw new RestoreException(
-                    Kind.DIFFERENCE,
-                    "variant " + provider.variant()
-                            + " does not reproduce the results that the group released up to sequence "
-                            + e.sequence() + "; "
-                            + e.suspectOr("'dsfm replay --compare' on a node's data finds the input"));
+            throw differs(e);
         }
+    }
+
+    private RestoreException differs(MismatchException e) {
+        return new RestoreException(
+                Kind.DIFFERENCE,
+                "variant " + provider.variant()
+                        + " does not reproduce the results that the group released up to sequence " + e.sequence()
+                        + "; "
+                        + e.suspectOr(
+                                "put the variant that computed them first in 'variants'; 'dsfm replay --compare' on a node's data finds the input")
+                        + group.confirmedPart("--until"));
     }
 
     /** Counts the fallbacks that the log does not record, since another variant may have had an output for them. */
@@ -145,13 +188,6 @@ final class BackupReplay implements AutoCloseable {
         public void onOutcome(Outcome outcome) {
             if (outcome.isFallback() && !replica.isFallbackRecorded()) {
                 fallbacks.add(outcome, replica.fallbackCause());
-            }
-        }
-
-        @Override
-        public void afterEntry(InputBatch entry, boolean isWhole) {
-            if (isWhole) {
-                fallbacks.onChecked(entry);
             }
         }
     }

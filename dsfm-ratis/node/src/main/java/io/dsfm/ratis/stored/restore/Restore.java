@@ -112,7 +112,7 @@ public final class Restore {
             } catch (DamagedBackupException | IllegalArgumentException e) {
                 throw damaged(name, e, replay.sequence());
             }
-            replay.requireConfirmed("--until");
+
             // Without deployment, a stored jar may bridge the log, but the new group needs a configured build.
             if (!config.network().deploy() && !executes(configured, replica.version())) {
                 throw BackupReplay.missing(new VersionException(replica.version()));
@@ -120,8 +120,13 @@ public final class Restore {
             long identity = identity(backup.header(), replica);
             write(config, replica, identity);
             LostHistory.onRestored(config, replica);
-            directory.finish(replica.version());
-            return describe(backup, replica, identity);
+            Restored restored = describe(backup, replica, identity);
+            int version = replica.version();
+            replay.requireConfirmed("--until");
+            replay.requireUndisputed(restored.sequence());
+            replay.warnOfUnchecked(restored.sequence());
+            directory.finish(version);
+            return restored;
         }
     }
 

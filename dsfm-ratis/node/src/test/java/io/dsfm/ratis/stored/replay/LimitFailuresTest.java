@@ -2,9 +2,6 @@ package io.dsfm.ratis.stored.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -31,22 +28,11 @@ final class LimitFailuresTest {
         limits.onFallback(4, overflow);
         limits.onFallback(7, overflow);
 
-        limits.onChecked(entry(new Input.Checkpoint(6, 0)), true);
+        limits.onChecked(6);
         assertThat(limits.refusal("--until").orElseThrow()).contains("sequence=7, calls=1", "--until 6", "-Xss");
         assertThat(limits.suspect(6)).isEmpty();
 
-        limits.onChecked(entry(new Input.Checkpoint(7, 0)), true);
-        assertThat(limits.refusal("--until")).isEmpty();
-    }
-
-    @Test
-    void aCheckpointThatMayNotHaveBeenReachedConfirmsNothing() {
-        limits.onFallback(4, overflow);
-
-        limits.onChecked(entry(new Input.FireTimers(1), new Input.Checkpoint(4, 0)), false);
-        assertThat(limits.refusal("--until")).isPresent();
-
-        limits.onChecked(entry(new Input.Checkpoint(4, 0), new Input.FireTimers(1)), false);
+        limits.onChecked(7);
         assertThat(limits.refusal("--until")).isEmpty();
     }
 
@@ -68,9 +54,5 @@ final class LimitFailuresTest {
         assertThat(LimitFailures.advice(new IllegalStateException(new OutOfMemoryError())))
                 .contains("-Xmx");
         assertThat(LimitFailures.advice(new IllegalStateException())).isEmpty();
-    }
-
-    private static InputBatch entry(Input... inputs) {
-        return InputBatch.of(1, 1, 0, List.of(inputs), new byte[0]);
     }
 }

@@ -63,7 +63,7 @@ final class ReplayEngineTest {
 
         ReplayEngine engine = run(backup(), RestorePoint.at(2));
 
-        assertThat(seen).containsExactly("before 1", "after 1", "before 2", "result 1", "result 2", "inside 2");
+        assertThat(seen).containsExactly("before 1", "after 1", "before 2", "result 1", "result 2", "after 2");
         assertThat(engine.endedBeforeSequence()).isFalse();
     }
 
@@ -261,8 +261,8 @@ final class ReplayEngineTest {
         }
 
         @Override
-        public void afterEntry(InputBatch entry, boolean isWhole) {
-            seen.add((isWhole ? "after " : "inside ") + entry.index());
+        public void afterEntry(InputBatch entry) {
+            seen.add("after " + entry.index());
         }
 
         @Override
