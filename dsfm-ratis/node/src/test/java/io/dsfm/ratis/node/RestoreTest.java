@@ -198,10 +198,9 @@ final class RestoreTest extends BackedUpGroup {
         assertThatThrownBy(() -> restoreWith("deviant", backup, RestorePoint.END))
                 .isInstanceOf(RestoreException.class)
                 .hasMessageContaining("does not reproduce the results that the group released");
-        RestorePoint beforeCheckpoint =
-                new RestorePoint(4, Long.MAX_VALUE); // so nothing tells that the results are others
-        assertThat(restoreWith("deviant", backup, beforeCheckpoint).identity())
-                .isNotEqualTo(restoreWith("plain", backup, beforeCheckpoint).identity());
+        RestorePoint beforeCheckpoint = new RestorePoint(4, Long.MAX_VALUE);
+        assertThatThrownBy(() -> restoreWith("deviant", backup, beforeCheckpoint))
+                .hasMessageContaining("--until 3 stops at the last result that matches");
         assertThat(restoreWith("other", backup, beforeCheckpoint).identity())
                 .isEqualTo(
                         restore(backup, single("plain-again"), beforeCheckpoint).identity());
