@@ -391,7 +391,7 @@ public class Arbiter {
         OutcomeRun result = outcomes.result;
         for (int i = 0; i < offered.length && result != null; i++) {
             OutcomeRun own = outcomes.byInstance[i];
-            if (isTrusted[i] && own != null && !own.at(position).hasSameResult(result.at(position))) {
+            if (isTrusted[i] && own != null && !own.at(position).agreesWith(result.at(position))) {
                 dissent(i, own.at(position), CheckpointAt.of(result, position), true);
             }
         }

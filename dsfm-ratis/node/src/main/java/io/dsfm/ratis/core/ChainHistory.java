@@ -47,6 +47,11 @@ final class ChainHistory {
         return digest;
     }
 
+    /** The state at this sequence was wrong, so the outputs from there on confirm nothing. */
+    void unmatch(long from) {
+        matched = Math.min(matched, from - 1);
+    }
+
     long matched() {
         return matched;
     }

@@ -12,7 +12,11 @@ public enum DecisionKind {
      * The outputs through the sequence are those with this chain digest. Earlier checkpoints at or above the sequence are
      * revoked.
      */
-    CHOOSE(3);
+    CHOOSE(3),
+    /** States differ behind equal outputs, and none has a majority. Like {@link #HALT}; each instance takes a digest here. */
+    HALT_STATE(4),
+    /** The results stand. An instance that had another digest at the {@link #HALT_STATE} dissents, and is rebuilt. */
+    CHOOSE_STATE(5);
 
     final byte code;
 
@@ -27,5 +31,9 @@ public enum DecisionKind {
             }
         }
         return null;
+    }
+
+    public boolean isHalt() {
+        return this == HALT || this == HALT_STATE;
     }
 }

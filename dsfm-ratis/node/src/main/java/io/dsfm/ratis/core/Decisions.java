@@ -31,8 +31,9 @@ public record Decisions(long lastIndex, long haltedSequence, long settledSequenc
             return this;
         }
         return switch (decision.kind()) {
-            case HALT -> new Decisions(index, decision.sequence(), settledSequence, choices);
-            case UPHOLD -> new Decisions(index, 0, Math.max(settledSequence, decision.sequence()), choices);
+            case HALT, HALT_STATE -> new Decisions(index, decision.sequence(), settledSequence, choices);
+            case UPHOLD, CHOOSE_STATE ->
+                new Decisions(index, 0, Math.max(settledSequence, decision.sequence()), choices);
             case CHOOSE -> {
                 List<Choice> all = new ArrayList<>(choices);
                 all.add(new Choice(index, new Input.Checkpoint(decision.sequence(), decision.digest())));
@@ -73,6 +74,7 @@ public record Decisions(long lastIndex, long haltedSequence, long settledSequenc
         }
         byte[] bytes = batch.bytes().clone();
         InputBatchCodec.replaceCheckpoint(bytes, valid);
+        InputBatchCodec.voidStateCheckpoint(bytes, sequence -> isRevoked(batch.index(), sequence));
         return InputBatchCodec.decode(batch.term(), batch.index(), bytes);
     }
 

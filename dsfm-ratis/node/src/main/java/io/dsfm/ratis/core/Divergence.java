@@ -34,6 +34,9 @@ public record Divergence(
     /** Pseudo-instance that stands for the results released by the leader. */
     public static final int LEADER = -1;
 
+    /** Pseudo-instance that stands for the state of instances on other nodes. */
+    public static final int GROUP = -2;
+
     static Divergence of(int firstInstance, Outcome first, int otherInstance, Outcome other) {
         long sequence = Math.max(first.sequenceAt(first.position()), other.sequenceAt(other.position()));
         return new Divergence(
@@ -57,12 +60,7 @@ public record Divergence(
         if (first.kind() != other.kind() || first.number() != other.number() || first.detail() != other.detail()) {
             return "outcomes differ: first=" + first + ", other=" + other;
         }
-        String outputs = "first=" + output(first.response()) + ", other=" + output(other.response());
-        if (!Outcome.responsesAgree(first.response(), other.response())) {
-            return "outputs differ: " + outputs;
-        }
-        return "states differ after equal outputs: first=" + Long.toHexString(first.stateDigest()) + ", other="
-                + Long.toHexString(other.stateDigest());
+        return "outputs differ: first=" + output(first.response()) + ", other=" + output(other.response());
     }
 
     private static String output(@Nullable Response response) {

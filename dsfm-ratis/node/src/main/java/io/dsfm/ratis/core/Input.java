@@ -15,6 +15,7 @@ public sealed interface Input
                 Input.ChangeSettings,
                 Input.ChangeKeyLimits,
                 Input.Checkpoint,
+                Input.StateCheckpoint,
                 Input.Decision,
                 Input.Activate,
                 Input.Running,
@@ -125,6 +126,14 @@ public sealed interface Input
         /** Covers no result. */
         public static final Checkpoint NONE = new Checkpoint(0, Digest64.EMPTY);
     }
+
+    /**
+     * The state on which a majority of the group's instances agreed. Does not change the state.
+     *
+     * @param sequence an earlier input, whose result is final
+     * @param digest the {@link Replica#resultDigest} directly after that input
+     */
+    record StateCheckpoint(long sequence, long digest) implements Input {}
 
     /** A decision about a dispute, in an entry of its own. It joins the {@link Decisions} once it is committed. */
     record Decision(DecisionKind kind, long sequence, long digest) implements Input {}

@@ -3,6 +3,7 @@ package io.dsfm.ratis.core;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +110,15 @@ public final class InputBatchCodec {
         write(ByteBuffer.wrap(entry).position(reader.start()), checkpoint);
     }
 
+    /** Overwrites an entry's state checkpoint with a no-op of the same size, if its sequence is revoked. */
+    static void voidStateCheckpoint(byte[] entry, LongPredicate isRevoked) {
+        for (InputReader reader = new InputReader(0, entry); reader.next() && !reader.isSubmit(); ) {
+            if (reader.input() instanceof Input.StateCheckpoint agreed && isRevoked.test(agreed.sequence())) {
+                write(ByteBuffer.wrap(entry).position(reader.start()), new Input.KeepAlive(NO_CLIENT, 0, Owner.NONE));
+            }
+        }
+    }
+
     /** Returns an entry's decision, or null. The leader writes one only as the first input. */
     public static Input.@Nullable Decision decision(byte[] entry) {
         if (entry.length <= HEADER_BYTES || entry[HEADER_BYTES] != DECISION) {
@@ -201,6 +211,9 @@ public final class InputBatchCodec {
             }
         } else if (input instanceof Input.Checkpoint checkpoint) {
             out.put(CHECKPOINT).putLong(checkpoint.sequence()).putLong(checkpoint.chainDigest());
+        } else if (input instanceof Input.StateCheckpoint agreed) {
+            // Older versions ignore a checkpoint with a negative sequence.
+            out.put(CHECKPOINT).putLong(-agreed.sequence()).putLong(agreed.digest());
         } else if (input instanceof Input.Decision decision) {
             out.put(DECISION)
                     .put(decision.kind().code)

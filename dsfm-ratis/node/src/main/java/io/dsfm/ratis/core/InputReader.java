@@ -201,7 +201,7 @@ final class InputReader {
             case KEEP_ALIVE -> keepAlive(in.getLong(), in.getLong());
             case FIRE_TIMERS -> new Input.FireTimers(in.getInt());
             case CHANGE_SETTINGS, CHANGE_KEY_LIMITS, InputBatchCodec.CHANGE_COMPACT_KEY_LIMITS -> readChange(kind);
-            case CHECKPOINT -> new Input.Checkpoint(in.getLong(), in.getLong());
+            case CHECKPOINT -> checkpoint(in.getLong(), in.getLong());
             case InputBatchCodec.DECISION -> readDecision();
             case InputBatchCodec.EXPIRE_REPLIES -> new Input.ExpireReplies(in.getLong());
             case InputBatchCodec.SKIP_INPUT -> new Input.Skip(in.getLong(), SkipKind.SKIP);
@@ -211,6 +211,10 @@ final class InputReader {
             case ACTIVATE -> new Input.Activate(in.getInt(), in.getInt());
             default -> throw damaged("unknown kind of input " + kind);
         };
+    }
+
+    private static Input checkpoint(long sequence, long digest) {
+        return sequence < 0 ? new Input.StateCheckpoint(-sequence, digest) : new Input.Checkpoint(sequence, digest);
     }
 
     private Input readDecision() {

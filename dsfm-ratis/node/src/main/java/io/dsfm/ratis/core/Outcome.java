@@ -89,13 +89,8 @@ public record Outcome(
         return this;
     }
 
-    /** Whether two instances produced the same outcome, judged by digest. */
+    /** Whether two instances produced the same outcome, judged by digest. Their states are for the group to judge. */
     boolean agreesWith(Outcome other) {
-        return hasSameResult(other) && (stateDigest == other.stateDigest || stateDigest == 0 || other.stateDigest == 0);
-    }
-
-    /** Like {@link #agreesWith}, but ignores the state. */
-    boolean hasSameResult(Outcome other) {
         return position == other.position
                 && kind == other.kind
                 && isFallback == other.isFallback

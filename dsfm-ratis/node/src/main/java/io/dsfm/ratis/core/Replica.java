@@ -36,6 +36,7 @@ public final class Replica implements AutoCloseable {
     private final Output output;
     private final ReplicaCursor cursor = new ReplicaCursor(this::version);
     private final InputExecutor inputs;
+    private final StateHistory states = new StateHistory(this, cursor.chain);
     private Settings settings = Settings.INITIAL;
     private StateDigests digests = StateDigests.ALL;
 
@@ -90,6 +91,10 @@ public final class Replica implements AutoCloseable {
 
     public void digests(StateDigests schedule) {
         digests = schedule;
+    }
+
+    public StateHistory states() {
+        return states;
     }
 
     public void observe(ReplicaObserver observer) {
@@ -179,6 +184,7 @@ public final class Replica implements AutoCloseable {
                 ahead = checkpoint.sequence() > cursor.sequence() ? checkpoint : null;
             } else {
                 executeOther(reader.input(), throughSequence, listener);
+                mismatch = states.compare(reader.input(), mismatch);
             }
             if (ahead != null && ahead.sequence() <= cursor.sequence()) {
                 mismatch = cursor.chain.compare(ahead, mismatch);
@@ -263,6 +269,7 @@ public final class Replica implements AutoCloseable {
         }
         long point = undo.revertTo(index); // also reinstates the machine that was running at the mark
         slot.revertTo(point);
+        states.forgetAfter(cursor.sequence());
         inputs.askForWork();
         recordMarked();
     }
@@ -320,7 +327,8 @@ public final class Replica implements AutoCloseable {
     }
 
     private long dueDigest() {
-        return cursor.sequence() % settings.digestInterval() == 0 && digests.isDue(cursor.sequence()) ? digest() : 0;
+        boolean isDue = cursor.sequence() % settings.digestInterval() == 0 && digests.isDue(cursor.sequence());
+        return isDue ? digest(states.take(true)) : 0;
     }
 
     /** Returns the cause of the {@linkplain Outcome#isFallback fallback} that {@link #execute} is delivering. */
@@ -344,7 +352,11 @@ public final class Replica implements AutoCloseable {
 
     /** Returns a digest of the whole replicated state: {@link #resultDigest} plus sessions, keys, settings and counters. */
     public long digest() {
-        long digest = Digest64.append(resultDigest(), sessions.digest());
+        return digest(resultDigest());
+    }
+
+    private long digest(long resultDigest) {
+        long digest = Digest64.append(resultDigest, sessions.digest());
         digest = Digest64.append(Digest64.append(digest, cursor.position()), cursor.timestampNanos());
         digest = Digest64.append(digest, settings.digest());
         return keys.isUsed() ? Digest64.append(digest, keys.digest()) : digest;
@@ -388,7 +400,7 @@ public final class Replica implements AutoCloseable {
 
     /** Returns the digest that any variant must reproduce after restoring the snapshot. */
     private long snapshotDigest() {
-        return Digest64.append(Digest64.append(digest(), cursor.index()), cursor.term());
+        return Digest64.append(Digest64.append(digest(states.take(false)), cursor.index()), cursor.term());
     }
 
     /**
@@ -451,6 +463,7 @@ public final class Replica implements AutoCloseable {
         undo.clear();
         slot.forgetBefore(Long.MAX_VALUE);
         cursor.readFrom(in);
+        states.forgetAfter(0);
         long digest = in.readLong();
         settings = Settings.readFrom(in);
         sessions.readFrom(in, format);

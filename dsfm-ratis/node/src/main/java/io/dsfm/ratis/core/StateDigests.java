@@ -3,8 +3,8 @@ package io.dsfm.ratis.core;
 import java.util.function.LongSupplier;
 
 /**
- * Decides which of a replica's periodic state digests are taken, and observes their cost. These digests are not
- * in the log, so the decision is not part of the replicated state.
+ * Decides which of a replica's periodic state digests are taken, and observes their cost. The decision is not
+ * part of the replicated state.
  *
  * <p>Threading: called on the replica's thread.
  */

@@ -9,6 +9,7 @@ import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.membership.MemberChanges;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
+import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.monitoring.LearnerProgress;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.request.input.LogClock;
@@ -92,8 +93,10 @@ final class GroupParts {
                 leadership,
                 () -> peers.changes.isInProgress() || peers.changes.areVotersChanging());
         disputes = new DisputeProtocol(leadership, network, peers.catchUp.tolerance());
+        StateProtocol states = new StateProtocol(leadership, network, disputes::decide);
+        snapshots.compareWith(states);
         events = new PeerEvents(
-                stored, network, log, executing, peers, calls, leaderReturn, disputes, lifecycle, callbacks);
+                stored, network, log, executing, peers, calls, leaderReturn, disputes, states, lifecycle, callbacks);
         learners = new LearnerProgress(peers.followers, peers.snapshotPolls, storage.transfers(), execution);
     }
 

@@ -16,6 +16,8 @@ import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.lifecycle.NodeState;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
+import io.dsfm.ratis.node.group.state.StateMessages;
+import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.upgrade.JarProtocol;
 import io.dsfm.ratis.peer.PeerNetwork;
@@ -47,6 +49,7 @@ final class PeerEvents implements PeerListener {
     private final CallWatch calls;
     private final LeaderReturn leaderReturn;
     private final DisputeProtocol disputes;
+    private final StateProtocol states;
     private final NodeLifecycle lifecycle;
     private final GroupParts.Callbacks callbacks;
     /** The group id that clients have been told. */
@@ -64,6 +67,7 @@ final class PeerEvents implements PeerListener {
             CallWatch calls,
             LeaderReturn leaderReturn,
             DisputeProtocol disputes,
+            StateProtocol states,
             NodeLifecycle lifecycle,
             GroupParts.Callbacks callbacks) {
         this.config = stored.config();
@@ -78,6 +82,7 @@ final class PeerEvents implements PeerListener {
         this.calls = calls;
         this.leaderReturn = leaderReturn;
         this.disputes = disputes;
+        this.states = states;
         this.lifecycle = lifecycle;
         this.callbacks = callbacks;
         this.announcedIdentity = join.identity();
@@ -152,6 +157,7 @@ final class PeerEvents implements PeerListener {
         }
         calls.tick();
         disputes.tick(peers.sender.leaderTerm());
+        states.tick();
         peers.guard.onTick(peers.catchUp.leaderId() != null, config.timeouts().electionMax());
         peers.heapNotices.tick(isSlowTick);
     }
@@ -241,6 +247,9 @@ final class PeerEvents implements PeerListener {
         }
         if (DisputeMessages.isRequest(body)) {
             return disputes.onRequest(from, body);
+        }
+        if (StateMessages.isRequest(body)) {
+            return states.onRequest(from, body);
         }
         if (HeapProtocol.isRequest(body)) {
             return peers.heapNotices.onNotice(from, body);

@@ -38,6 +38,9 @@ public final class DigestSchedule {
     private long decidedThrough;
     private long skipped;
 
+    /** The digests that the budget has refused since the last one was taken. */
+    private long refused;
+
     /** Receives each slow digest, on the instance's thread. */
     @FunctionalInterface
     public interface Listener {
@@ -94,8 +97,8 @@ public final class DigestSchedule {
         if (sequence <= decidedThrough) {
             return wasDue;
         }
+        boolean isDue = tryTake(sequence / (sequence - decidedThrough));
         decidedThrough = sequence;
-        boolean isDue = isAffordable();
         if (isDue != wasDue) {
             changes.put(sequence, isDue);
         }
@@ -106,10 +109,25 @@ public final class DigestSchedule {
         return isDue;
     }
 
+    /** After skipping, waits for a round multiple of the interval, so that nodes with different costs have digests in common. */
+    private boolean tryTake(long multiple) {
+        if (costs.size() == 1 && costs.get(0).isSlow) {
+            return false;
+        }
+        if (!isAffordable()) {
+            refused++;
+            return false;
+        }
+        if (Long.lowestOneBit(multiple) > refused) {
+            refused = 0;
+        }
+        return refused == 0;
+    }
+
     private boolean isAffordable() {
         long nowNanos = nanoClock.getAsLong();
         for (Cost cost : costs) {
-            if (!cost.budget.allows(nowNanos) || cost.isSlow && costs.size() == 1) {
+            if (!cost.budget.allows(nowNanos)) {
                 return false;
             }
         }

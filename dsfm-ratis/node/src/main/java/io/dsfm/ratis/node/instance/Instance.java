@@ -68,6 +68,7 @@ public final class Instance implements Runnable {
     private final InstanceThread thread;
     private final CallGate gate;
     final AbandonedThreads abandoned;
+    public final StateSamples samples = new StateSamples();
     // Both set by start(), before the thread runs.
     private LeadLimit leadLimit;
     private InstanceListener listener;
@@ -210,6 +211,7 @@ public final class Instance implements Runnable {
      */
     public CompletableFuture<Progress> replaceState(int attempts, Task<@Nullable Void> restore) {
         return execute(old -> {
+            samples.forgetAfter(0);
             replacement.cancel();
             for (int left = attempts - 1; ; left--) {
                 try {
@@ -341,6 +343,7 @@ public final class Instance implements Runnable {
         if (isTrusted()) {
             replica = replacement.next(replica);
         }
+        samples.betweenEntries(replica);
         // If no other instance can produce results, rejoin before catching up, since the missing results must come from
         // this one.
         if (quarantine.isRebuilding()
@@ -446,6 +449,7 @@ public final class Instance implements Runnable {
             return false;
         }
         replica = restored;
+        samples.forgetAfter(0);
         faults.onRebuilding();
         quarantine.onRebuilding();
         feed.restartReader(ordinal);

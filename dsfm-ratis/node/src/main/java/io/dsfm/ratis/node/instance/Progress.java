@@ -1,9 +1,11 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.core.StatePoint;
 
 /**
  * How far an instance has executed the log, published after each entry.
@@ -78,5 +80,9 @@ public record Progress(
                 KeyUsage.NONE,
                 Long.MAX_VALUE,
                 version);
+    }
+
+    public StatePoint point() {
+        return new StatePoint(new EntryId(term, index), sequence, position, chainDigest, version, false);
     }
 }

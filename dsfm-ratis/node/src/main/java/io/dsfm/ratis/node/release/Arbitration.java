@@ -42,6 +42,7 @@ final class Arbitration implements ArbiterEffects {
     final Arbiter arbiter;
     final FallbackAgent fallbacks;
     final Dissents dissents;
+    final LocalStates states;
     private final List<Instance> instances;
     private final EntryFeed feed;
     private final DivergenceAlarm alarm;
@@ -81,6 +82,7 @@ final class Arbitration implements ArbiterEffects {
         this.fallbacks = new FallbackAgent(arbiter, releaseCycle);
         this.isRebuildWrong = new boolean[instances.size()];
         this.dissents = new Dissents(instances, feed, arbiter, gate.check());
+        this.states = new LocalStates(instances, this, alarm, releaseCycle);
         this.contradictions = new OutcomeQueue.Contradicted[instances.size()];
         this.reasons = new QuarantineReason[instances.size()];
         this.instancesNeeded = ReleasePolicy.instancesNeeded(rules.policy());
@@ -146,7 +148,13 @@ final class Arbitration implements ArbiterEffects {
         if (isDissent) {
             CheckpointMismatch mismatch = found.mismatch();
             CheckpointAt result = new CheckpointAt(found.entry(), mismatch.sequence(), mismatch.leaderChainDigest());
-            onContradicted(ordinal, result, mismatch.chainDigest(), found.matchedSequence());
+            if (mismatch.isOfState()) {
+                alarm.onStateContradicted(ordinal, result);
+                Input.Checkpoint own = new Input.Checkpoint(result.sequence(), mismatch.chainDigest());
+                dissents.add(ordinal, result, own, found.matchedSequence());
+            } else {
+                onContradicted(ordinal, result, mismatch.chainDigest(), found.matchedSequence());
+            }
         }
         arbiter.onUntrusted(ordinal, QuarantineReason.DISAGREED);
         instance.quarantine()

@@ -296,7 +296,8 @@ public final class CheckpointAgent {
         return arbitration.isBlocked();
     }
 
-    boolean isDisputed() {
+    /** Whether an output is disputed, or the group has halted. */
+    public boolean isDisputed() {
         boolean isChoiceUnseen = feed.decisions().lastIndex() > decisions.lastIndex();
         return isChoiceUnseen
                 || needsReplay
@@ -325,6 +326,6 @@ public final class CheckpointAgent {
         if (arbitration.isHalted()) {
             return "halted: instances disagree and none has a majority" + REMEDY;
         }
-        return verdict.refusesRequests() ? verdict.reason() + REMEDY : null;
+        return verdict.refusesRequests() ? verdict.reason() + REMEDY : arbitration.states.problem();
     }
 }

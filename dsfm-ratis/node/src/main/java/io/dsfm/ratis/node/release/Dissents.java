@@ -74,6 +74,11 @@ public final class Dissents {
                 Math.min(instance.progress().sequence(), check.decided().sequence()));
     }
 
+    /** An instance was quarantined for its state. Its node may still have the longest log. */
+    void onOutvoted() {
+        hasLostAll = arbiter.trustedCount() == 0;
+    }
+
     void onQuarantined() {
         hasLostAll = (hasLostAll || !open.isEmpty()) && arbiter.trustedCount() == 0;
     }

@@ -60,6 +60,15 @@ public final class DivergenceAlarm {
                         + Long.toHexString(checkpoint.chainDigest()) + ", here=" + Long.toHexString(ownChainDigest)));
     }
 
+    void onStateContradicted(int instance, CheckpointAt recorded) {
+        raise(new Divergence(
+                Divergence.GROUP,
+                instance,
+                recorded.sequence(),
+                recorded.entry().index(),
+                "the state differs from the digest in the log: recorded=" + Long.toHexString(recorded.chainDigest())));
+    }
+
     void onQuarantine(int instance, QuarantineReason reason) {
         quarantines.incrementAndGet(instance);
         LOG.error("QUARANTINED: node={}, instance={}, reason={}", node, name(instance), reason);
@@ -109,6 +118,10 @@ public final class DivergenceAlarm {
     }
 
     private String name(int instance) {
-        return instance == Divergence.LEADER ? "leader" : instance + ":" + names.apply(instance);
+        return switch (instance) {
+            case Divergence.LEADER -> "leader";
+            case Divergence.GROUP -> "group";
+            default -> instance + ":" + names.apply(instance);
+        };
     }
 }

@@ -530,7 +530,11 @@ public final class ReleaseAgent {
 
     /** Whether this node's state may be on the losing side of a dispute. It must then supply no snapshot or backup. */
     public boolean isDisputed() {
-        return checkpoints.isDisputed();
+        return checkpoints.isDisputed() || states().isDisputed();
+    }
+
+    public LocalStates states() {
+        return arbitration.states;
     }
 
     /** Returns why the group releases no results, or null. */

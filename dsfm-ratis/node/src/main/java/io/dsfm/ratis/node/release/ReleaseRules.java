@@ -29,7 +29,7 @@ public record ReleaseRules(
         return ReleasePolicy.parse(arbiter.policy());
     }
 
-    DisputePolicy dispute() {
+    public DisputePolicy dispute() {
         return DisputePolicy.valueOf(arbiter.dispute().name());
     }
 

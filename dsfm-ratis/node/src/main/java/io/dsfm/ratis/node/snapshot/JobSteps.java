@@ -2,6 +2,9 @@ package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.StatePoint;
+import io.dsfm.ratis.node.group.state.StatePoll;
+import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.CommandProgress;
@@ -15,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Instances execute speculatively, but a snapshot must contain only committed entries. It may therefore be published
  * only when its last entry and the checkpoint of its results are committed, all trusted instances agree up to that
- * entry, and no dispute is open.
+ * entry, its state has been compared with theirs and the voters', and no dispute is open.
  *
  * <p>Threading: a dedicated thread runs the job and blocks in it. Any thread may cancel it or ask for its progress.
  */
@@ -39,7 +43,11 @@ final class JobSteps {
 
     private static final long CHECK_MILLIS = 5;
 
+    /** Bounds the wait of a lagging instance for the entries at which the other nodes can compare. */
+    private static final long WATCH_NANOS = 1_000_000_000L;
+
     private final Execution execution;
+    private final @Nullable StateProtocol states;
     private final WriteControl control;
     private final long neededIndex;
     private volatile Supplier<CommandProgress> progress = () -> working("starting a snapshot");
@@ -64,12 +72,20 @@ final class JobSteps {
         }
     }
 
+    /** Whether a captured state may be published. */
+    enum Standing {
+        PENDING,
+        SOUND,
+        VOID
+    }
+
     /** The point at which an instance's state was captured. */
-    record Origin(EntryId entry, int version, long sequence, long position, BooleanSupplier isValid) {}
+    record Origin(EntryId entry, int version, long sequence, long position, Supplier<Standing> standing) {}
 
     /** The snapshot must include {@code neededIndex}, unless the log ends before it. */
-    JobSteps(Execution execution, WriteControl control, long neededIndex) {
+    JobSteps(Execution execution, @Nullable StateProtocol states, WriteControl control, long neededIndex) {
         this.execution = execution;
+        this.states = states;
         this.control = control;
         this.neededIndex = neededIndex;
     }
@@ -97,14 +113,53 @@ final class JobSteps {
         // If the instance has a rollback pending, this value keeps the snapshot from being published.
         long truncations = execution.feed().truncationsUndoneBy(instance.ordinal());
         long rebuilds = instance.rebuilds();
+        Supplier<Standing> comparison = compare(instance, StatePoint.of(replica, false));
         return new Origin(
                 new EntryId(replica.lastTerm(), replica.lastIndex()),
                 replica.version(),
                 replica.sequence(),
                 replica.position(),
                 () -> execution.feed().truncations() == truncations
-                        && instance.isTrusted()
-                        && instance.rebuilds() == rebuilds);
+                                && instance.isTrusted()
+                                && instance.rebuilds() == rebuilds
+                        ? comparison.get()
+                        : Standing.VOID);
+    }
+
+    /** The comparison starts with the digest that the snapshot takes anyway, because a second one could be slow. */
+    private Supplier<Standing> compare(Instance instance, StatePoint point) {
+        StateProtocol protocol = states;
+        if (protocol == null) {
+            return () -> Standing.SOUND;
+        }
+        CompletableFuture<@Nullable StatePoll> started =
+                instance.samples.nextDigest().thenApply(taken -> taken.equals(point) ? protocol.compare(point) : null);
+        return () -> {
+            StatePoll poll = started.getNow(null);
+            if (poll != null
+                    && (!poll.isComplete() || execution.release().states().isDisputed())) {
+                return Standing.PENDING;
+            }
+            return poll != null && poll.supports(instance.ordinal()) ? Standing.SOUND : Standing.VOID;
+        };
+    }
+
+    /** Like {@link #call}, for a task that takes an {@link #origin}, while the group's instances are ready to compare it. */
+    <T> T capture(Instance instance, Instance.Task<T> task) throws IOException {
+        StateProtocol protocol = states;
+        if (protocol == null) {
+            return call(instance, task);
+        }
+        try {
+            long firstIndex = await(protocol.watch(), this::isCancelled);
+            long sinceNanos = System.nanoTime();
+            while (instance.progress().index() < firstIndex && System.nanoTime() - sinceNanos < WATCH_NANOS) {
+                sleep();
+            }
+            return call(instance, task);
+        } finally {
+            protocol.unwatch();
+        }
     }
 
     /**
@@ -137,7 +192,7 @@ final class JobSteps {
     }
 
     /** Waits until a state with this last entry, input and outcome may be published. */
-    void awaitCommitted(long index, long sequence, long position, BooleanSupplier isValid) throws IOException {
+    void awaitCommitted(long index, long sequence, long position, Supplier<Standing> standing) throws IOException {
         progress = () -> waiting(
                 "waiting until the snapshot's last entry is committed and executed",
                 Math.max(0, index - execution.feed().committed().index()) + Math.max(0, index - leastExecuted()));
@@ -149,10 +204,11 @@ final class JobSteps {
                     && !execution.release().isDisputed();
             requireNoHalt();
             // Checked second: the entry that was committed may have replaced the snapshot's.
-            if (!isValid.getAsBoolean() || !execution.feed().isOpen()) {
-                throw new ObsoleteException("its entries were truncated, or its instance was quarantined or restored");
+            Standing now = standing.get();
+            if (now == Standing.VOID || !execution.feed().isOpen()) {
+                throw new ObsoleteException("its entries were truncated, or its instance was contradicted or restored");
             }
-            if (isCommitted) {
+            if (isCommitted && now == Standing.SOUND) {
                 break;
             }
             sleep();
@@ -185,7 +241,7 @@ final class JobSteps {
     }
 
     private void requireNoHalt() throws NothingToTakeException {
-        if (execution.release().isHalted()) {
+        if (execution.release().isHalted() || execution.release().states().problem() != null) {
             throw new NothingToTakeException("the state is disputed; see 'dsfm dispute'");
         }
     }

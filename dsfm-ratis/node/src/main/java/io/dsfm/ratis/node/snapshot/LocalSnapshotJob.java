@@ -52,7 +52,7 @@ final class LocalSnapshotJob {
     @Nullable
     Published run(long portableIndex, long portableBytes) throws IOException {
         steps.awaitExecuted(() -> instance);
-        Frozen frozen = steps.call(instance, replica -> tryFreeze(replica, portableIndex, portableBytes));
+        Frozen frozen = steps.capture(instance, replica -> tryFreeze(replica, portableIndex, portableBytes));
         if (frozen == null) {
             return null;
         }
@@ -68,7 +68,7 @@ final class LocalSnapshotJob {
             } finally {
                 release(frozen);
             }
-            steps.awaitCommitted(origin.entry().index(), origin.sequence(), origin.position(), origin.isValid());
+            steps.awaitCommitted(origin.entry().index(), origin.sequence(), origin.position(), origin.standing());
             isPublished = store.tryPublish(directory, frozen.state().unpin());
             if (!isPublished) {
                 throw new ObsoleteException("the node is shutting down");

@@ -25,7 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,9 +55,14 @@ final class SnapshotJob {
      * A complete file that has not been fsynced.
      *
      * @param source where it came from, for the log
-     * @param isValid whether the state that it holds can still become committed
+     * @param standing of the state that it holds
      */
-    record Draft(SnapshotStore.Temporary file, long sequence, long position, String source, BooleanSupplier isValid) {}
+    record Draft(
+            SnapshotStore.Temporary file,
+            long sequence,
+            long position,
+            String source,
+            Supplier<JobSteps.Standing> standing) {}
 
     private record Frozen(Origin origin, FrozenReplica state, Thread owner) {}
 
@@ -94,7 +99,7 @@ final class SnapshotJob {
         for (Instance instance : execution.instances()) {
             if (instance.isTrusted() && steps.call(instance, SnapshotJob::freezesQuickly)) {
                 steps.awaitExecuted(() -> instance);
-                Frozen frozen = steps.call(instance, replica -> freeze(instance, replica, JobSteps.COPY_BYTES_MAX));
+                Frozen frozen = steps.capture(instance, replica -> freeze(instance, replica, JobSteps.COPY_BYTES_MAX));
                 return frozen == null ? null : write(instance, frozen);
             }
         }
@@ -109,13 +114,13 @@ final class SnapshotJob {
     Draft pause() throws IOException {
         try {
             Instance instance = steps.awaitExecuted(execution::leastAdvanced);
-            Frozen frozen = steps.call(instance, replica -> freeze(instance, replica, copyBytesInTurn()));
+            Frozen frozen = steps.capture(instance, replica -> freeze(instance, replica, copyBytesInTurn()));
             if (frozen != null || instance.progress().keys().bytes() <= JobSteps.COPY_BYTES_MAX) {
                 return writeInTurn(instance, frozen);
             }
             Path file = Files.createTempFile(store.directory().temporary(), "state", ".tmp");
             try (FileChannel spool = FileChannel.open(file, READ, WRITE, DELETE_ON_CLOSE)) {
-                return writeInTurn(instance, steps.call(instance, replica -> spool(instance, replica, spool)));
+                return writeInTurn(instance, steps.capture(instance, replica -> spool(instance, replica, spool)));
             }
         } finally {
             isPausing = false;
@@ -138,7 +143,7 @@ final class SnapshotJob {
 
     private Draft writeInTurn(Instance instance, @Nullable Frozen frozen) throws IOException {
         if (frozen == null) {
-            return steps.call(instance, replica -> write(steps.origin(instance, replica), replica::writeSnapshot));
+            return steps.capture(instance, replica -> write(steps.origin(instance, replica), replica::writeSnapshot));
         }
         isPausing = false;
         return write(instance, frozen);
@@ -191,7 +196,7 @@ final class SnapshotJob {
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos)));
         SnapshotStore.Temporary file = store.writeTemporary(origin.entry(), origin.version(), content, control);
         String source = isPausing ? "paused instance" : "frozen view";
-        return new Draft(file, origin.sequence(), origin.position(), source, origin.isValid());
+        return new Draft(file, origin.sequence(), origin.position(), source, origin.standing());
     }
 
     /** Copies another node's snapshot, and checks it against this node's log and results. */
@@ -212,8 +217,12 @@ final class SnapshotJob {
         steps.report(() -> "verifying the snapshot of " + source.node());
         try {
             SnapshotHeader header = headerOf(file, source);
-            BooleanSupplier isValid = () -> execution.feed().truncations() == truncations && execution.isFit();
-            Draft draft = new Draft(file, header.sequence(), header.position(), source.node(), isValid);
+            // Its source has compared the state before publishing it.
+            Supplier<JobSteps.Standing> standing =
+                    () -> execution.feed().truncations() == truncations && execution.isFit()
+                            ? JobSteps.Standing.SOUND
+                            : JobSteps.Standing.VOID;
+            Draft draft = new Draft(file, header.sequence(), header.position(), source.node(), standing);
             awaitCommitted(draft);
             String difference = differenceFrom(header, source.entry());
             if (difference != null) {
@@ -274,6 +283,6 @@ final class SnapshotJob {
     }
 
     private void awaitCommitted(Draft draft) throws IOException {
-        steps.awaitCommitted(draft.file().stored().index(), draft.sequence(), draft.position(), draft.isValid());
+        steps.awaitCommitted(draft.file().stored().index(), draft.sequence(), draft.position(), draft.standing());
     }
 }

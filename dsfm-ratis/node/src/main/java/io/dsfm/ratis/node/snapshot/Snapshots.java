@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.CommandProgress;
@@ -68,6 +69,7 @@ public final class Snapshots {
 
     private long failures;
     private volatile boolean isClosed;
+    private volatile @Nullable StateProtocol states;
     private volatile String waitingFor = "starting a snapshot";
     private volatile boolean isLeaderAlone;
 
@@ -107,6 +109,11 @@ public final class Snapshots {
         this.purge = purge;
         this.problems = problems;
         this.beforeSeal = beforeSeal;
+    }
+
+    /** Makes each later snapshot wait for a comparison of its state. */
+    public void compareWith(StateProtocol protocol) {
+        states = protocol;
     }
 
     /** Counts a committed entry, and asks for a snapshot if one is due. */
@@ -268,7 +275,7 @@ public final class Snapshots {
             return;
         }
         SnapshotJob started =
-                new SnapshotJob(execution, store, new JobSteps(execution, control, neededIndex), isPausing);
+                new SnapshotJob(execution, store, new JobSteps(execution, states, control, neededIndex), isPausing);
         Daemons.start("snapshot", () -> run(started, drafting));
         job = started;
         isJobLocal = false;
@@ -279,7 +286,7 @@ public final class Snapshots {
         if (job != null || isClosed) {
             return;
         }
-        JobSteps steps = new JobSteps(execution, new WriteControl(true), leastNeeded());
+        JobSteps steps = new JobSteps(execution, states, new WriteControl(true), leastNeeded());
         Daemons.start("snapshot", () -> runLocal(steps));
         job = new SnapshotJob(execution, store, steps, false);
         isJobLocal = true;

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.stored.archive;
 
-import io.dsfm.ratis.core.DecisionKind;
 import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.EntryMark;
 import io.dsfm.ratis.stored.backup.RestorePoint;
@@ -104,8 +103,7 @@ public record ArchiveRange(
         long index = 0;
         boolean wasHalted = false;
         for (ArchivedDecision each : archive.listDecisions()) {
-            boolean halts = each.decision().kind() == DecisionKind.HALT
-                    && each.decision().sequence() <= sequence;
+            boolean halts = each.decision().kind().isHalt() && each.decision().sequence() <= sequence;
             index = halts || wasHalted ? each.index() : index;
             wasHalted = halts;
         }

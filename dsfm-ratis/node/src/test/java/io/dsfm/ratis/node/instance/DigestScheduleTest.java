@@ -49,9 +49,17 @@ final class DigestScheduleTest {
 
         List<Long> taken = run(schedule.of(1), 10_000, 130 * MILLI);
 
-        assertThat(taken.size() * 130.0 * MILLI / (nowNanos - startNanos)).isBetween(0.009, 0.0101);
+        assertThat(taken.size() * 130.0 * MILLI / (nowNanos - startNanos)).isBetween(0.005, 0.0101);
         assertThat(schedule.skipped()).isEqualTo(10_000 - taken.size());
         assertThat(warned).containsOnly(1);
+    }
+
+    @Test
+    void nodesWithDifferentCostsTakeDigestsInCommon() {
+        List<Long> cheaper = run(schedule(2).of(0), 1_000, 30 * MILLI);
+        assertThat(run(schedule(2).of(0), 1_000, 130 * MILLI))
+                .hasSizeGreaterThan(5)
+                .isSubsetOf(cheaper);
     }
 
     @Test

@@ -94,6 +94,11 @@ public final class DisputeProtocol {
         decisionLog = decisions;
     }
 
+    /** See {@link DecisionLog}. */
+    public CompletableFuture<Long> decide(Input.Decision decision, long afterIndex) {
+        return decisionLog.decide(decision, afterIndex);
+    }
+
     public void onLogOpen() {
         storedIndex = log.lastEntry().index();
     }

@@ -83,6 +83,7 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
 
     private boolean isContradicting() {
         return execution.release().dissents().hasLostAll()
+                || execution.release().states().isDisputed()
                 || execution.release().checkpoints().needsReplay();
     }
 

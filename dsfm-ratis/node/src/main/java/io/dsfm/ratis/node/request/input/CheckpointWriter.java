@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.raft.LogWriter;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -66,6 +67,15 @@ final class CheckpointWriter {
     Input.Checkpoint next() {
         Input.Checkpoint due = execution.dueCheckpoint(term, decisionIndex);
         return due.sequence() > written.sequence() ? due : written;
+    }
+
+    /** Adds the latest agreed state digest to an entry that is being written anyway. */
+    void addAgreedState(List<Input> own) {
+        Input.StateCheckpoint agreed = execution.pollAgreedState(term, decisionIndex);
+        // The entry's checkpoint must cover it, so that a choice revokes both.
+        if (agreed != null && agreed.sequence() <= written.sequence()) {
+            own.add(agreed);
+        }
     }
 
     /** Precedes the append of an entry that has a checkpoint. {@code mayHaveResults} says whether waiting can help. */

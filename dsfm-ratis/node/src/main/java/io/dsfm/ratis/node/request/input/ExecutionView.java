@@ -34,6 +34,11 @@ public interface ExecutionView {
 
     void onCheckpointAppended(CheckpointAt checkpoint);
 
+    /** Takes a state digest that the group has agreed on in this term and after the decision at this index, if there is one. */
+    default Input.@Nullable StateCheckpoint pollAgreedState(long term, long decisionIndex) {
+        return null;
+    }
+
     /** The entry of the last committed decision, or 0. */
     long decisionIndex();
 
@@ -77,6 +82,11 @@ public interface ExecutionView {
             @Override
             public void onCheckpointAppended(CheckpointAt checkpoint) {
                 checkpoints.onAppended(checkpoint);
+            }
+
+            @Override
+            public Input.@Nullable StateCheckpoint pollAgreedState(long term, long decisionIndex) {
+                return execution.release().states().pollAgreed(term, decisionIndex);
             }
 
             @Override

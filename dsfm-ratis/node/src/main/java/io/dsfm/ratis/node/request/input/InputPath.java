@@ -302,6 +302,7 @@ public final class InputPath {
         if (own.isEmpty() && clients == null && !isCheckpointDue) {
             return false;
         }
+        checkpoints.addAgreedState(own);
         own.add(checkpoints.next());
         append(own, clients);
         return true;

@@ -1,0 +1,76 @@
+package io.dsfm.ratis.core;
+
+import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica's recent state digests, for comparison with those that the log records later. It is not replicated state: a
+ * digest that this replica has skipped is not compared.
+ *
+ * <p>Threading: the replica's thread.
+ */
+public final class StateHistory {
+    private static final int KEPT = 4_096;
+
+    private final Replica replica;
+    private final ChainHistory chain;
+    private final TreeMap<Long, Sample> periodic = new TreeMap<>();
+    private @Nullable Sample atHalt;
+    private ObjLongConsumer<StatePoint> listener = (point, digest) -> {};
+
+    private record Sample(StatePoint point, long digest) {}
+
+    StateHistory(Replica replica, ChainHistory chain) {
+        this.replica = replica;
+        this.chain = chain;
+    }
+
+    /** Sets the receiver of each digest that is taken. */
+    public void listen(ObjLongConsumer<StatePoint> receiver) {
+        listener = receiver;
+    }
+
+    /** Takes the {@link Replica#resultDigest} of the current state. */
+    public long take(boolean isPeriodic) {
+        Sample sample = new Sample(StatePoint.of(replica, isPeriodic), replica.resultDigest());
+        if (isPeriodic) {
+            periodic.put(replica.sequence(), sample);
+        }
+        if (periodic.size() > KEPT) {
+            periodic.pollFirstEntry();
+        }
+        listener.accept(sample.point, sample.digest);
+        return sample.digest;
+    }
+
+    void forgetAfter(long sequence) {
+        periodic.tailMap(sequence, false).clear();
+    }
+
+    /** Returns {@code found} if not null; otherwise a mismatch if the input records another state than this replica had. */
+    @Nullable
+    CheckpointMismatch compare(Input input, @Nullable CheckpointMismatch found) {
+        if (found != null) {
+            return found;
+        }
+        if (input instanceof Input.StateCheckpoint agreed) {
+            return compare(periodic.get(agreed.sequence()), agreed.sequence(), agreed.digest());
+        }
+        if (input instanceof Input.Decision choice && choice.kind() == DecisionKind.CHOOSE_STATE) {
+            return compare(atHalt, choice.sequence(), choice.digest());
+        }
+        if (input instanceof Input.Decision halt && halt.kind() == DecisionKind.HALT_STATE) {
+            atHalt = new Sample(StatePoint.of(replica, false), take(false));
+        }
+        return null;
+    }
+
+    private @Nullable CheckpointMismatch compare(@Nullable Sample own, long sequence, long recorded) {
+        if (own == null || own.digest == recorded) {
+            return null;
+        }
+        chain.unmatch(sequence);
+        return new CheckpointMismatch(sequence, own.point.chainDigest(), recorded, true);
+    }
+}

@@ -1,0 +1,103 @@
+package io.dsfm.ratis.node.group.state;
+
+import io.dsfm.ratis.core.StateCount;
+import io.dsfm.ratis.core.StatePoint;
+import io.dsfm.ratis.core.StateVote;
+import io.dsfm.ratis.node.group.state.StateMessages.Reply;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Collects the votes of this node and of the voters on one {@link StatePoint}.
+ *
+ * <p>Threading: any thread. Nothing blocks.
+ */
+public final class StatePoll {
+    /** How long another node may lag, or take for its digest. */
+    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final StatePoint point;
+    private final String self;
+    private final List<String> voters;
+    private final Function<String, CompletableFuture<Reply>> ask;
+    private final long startNanos = System.nanoTime();
+    private final Map<String, List<StateVote>> votes = new ConcurrentHashMap<>();
+
+    /** The nodes that may still add a vote. */
+    private final Set<String> awaited = ConcurrentHashMap.newKeySet();
+
+    private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
+
+    StatePoll(StatePoint point, String self, List<String> voters, Function<String, CompletableFuture<Reply>> ask) {
+        this.point = point;
+        this.self = self;
+        this.voters = voters;
+        this.ask = ask;
+        awaited.addAll(voters);
+        awaited.add(self);
+    }
+
+    /** Asks the nodes whose votes are incomplete. */
+    void advance() {
+        for (String node : awaited) {
+            if (inFlight.add(node)) {
+                ask.apply(node).whenComplete((reply, failure) -> {
+                    if (failure == null) {
+                        votes.put(node, reply.votes());
+                    }
+                    if (failure != null || !reply.votes().contains(StateVote.PENDING)) {
+                        awaited.remove(node);
+                    }
+                    inFlight.remove(node);
+                });
+            }
+        }
+    }
+
+    /** Whether this node's instances have answered, and waiting for other nodes is needless or has taken too long. */
+    public boolean isComplete() {
+        return !awaited.contains(self) && (awaited.isEmpty() || count().hasMajority() || isOverdue());
+    }
+
+    boolean isOverdue() {
+        return System.nanoTime() - startNanos > WAIT_NANOS;
+    }
+
+    /** Whether the state of one of this node's instances is the majority's, or nobody contradicts it. */
+    public boolean supports(int instance) {
+        StateVote own = votesOf(self).get(instance);
+        StateCount count = count();
+        return own.isCast()
+                && (count.hasMajority()
+                        ? own.digest() == count.digest()
+                        : digests().size() == 1);
+    }
+
+    StateCount count() {
+        return StateCount.of(
+                voters.stream().filter(votes::containsKey).map(this::votesOf).toList(), voters.size());
+    }
+
+    /** Returns the different states, including those of this node if it is no voter. */
+    Set<Long> digests() {
+        return votes.values().stream()
+                .flatMap(List::stream)
+                .filter(StateVote::isCast)
+                .map(StateVote::digest)
+                .collect(Collectors.toSet());
+    }
+
+    List<StateVote> votesOf(String node) {
+        return votes.getOrDefault(node, List.of());
+    }
+
+    StatePoint point() {
+        return point;
+    }
+}

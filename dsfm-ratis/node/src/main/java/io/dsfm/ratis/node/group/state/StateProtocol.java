@@ -1,0 +1,145 @@
+package io.dsfm.ratis.node.group.state;
+
+import io.dsfm.ratis.core.StatePoint;
+import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
+import io.dsfm.ratis.node.group.election.Leadership;
+import io.dsfm.ratis.node.group.state.StateMessages.Purpose;
+import io.dsfm.ratis.node.group.state.StateMessages.Reply;
+import io.dsfm.ratis.node.group.state.StateMessages.Request;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.StateSamples.IfSlow;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.peer.FeatureLevel;
+import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
+import java.nio.BufferUnderflowException;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Exchanges state digests with the voters, for this node's snapshots and for its {@link StateJudge}.
+ *
+ * <p>Threading: {@link #tick} on the tick thread; the rest on any thread. Nothing blocks.
+ */
+public final class StateProtocol {
+    /** How long a snapshot waits for a voter to start watching. */
+    private static final long WATCH_MILLIS = 250;
+
+    private final String self;
+    private final Leadership leadership;
+    private final PeerNetwork network;
+    private final Execution execution;
+    private final StateJudge judge;
+
+    /** The polls of snapshots, which continue while the file is being written. */
+    private final Queue<StatePoll> polls = new ConcurrentLinkedQueue<>();
+
+    public StateProtocol(Leadership leadership, PeerNetwork network, DisputeProtocol.DecisionLog decisions) {
+        this.self = leadership.log().self();
+        this.leadership = leadership;
+        this.network = network;
+        this.execution = leadership.execution();
+        this.judge = new StateJudge(leadership, this::poll, decisions);
+    }
+
+    public void tick() {
+        polls.removeIf(StatePoll::isComplete);
+        polls.forEach(StatePoll::advance);
+        judge.tick(System.nanoTime());
+    }
+
+    /** Prepares all instances for {@link #compare}. Returns the first entry that none of them has passed without a digest. */
+    public CompletableFuture<Long> watch() {
+        CompletableFuture<Long> first = CompletableFuture.completedFuture(0L);
+        for (CompletableFuture<Reply> reply : askAll(Purpose.WATCH)) {
+            CompletableFuture<Long> index = reply.thenApply(Reply::lastIndex).exceptionally(failure -> 0L);
+            first = first.thenCombine(index.completeOnTimeout(0L, WATCH_MILLIS, TimeUnit.MILLISECONDS), Math::max);
+        }
+        return first;
+    }
+
+    /** Ends a watch, in case no comparison has followed. */
+    public void unwatch() {
+        askAll(Purpose.UNWATCH);
+    }
+
+    /** Ends the watch, and starts to compare the state that a snapshot captures. */
+    public StatePoll compare(StatePoint point) {
+        StatePoll poll = poll(Purpose.SNAPSHOT, point);
+        polls.add(poll);
+        return poll;
+    }
+
+    private StatePoll poll(Purpose purpose, StatePoint point) {
+        Request request = new Request(purpose, point);
+        StatePoll poll = new StatePoll(point, self, leadership.members().voters(), node -> ask(node, request));
+        poll.advance();
+        return poll;
+    }
+
+    private List<CompletableFuture<Reply>> askAll(Purpose purpose) {
+        Request request =
+                new Request(purpose, execution.mostAdvanced().progress().point());
+        return Stream.concat(Stream.of(self), leadership.members().voters().stream())
+                .distinct()
+                .map(node -> ask(node, request))
+                .toList();
+    }
+
+    private CompletableFuture<Reply> ask(String node, Request request) {
+        if (node.equals(self)) {
+            return CompletableFuture.completedFuture(answer(self, request));
+        }
+        if (!network.featureLevel(node).orElse(FeatureLevel.LATEST).isAtLeast(FeatureLevel.DISPUTES)) {
+            return CompletableFuture.completedFuture(Reply.UNABLE);
+        }
+        return network.ask(node, PeerMessage.PROGRESS, request.encode()).thenApply(Reply::decode);
+    }
+
+    public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
+        try {
+            return CompletableFuture.completedFuture(
+                    answer(from, Request.decode(body)).encode());
+        } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+            return CompletableFuture.failedFuture(
+                    new PeerException("malformed state request: from=" + from + ", bytes=" + body.length));
+        }
+    }
+
+    private Reply answer(String from, Request request) {
+        StatePoint point = request.point();
+        if (request.purpose() != Purpose.READ) {
+            execution.instances().forEach(instance -> prepare(instance, from, request));
+        }
+        if (request.purpose() == Purpose.SNAPSHOT || request.purpose() == Purpose.DISPUTE && !from.equals(self)) {
+            judge.examine(point);
+        }
+        return new Reply(
+                execution.feed().lastIndex(), execution.release().states().votes(point));
+    }
+
+    private void prepare(Instance instance, String from, Request request) {
+        long index = request.point().index();
+        switch (request.purpose()) {
+            case WATCH -> instance.samples.watch(from, index);
+            case UNWATCH -> instance.samples.unwatch(from, Long.MAX_VALUE);
+            case SNAPSHOT -> {
+                boolean wouldDelayResults = execution.release().isLeader()
+                        && execution.instances().stream()
+                                        .filter(Instance::isTrusted)
+                                        .count()
+                                < 2;
+                instance.samples.request(index, wouldDelayResults ? IfSlow.NEVER : IfSlow.WHEN_IDLE);
+                instance.samples.unwatch(from, index);
+            }
+            case DISPUTE -> instance.samples.request(index, IfSlow.ALWAYS);
+            case READ -> {}
+        }
+        instance.signal();
+    }
+}

@@ -1,0 +1,115 @@
+package io.dsfm.ratis.node.release;
+
+import io.dsfm.ratis.core.Divergence;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.QuarantineReason;
+import io.dsfm.ratis.core.StatePoint;
+import io.dsfm.ratis.core.StateVote;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.InstanceState;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's side of the comparison of states: its instances' votes, and the consequences of a count.
+ *
+ * <p>Threading: any thread.
+ */
+public final class LocalStates {
+    private record Agreed(StatePoint point, long digest) {}
+
+    private final List<Instance> instances;
+    private final Arbitration arbitration;
+    private final DivergenceAlarm alarm;
+    private final Executor releaseCycle;
+    private final AtomicReference<@Nullable Agreed> unrecorded = new AtomicReference<>();
+    private volatile Hold hold = Hold.NONE;
+
+    LocalStates(List<Instance> instances, Arbitration arbitration, DivergenceAlarm alarm, Executor releaseCycle) {
+        this.instances = instances;
+        this.arbitration = arbitration;
+        this.alarm = alarm;
+        this.releaseCycle = releaseCycle;
+    }
+
+    /** Returns each instance's vote, in ordinal order. */
+    public List<StateVote> votes(StatePoint point) {
+        return instances.stream().map(instance -> vote(instance, point)).toList();
+    }
+
+    private StateVote vote(Instance instance, StatePoint point) {
+        if (instance.isTrusted()) {
+            return instance.samples.vote(point);
+        }
+        boolean mayBeRight = instance.state() == InstanceState.RESTORING || arbitration.dissents.isOpen(instance);
+        return mayBeRight ? StateVote.MISSING : StateVote.NO_SAY;
+    }
+
+    /** Quarantines the instances that had another state than {@code digest}. */
+    public void quarantineOthers(StatePoint point, long digest) {
+        releaseCycle.execute(() -> {
+            for (Instance instance : instances) {
+                if (vote(instance, point).contradicts(digest)) {
+                    raise(instance, point, digest);
+                    arbitration.distrust(instance.ordinal(), QuarantineReason.DISAGREED);
+                    arbitration.dissents.onOutvoted();
+                }
+            }
+        });
+    }
+
+    /** Raises the alarm for a difference in which nobody is outvoted. */
+    public void onUndecided(StatePoint point, Set<Long> digests) {
+        for (Instance instance : instances) {
+            StateVote own = vote(instance, point);
+            Optional<Long> other = digests.stream().filter(own::contradicts).findAny();
+            if (other.isPresent()) {
+                raise(instance, point, other.get());
+                return;
+            }
+        }
+    }
+
+    private void raise(Instance instance, StatePoint point, long other) {
+        int holder = votes(point).indexOf(StateVote.of(other));
+        alarm.raise(new Divergence(
+                holder < 0 ? Divergence.GROUP : holder,
+                instance.ordinal(),
+                point.sequence(),
+                point.index(),
+                "states differ after equal outputs: first=" + Long.toHexString(other) + ", other="
+                        + Long.toHexString(vote(instance, point).digest())));
+    }
+
+    /** A majority had this state at a periodic point, whose results are final. */
+    public void onAgreed(StatePoint point, long digest) {
+        unrecorded.set(new Agreed(point, digest));
+    }
+
+    /** Returns a digest that the leader of {@code term} may record after the decision at that index, once; or null. */
+    public Input.@Nullable StateCheckpoint pollAgreed(long term, long decisionIndex) {
+        Agreed agreed = unrecorded.get() == null ? null : unrecorded.getAndSet(null);
+        return agreed != null && agreed.point.entry().term() == term && agreed.point.index() > decisionIndex
+                ? new Input.StateCheckpoint(agreed.point.sequence(), agreed.digest)
+                : null;
+    }
+
+    public void hold(Hold current) {
+        hold = current;
+    }
+
+    /** Whether states differ, and one of this node's may be the wrong one. */
+    public boolean isDisputed() {
+        return hold.isDispute();
+    }
+
+    /** Returns why this node serves nothing, or null. */
+    public @Nullable String problem() {
+        Hold current = hold;
+        return current.refusesRequests() ? current.reason() : null;
+    }
+}
