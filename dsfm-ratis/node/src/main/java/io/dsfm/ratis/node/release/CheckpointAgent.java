@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -274,6 +275,18 @@ public final class CheckpointAgent {
     /** The last result that has a committed checkpoint, and matches it. */
     public long finalSequence() {
         return finalSequence;
+    }
+
+    /** Finds out whether this node's results match a checkpoint in its log, even an uncommitted one. */
+    public CompletableFuture<Boolean> hasComputed(Input.Checkpoint checkpoint) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    CheckpointAt own = check.resultAt(checkpoint.sequence());
+                    return own == null
+                            ? checkpoint.sequence() < check.checked().sequence()
+                            : own.chainDigest() == checkpoint.chainDigest();
+                },
+                releaseCycle);
     }
 
     /** Whether results wait for a majority of the voters to compute them. */

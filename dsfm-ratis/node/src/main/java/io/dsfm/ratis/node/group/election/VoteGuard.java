@@ -22,9 +22,6 @@ import org.slf4j.event.Level;
  * Applies the {@link VoteRule} to Ratis's elections, both to other candidates and to this node's own candidacy, and
  * backs up each vote.
  *
- * <p>A node whose instances contradict a checkpoint is unfit. If no other node wins, it campaigns as a <i>caretaker</i>, which
- * serves nothing. Its log may be the longest, and only a leader can pass that on, or record an operator's decision.
- *
  * <p>Threading: any thread; only {@link #appliedIndex} blocks.
  */
 public final class VoteGuard implements ElectionGuard, AutoCloseable {
@@ -35,9 +32,6 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
 
     private static final long EXECUTION_CHECK_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    /** Leaves any fit node enough elections to win first. */
-    private static final int CARETAKER_TIMEOUTS = 3;
-
     private final String self;
     private final Members members;
     private final RecoveryState recovery;
@@ -46,12 +40,8 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
     private final Execution execution;
     private final DivisionMonitor division;
     private final FastFailover failover;
+    private final LateCandidacy late;
     private final RateLimitedWarning warning = new RateLimitedWarning();
-
-    /** When this node last had a leader, or could have been one. Confined to the tick thread. */
-    private long ledNanos = System.nanoTime();
-
-    private volatile boolean isCaretakerNeeded;
 
     /** Creates the guard of node {@code self}. Closing it closes {@code votes}. */
     public VoteGuard(
@@ -71,27 +61,18 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
         this.execution = execution;
         this.division = division;
         this.failover = failover;
+        this.late = new LateCandidacy(execution, log);
     }
 
     public void onTick(boolean hasLeader, Duration electionTimeout) {
-        long nowNanos = System.nanoTime();
-        if (hasLeader || !isContradicting()) {
-            ledNanos = nowNanos;
-        }
-        isCaretakerNeeded = nowNanos - ledNanos > CARETAKER_TIMEOUTS * electionTimeout.toNanos();
-    }
-
-    private boolean isContradicting() {
-        return execution.release().dissents().hasLostAll()
-                || execution.release().states().isDisputed()
-                || execution.release().checkpoints().needsReplay();
+        late.onTick(hasLeader, electionTimeout);
     }
 
     @Override
     public long appliedIndex() {
         division.onVoteAsked();
-        if (isCaretakerNeeded) {
-            EntryId lastLog = log.lastEntry();
+        EntryId lastLog = log.lastEntry();
+        if (late.isAllowed(lastLog)) {
             return recovery.candidacyIndex(lastLog.index(), lastLog);
         }
         long deadlineNanos = System.nanoTime() + EXECUTION_WAIT_NANOS;
@@ -119,7 +100,7 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
         EntryId lastLog = log.lastEntry();
         long lastInputs = execution.feed().lastIndex();
         long executed = execution.executedOfLog();
-        if (!execution.isFit() || isContradicting()) {
+        if (!execution.isFit() || late.isContradicting()) {
             return VoteRule.UNFIT;
         }
         return recovery.candidacyIndex(
