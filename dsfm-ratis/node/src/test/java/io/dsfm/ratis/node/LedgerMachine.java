@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -35,6 +36,9 @@ import java.util.concurrent.locks.LockSupport;
 class LedgerMachine implements StateMachine {
 
     static final String APPLICATION = "ledger";
+
+    /** The input {@code wait} does not return in the variant {@code broken} until this opens. */
+    static volatile CountDownLatch gate = new CountDownLatch(0);
 
     private static final AtomicInteger fragilesMade = new AtomicInteger();
 
@@ -117,6 +121,9 @@ class LedgerMachine implements StateMachine {
         }
         if (variant.equals("broken") && text.startsWith("take ")) {
             take(Long.parseLong(text.substring(5)));
+        }
+        while (variant.equals("broken") && text.equals("wait") && gate.getCount() > 0) {
+            take(1);
         }
         if (text.startsWith("keep ")) {
             keep(Integer.parseInt(text.substring(5)));
