@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
@@ -20,6 +21,7 @@ import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.FlushDelay;
 import io.dsfm.ratis.node.instance.feed.ModelLog;
+import io.dsfm.ratis.node.release.CheckpointAgent;
 import io.dsfm.ratis.node.release.DivergenceAlarm;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseAgent;
@@ -127,6 +129,7 @@ abstract class ExecutionFixture {
                 fatal);
         LeadLimit unlimited = new LeadLimit(instances, 0, 0, this::looks, left -> {});
         execution = new Execution(instances, feed, release, alarm, stream, unlimited, FlushDelay.NONE, false);
+        release.checkpoints().onEarlierVersion(Long.MAX_VALUE); // until this node leads, entries need no checkpoint
         execution.start(listener);
         execution.open();
     }
@@ -175,6 +178,14 @@ abstract class ExecutionFixture {
     final void add(InputBatch batch) throws IOException {
         execution.onAppended(batch);
         log.entries.put(batch.index(), batch);
+    }
+
+    /** As the leader, puts the checkpoint of the last entry's results into that entry. */
+    final void checkpoint(long term, long index) throws Exception {
+        awaitExecuted(index);
+        drained();
+        CheckpointAgent checkpoints = execution.release().checkpoints();
+        checkpoints.onAppended(new CheckpointAt(new EntryId(term, index), checkpoints.due(term, 0)));
     }
 
     final void awaitExecuted(long index) {

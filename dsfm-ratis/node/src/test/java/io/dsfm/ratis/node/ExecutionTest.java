@@ -90,6 +90,7 @@ final class ExecutionTest extends ExecutionFixture {
         execution.release().onDurable(3, 3);
         drained();
         submit(3, 4, 1);
+        checkpoint(3, 4);
         execution.release().onDurable(3, 4);
 
         eventually("what is in the log has left", () -> releasedSequence() > 0);
@@ -125,7 +126,9 @@ final class ExecutionTest extends ExecutionFixture {
         assertThatThrownBy(() -> held.get(10, TimeUnit.SECONDS)).hasCauseInstanceOf(RefusedException.class);
         assertThat(execution.release().released().index()).isEqualTo(280);
         execution.open();
+        execution.onLeader(3, true);
         submit(3, 281, 1);
+        checkpoint(3, 281);
         execution.onCommitted(new EntryId(3, 281));
         eventually("execution continues", () -> execution.release().released().index() == 281);
     }

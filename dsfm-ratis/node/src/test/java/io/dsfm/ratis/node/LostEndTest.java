@@ -11,6 +11,7 @@ import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.core.VoteRule;
 import io.dsfm.ratis.node.NodeStartException.Kind;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -151,7 +152,9 @@ final class LostEndTest {
         List<Path> segments = segments(node);
         Path last = segments.get(segments.size() - 1);
         byte[] bytes = Files.readAllBytes(last);
-        byte[] torn = Arrays.copyOf(Arrays.copyOf(bytes, bytes.length - 6), bytes.length + 1_000);
+        // Inside the last input, which an entry with its checkpoint may follow.
+        int end = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("input ");
+        byte[] torn = Arrays.copyOf(Arrays.copyOf(bytes, end), bytes.length + 1_000);
         String first = last.getFileName().toString().replaceAll("log_(inprogress_)?(\\d+).*", "$2");
         Path open = last.resolveSibling("log_inprogress_" + first);
         Files.delete(last);
