@@ -7,15 +7,15 @@ import java.util.List;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Upgrades the nodes of a ledger service from an earlier version to this build, under a {@link KeyedLoad}. In both mixed
  * groups, an old and a new node each lead, and the leader is killed. Once the group is restored from a backup, it
- * refuses the earlier version.
+ * refuses a version that does not know about restores.
  *
  * <p>The service's jar keeps the earlier version's service library throughout, as a user's jar would. {@link UpgradingDsfmIT}
- * starts from a later version.
+ * follows the manual's steps.
  */
 @Timeout(900)
 final class ServiceRollingUpgradeIT {
@@ -24,11 +24,12 @@ final class ServiceRollingUpgradeIT {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = "5e7dcb03")
-    void keepsEveryTransferAndKeyThroughAnUpgradeFrom(String commit) throws Exception {
+    @CsvSource({"5e7dcb03, dsfm-ratis/package, true", "ca30b800, dsfm-ratis/dist/package, false"})
+    void keepsEveryTransferAndKeyThroughAnUpgradeFrom(String commit, String module, boolean predatesEras)
+            throws Exception {
         Path earlier = EarlierBuild.of(commit, directory);
         Path current = Installation.home();
-        Path serviceLibrary = Workspace.jars(earlier.resolve("dsfm-ratis/package/target/lib/api"), "dsfm-service-\\d.*")
+        Path serviceLibrary = Workspace.jars(earlier.resolve(module + "/target/lib/api"), "dsfm-service-\\d.*")
                 .get(0);
         LedgerJars jars = new LedgerJars(directory.resolve("build"), LedgerProject.PACKAGE, earlier, serviceLibrary);
         try (LedgerProject project = new LedgerProject(directory, earlier, jars)) {
@@ -67,9 +68,11 @@ final class ServiceRollingUpgradeIT {
                 load.finish();
             }
             book.audit();
-            project.kill(2); // the backup must come from a new node
-            assertIdsJumpAfterARestore(project, current);
-            assertRestoredGroupRefuses(project, earlier, current);
+            if (predatesEras) {
+                project.kill(2); // the backup must come from a new node
+                assertIdsJumpAfterARestore(project, current);
+                assertRestoredGroupRefuses(project, earlier, current);
+            }
         }
     }
 

@@ -25,7 +25,9 @@ final class FeatureLevelTest {
 
     @Test
     void numbersAreConsecutiveAndEndWithTheLatest() {
-        assertThat(FeatureLevel.values()).extracting(FeatureLevel::number).containsExactly(-1, 0, 1, 2, 3, 4, 5, 6, 7);
+        assertThat(FeatureLevel.values())
+                .extracting(FeatureLevel::number)
+                .containsExactly(-1, 0, 1, 2, 3, 4, 5, 6, 7, 8);
         assertThat(FeatureLevel.values()).endsWith(FeatureLevel.LATEST);
     }
 
