@@ -364,7 +364,7 @@ public record NodeConfig(
      *
      * @param policy {@code earliest} (default): the first output for each input; {@code sticky:WINDOW}: the output of
      *     the instance that was first most often in the last WINDOW inputs; {@code agree:N}: the first output that N
-     *     instances agree on
+     *     instances agree on; {@code majority}: the output that a majority of the voters computed, with one instance each
      * @param dispute what to do on a divergence without a majority
      * @param stall an instance this much later than another one is quarantined; 100 ms to 1 h, default 10 s
      * @param digestInterval the fewest inputs between two comparisons of the states; 1 to 1,000,000,000, default 1,000

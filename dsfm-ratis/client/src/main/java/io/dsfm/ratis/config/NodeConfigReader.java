@@ -46,8 +46,8 @@ public final class NodeConfigReader {
     /** Internal: describes {@link #LABEL} in messages. */
     public static final String LABEL_RULE = "1 to 64 characters of a-z, 0-9 and '-'";
 
-    private static final Pattern POLICY = Pattern.compile("earliest|sticky:[1-9][0-9]{0,8}|agree:[1-8]");
-    private static final String POLICY_RULE = "earliest, sticky:WINDOW or agree:N";
+    private static final Pattern POLICY = Pattern.compile("earliest|majority|sticky:[1-9][0-9]{0,8}|agree:[1-8]");
+    private static final String POLICY_RULE = "earliest, majority, sticky:WINDOW or agree:N";
     private static final String NODE_SOURCES = ", here, in " + Overrides.NODE_VARIABLE + " or with --set node=NAME";
     private static final Set<String> CONNECTION_KEYS = Set.of("group", "node", "members", "listen", "tls");
     private static final int MAX_MEMBERS = 9;
@@ -302,6 +302,10 @@ public final class NodeConfigReader {
         if (policy.startsWith("agree:") && Integer.parseInt(policy.substring(6)) > instances) {
             section.reject(
                     "policy", policy, "agree:N with N at most the number of full instances, which is " + instances);
+        }
+        if (policy.equals("majority") && instances > 1) {
+            section.reject(
+                    "policy", policy, "majority only with one full instance per node, but this node has " + instances);
         }
         return new Arbitration(
                 policy,

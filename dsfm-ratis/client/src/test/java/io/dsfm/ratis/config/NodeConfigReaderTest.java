@@ -188,6 +188,14 @@ final class NodeConfigReaderTest {
                 .endsWith("found 'shadw' (did you mean 'shadow'?); accepted: full or shadow");
     }
 
+    @Test
+    void majorityPolicyNeedsOneInstancePerNode() {
+        assertThat(problems(MINIMAL + "arbiter: {policy: majority}\n"))
+                .singleElement()
+                .asString()
+                .contains("one full instance per node");
+    }
+
     /** They do not count where instances have to agree. */
     @Test
     void candidatesAreNoFullInstances() {
