@@ -244,6 +244,10 @@ final class ReplayTest extends ReplayedGroup {
         assertThat(difference.agreedSequence()).isLessThan(3);
         assertThat(difference.sequence()).isGreaterThanOrEqualTo(3);
         assertThat(replay("n3", FROM_FIRST, "plain").difference()).isEmpty();
+
+        assertThat(replay("n3", new ReplayRange(1, 3, 1), "deviant").difference())
+                .isPresent();
+        assertThat(points).extracting(DigestPoint::sequence).containsExactly(1L, 2L);
     }
 
     @Test
