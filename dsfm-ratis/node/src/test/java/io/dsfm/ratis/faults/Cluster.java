@@ -59,6 +59,11 @@ final class Cluster implements AutoCloseable {
     /** The leader priorities of the nodes that start from now on. */
     volatile Map<String, Integer> priorities = Map.of();
 
+    /** Set before any node starts. Only {@link #faultyNode} has the bug. */
+    volatile @Nullable Defect defect;
+
+    volatile String faultyNode = "";
+
     private final Path directory;
     private final boolean hasLimit;
     private final Network network;
@@ -220,14 +225,24 @@ final class Cluster implements AutoCloseable {
                 application,
                 List.of("v1"),
                 release,
-                NodeConfig.Arbitration.DEFAULT,
+                arbitration(),
                 timeouts,
                 setup.service() == null ? LIMITS : SERVICE_LIMITS,
                 SNAPSHOTS,
                 sessions);
     }
 
+    private NodeConfig.Arbitration arbitration() {
+        NodeConfig.Arbitration usual = NodeConfig.Arbitration.DEFAULT;
+        return defect == null
+                ? usual
+                : new NodeConfig.Arbitration(Case.name(defect.policy()), usual.dispute(), usual.stall());
+    }
+
     private StateMachineCatalog catalog(String node) {
+        if (defect != null) {
+            return new StateMachineCatalog(List.of(new FaultyJournal.Provider(defect, () -> node.equals(faultyNode))));
+        }
         if (!hasLimit) {
             return Journal.catalog();
         }

@@ -17,6 +17,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -104,11 +105,11 @@ final class Enumeration implements AutoCloseable {
     private static List<Case> withoutFaults(
             List<Protocol> protocols, Predicate<Case> isSampled, List<String> selected) {
         return protocols.stream()
-                .flatMap(protocol -> protocol.sizes().stream().map(voters -> Case.withoutFault(protocol, voters)))
+                .flatMap(Case::allOf)
                 .filter(test -> !CASES.isEmpty() || isSampled.test(test))
                 .filter(test -> selected.stream()
                         .anyMatch(start -> start.isEmpty()
-                                || !isWhole(start) && test.toString().startsWith(start + "/")))
+                                || !isWhole(start) && test.toString().matches(Pattern.quote(start) + "[/+].*")))
                 .toList();
     }
 

@@ -44,7 +44,8 @@ enum Fault {
             case KILL_SENDER_UNFLUSHED -> point.nth() == 1 && point.kind().hasEntries();
             case KILL_RECEIVER -> point.nth() == 1 && point.isToNode();
             case KILL_LEADER -> protocol.hasLimit() && point.nth() == 1 && !point.involvesLeader();
-            case KILL_ALL, POWER_CUT -> protocol.hasLimit();
+            case KILL_ALL -> protocol.hasLimit() || protocol.hasDefect() && point.nth() == 1;
+            case POWER_CUT -> protocol.hasLimit();
         };
     }
 }

@@ -48,6 +48,9 @@ final class FaultEnumerationTest {
 
     /** A vote waits for several time limits, so the sample leaves most of its runs to {@link #VOTES}. */
     private static boolean isSampled(Case run) {
+        if (run.protocol().hasDefect()) {
+            return false;
+        }
         return !run.protocol().hasLimit() || run.protocol() == Protocol.HANG && run.voters() == 3;
     }
 }

@@ -158,6 +158,12 @@ final class Journal implements StateMachine {
         }
     }
 
+    /** Adds a number, and returns its place. */
+    int append(long number) {
+        numbers.add(number);
+        return numbers.size() - 1;
+    }
+
     @Override
     public byte[] query(ByteBuffer query) {
         ByteBuffer answer = ByteBuffer.allocate(numbers.size() * Long.BYTES);

@@ -1,13 +1,16 @@
 package io.dsfm.ratis.faults;
 
+import io.dsfm.ratis.core.DecisionKind;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.node.group.coordination.DisputeMessages;
 import io.dsfm.ratis.node.group.coordination.LimitProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.group.election.PriorityMessage;
 import io.dsfm.ratis.node.upgrade.JarProtocol;
 import io.dsfm.ratis.peer.MemoryLinks.Message;
 import io.dsfm.ratis.peer.MemoryLinks.Part;
+import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.NodeFrame;
 import java.io.IOException;
@@ -41,6 +44,14 @@ enum Kind {
     REPORT_FAIL,
     /** A node passes on the failures that it has recorded. */
     SKIP_NOTICE,
+    /** Under the majority policy, a follower reports the digest of its outputs. */
+    COMPUTED,
+    /** A follower tells the leader that an instance dissents. */
+    DISSENT,
+    /** The leader polls a node about a dispute. */
+    COUNT,
+    /** The answer to that poll. */
+    STANCE,
     SNAPSHOT_CHUNK,
     SNAPSHOT_END,
     OPEN_SESSION,
@@ -55,7 +66,12 @@ enum Kind {
     CALL_RECEIPT,
     /** The greeting that lets the other group discard its kept replies. */
     SETTLEMENT,
+    /** An entry with nothing but a checkpoint. */
+    CHECKPOINT,
     INPUTS,
+    HALT,
+    /** The operator's decision, which ends a halt. */
+    DECISION,
     SESSION_ENTRY,
     ACTIVATION,
     /** A configuration that is not joint: the end of a change, or a leader's first entry. */
@@ -74,17 +90,18 @@ enum Kind {
     // The first byte of the messages that nodes exchange in addition to Raft's, and a poll's flag for joining.
     private static final byte POLL = 3;
     private static final byte POLL_REPLY = 6;
+    private static final byte COMPUTED_DIGEST = 10;
     private static final byte FOUNDERS = 55;
     private static final byte FALLBACK_REQUEST = 3;
     private static final int POLL_ID_OFFSET = 49;
     private static final int JOIN_BIT = 0x40;
 
     boolean hasEntries() {
-        return compareTo(INPUTS) >= 0;
+        return compareTo(CHECKPOINT) >= 0;
     }
 
     boolean isReport() {
-        return this == REPORT || this == REPORT_KEEP || this == REPORT_FAIL;
+        return this == REPORT || this == REPORT_KEEP || this == REPORT_FAIL || this == STANCE;
     }
 
     static Kind of(Message message) {
@@ -92,10 +109,15 @@ enum Kind {
             if (message.type() == null) {
                 return message.part() == Part.REQUEST ? ofClient(message.body()) : ofNode(message.body());
             }
-            return message.part() == Part.REPLY ? Reports.kindOf(message) : ofPeer(message);
+            return message.part() == Part.REPLY ? ofReply(message) : ofPeer(message);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static Kind ofReply(Message message) {
+        boolean isStance = message.type() == PeerMessage.PROGRESS && ofRequest(message.body()) == COUNT;
+        return isStance ? STANCE : Reports.kindOf(message);
     }
 
     private static Kind ofClient(byte[] frame) throws IOException {
@@ -134,6 +156,9 @@ enum Kind {
     }
 
     private static Kind ofRequest(byte[] body) {
+        if (DisputeMessages.isRequest(body)) {
+            return body.length == 1 ? DISSENT : COUNT;
+        }
         if (JarProtocol.isRequest(body)) {
             return JAR_FETCH;
         }
@@ -152,6 +177,9 @@ enum Kind {
     }
 
     private static Kind ofProgress(byte[] body) {
+        if (body[0] == COMPUTED_DIGEST) {
+            return COMPUTED;
+        }
         if (body[0] == POLL && (body[POLL_ID_OFFSET] & JOIN_BIT) != 0) {
             return JOIN_POLL;
         }
@@ -165,6 +193,13 @@ enum Kind {
         byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
         List<Input> inputs =
                 InputBatchCodec.decode(entry.getTerm(), entry.getIndex(), bytes).inputs();
+        Input.Decision decision = InputBatchCodec.decision(bytes);
+        if (decision != null) {
+            return decision.kind() == DecisionKind.HALT ? HALT : DECISION;
+        }
+        if (inputs.size() == 1 && inputs.get(0) instanceof Input.Checkpoint) {
+            return CHECKPOINT;
+        }
         if (inputs.stream().anyMatch(Input.Activate.class::isInstance)) {
             return ACTIVATION;
         }

@@ -164,6 +164,10 @@ final class Operator implements AutoCloseable {
                                                 .setJar(jar))));
     }
 
+    boolean tryDecide(boolean revokes) {
+        return false;
+    }
+
     void snapshot(String node) {
         require(
                 "a snapshot of " + node,

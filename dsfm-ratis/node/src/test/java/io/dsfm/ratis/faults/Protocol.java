@@ -1,8 +1,14 @@
 package io.dsfm.ratis.faults;
 
 import static io.dsfm.ratis.faults.Kind.ACTIVATION;
+import static io.dsfm.ratis.faults.Kind.CHECKPOINT;
+import static io.dsfm.ratis.faults.Kind.COMPUTED;
 import static io.dsfm.ratis.faults.Kind.CONFIGURATION;
+import static io.dsfm.ratis.faults.Kind.COUNT;
+import static io.dsfm.ratis.faults.Kind.DECISION;
+import static io.dsfm.ratis.faults.Kind.DISSENT;
 import static io.dsfm.ratis.faults.Kind.FALLBACK_POLL;
+import static io.dsfm.ratis.faults.Kind.HALT;
 import static io.dsfm.ratis.faults.Kind.INPUTS;
 import static io.dsfm.ratis.faults.Kind.JAR_FETCH;
 import static io.dsfm.ratis.faults.Kind.JOINT;
@@ -21,6 +27,7 @@ import static io.dsfm.ratis.faults.Kind.SESSION_OPENED;
 import static io.dsfm.ratis.faults.Kind.SKIP_NOTICE;
 import static io.dsfm.ratis.faults.Kind.SNAPSHOT_CHUNK;
 import static io.dsfm.ratis.faults.Kind.SNAPSHOT_END;
+import static io.dsfm.ratis.faults.Kind.STANCE;
 import static io.dsfm.ratis.faults.Kind.SUBMIT;
 import static io.dsfm.ratis.faults.Kind.TIMEOUT_NOW;
 import static io.dsfm.ratis.faults.Kind.VOTE;
@@ -320,6 +327,30 @@ enum Protocol {
                             attempt.limits() > 2 || isOnLeader(stage, attempt) && !attempt.isAfterRestart()));
         }
     },
+    /** One node's variant has a {@link Defect}. If the group halts, the operator keeps the released output. */
+    VARIANT(3, 3, INPUTS, CHECKPOINT, COMPUTED, RESULT, DISSENT, COUNT, STANCE, TIMEOUT_NOW, HALT, DECISION) {
+        @Override
+        Runnable prepare(Stage stage) {
+            return stage.disagree(false)::run;
+        }
+
+        @Override
+        List<Defect> defects() {
+            return Defect.all();
+        }
+    },
+    /** The leader releases a wrong output, the group halts, and the operator chooses the correct one. */
+    REVOKE(3, 3, DISSENT, COUNT, STANCE, HALT, DECISION) {
+        @Override
+        Runnable prepare(Stage stage) {
+            return stage.disagree(true)::run;
+        }
+
+        @Override
+        List<Defect> defects() {
+            return Defect.all().stream().filter(Defect::halts).toList();
+        }
+    },
     /** One group calls another. It needs the service library, so {@code CallTrial} in the API port's module runs it. */
     CALL(3, 3) {
         @Override
@@ -357,6 +388,14 @@ enum Protocol {
     /** Whether the state machine has a time limit, and the protocol is the vote on a {@link SlowCall}. */
     boolean hasLimit() {
         return this == HANG || this == ABORT || this == SLOW || this == LATE || this == COLD;
+    }
+
+    List<Defect> defects() {
+        return List.of();
+    }
+
+    boolean hasDefect() {
+        return !defects().isEmpty();
     }
 
     /** The most nodes that run at a time. */

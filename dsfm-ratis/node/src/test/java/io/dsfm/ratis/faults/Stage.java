@@ -4,6 +4,7 @@ import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.peer.MemoryLinks.Cut;
 import io.dsfm.ratis.peer.MemoryLinks.Message;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a protocol plays on: the nodes and their roles, the clients, and the operator.
@@ -47,6 +49,7 @@ final class Stage implements Scene, AutoCloseable {
 
     volatile String leader = "";
     volatile String subject = "";
+    volatile @Nullable Disagreement disagreement;
 
     private final Queue<GroupClient> clients = new ConcurrentLinkedQueue<>();
     private final GroupClient writer;
@@ -173,6 +176,15 @@ final class Stage implements Scene, AutoCloseable {
         return cluster.slowCall.submit(writer);
     }
 
+    CompletableFuture<Result> submitKeyed(long number) {
+        return writer.submit(Journal.input(number), SubmitOptions.DEFAULT.withIdempotencyKey("key-" + number));
+    }
+
+    Disagreement disagree(boolean revokes) {
+        disagreement = new Disagreement(this, cluster.defect, revokes);
+        return disagreement;
+    }
+
     /** Writes, and waits until the input is on a majority's disks. */
     void commit() {
         Operator.require(
@@ -192,6 +204,9 @@ final class Stage implements Scene, AutoCloseable {
 
     @Override
     public void close() {
+        if (disagreement != null) {
+            disagreement.stop();
+        }
         operator.close();
         cluster.close();
         clients.forEach(GroupClient::close);

@@ -61,6 +61,7 @@ final class Trial {
 
     static Outcome run(Case test, Path directory) {
         Cluster cluster = new Cluster(directory, test.release(), flushPause(test), test.protocol());
+        cluster.defect = test.defect();
         List<String> failures = new ArrayList<>();
         Trial trial;
         try (Stage stage = new Stage(cluster, Stage.nodes(test.protocol().grows() ? 1 : test.voters()))) {
@@ -153,7 +154,8 @@ final class Trial {
             Threads.pause(isOver ? TRAILING_TIME : FAULT_TIME);
             if (hasQuorum(trap.sprung.join())) {
                 Operator.require(
-                        "a write during the fault, which leaves a quorum", () -> write.isDone() || needsAllVoters());
+                        "a write during the fault, which leaves a quorum",
+                        () -> write.isDone() || needsAllVoters() || isDisputed());
                 write.getNow(null); // throws if the write has failed
             }
         }
@@ -163,6 +165,10 @@ final class Trial {
     /** If the node that has finished the call is lost in the middle of a close vote, only its vote can break the tie. */
     private boolean needsAllVoters() {
         return test.protocol() == Protocol.LATE && stage.cluster.isVoteSplit();
+    }
+
+    private boolean isDisputed() {
+        return stage.disagreement != null && stage.disagreement.mayNeedAllVoters();
     }
 
     private void writeIfIdle() {
@@ -227,6 +233,9 @@ final class Trial {
         requireNone(stage.history.violation(last));
         if (test.protocol().hasLimit()) {
             checkDecision(last);
+        }
+        if (stage.disagreement != null) {
+            stage.disagreement.check();
         }
     }
 

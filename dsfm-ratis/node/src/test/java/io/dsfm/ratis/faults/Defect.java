@@ -1,0 +1,72 @@
+package io.dsfm.ratis.faults;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The bug of one node's variant, and the policy that meets it. Its text is like {@code reply+leader+faster+earliest}.
+ *
+ * @param role the node's role when the bug strikes
+ * @param pace how long the variant takes for that input, compared with the others
+ */
+record Defect(Symptom symptom, Role role, Pace pace, Policy policy) {
+
+    enum Symptom {
+        /** A wrong reply, from a correct state. */
+        REPLY,
+        /** A correct reply, and a wrong state that only a later reply shows. */
+        STATE,
+        EXCEPTION
+    }
+
+    enum Role {
+        LEADER,
+        FOLLOWER
+    }
+
+    enum Pace {
+        FASTER,
+        SLOWER
+    }
+
+    enum Policy {
+        EARLIEST,
+        MAJORITY
+    }
+
+    static List<Defect> all() {
+        List<Defect> all = new ArrayList<>();
+        for (Symptom symptom : Symptom.values()) {
+            for (Role role : Role.values()) {
+                for (Pace pace : Pace.values()) {
+                    Stream.of(Policy.values()).forEach(policy -> all.add(new Defect(symptom, role, pace, policy)));
+                }
+            }
+        }
+        return all;
+    }
+
+    static Defect parse(String text) {
+        return all().stream()
+                .filter(each -> each.toString().equals(text))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("invalid defect: '" + text + "', accepted: " + all()));
+    }
+
+    /** Whether the node releases its wrong output if it leads. Otherwise the group must never need an operator. */
+    boolean canWin() {
+        return policy == Policy.EARLIEST && symptom != Symptom.EXCEPTION;
+    }
+
+    /** Whether the group halts, unless a fault changes the leader. */
+    boolean halts() {
+        return canWin() && role == Role.LEADER;
+    }
+
+    @Override
+    public String toString() {
+        return Stream.of(symptom, role, pace, policy).map(Case::name).collect(Collectors.joining("+"));
+    }
+}

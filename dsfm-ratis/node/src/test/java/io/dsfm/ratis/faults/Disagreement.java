@@ -1,0 +1,236 @@
+package io.dsfm.ratis.faults;
+
+import io.dsfm.ratis.client.GroupClientException;
+import io.dsfm.ratis.client.ResultStream;
+import io.dsfm.ratis.client.StreamOptions;
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.OutputReader;
+import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.stored.backup.RecoverableData;
+import io.dsfm.ratis.stored.history.StoredData;
+import io.dsfm.ratis.stored.replay.DigestPoint;
+import io.dsfm.ratis.stored.replay.Replay;
+import io.dsfm.ratis.stored.replay.ReplayException;
+import io.dsfm.ratis.stored.replay.ReplayListener;
+import io.dsfm.ratis.stored.replay.ReplayRange;
+import io.dsfm.ratis.stored.replay.ReplayStart;
+import io.dsfm.ratis.stored.restore.Restore;
+import io.dsfm.ratis.stored.restore.RestoreException;
+import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongPredicate;
+
+/**
+ * Triggers a {@link Defect}, decides the dispute if the group halts, and checks that each sequence has one result: in replies,
+ * retries, every node's stream, and a replay. Only the operator's choice may replace one.
+ *
+ * <p>Threading: any thread.
+ */
+final class Disagreement {
+
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    private final Stage stage;
+    private final Defect defect;
+    private final boolean revokes;
+    /** For each sequence, its replies, and where each was first seen. */
+    private final Map<Long, Map<Journal.Reply, String>> seen = new ConcurrentSkipListMap<>();
+
+    private final List<CompletableFuture<?>> watchers = new CopyOnWriteArrayList<>();
+    private volatile boolean hasDecided;
+    private volatile boolean isOver;
+
+    /** {@code revokes} says whether the operator chooses the correct output, or keeps the released one. */
+    Disagreement(Stage stage, Defect defect, boolean revokes) {
+        this.stage = stage;
+        this.defect = defect;
+        this.revokes = revokes;
+        if (defect.role() == Defect.Role.FOLLOWER) {
+            stage.subject = stage.followers().get(0);
+        }
+        stage.cluster.faultyNode = defect.role() == Defect.Role.LEADER ? stage.leader : stage.subject;
+    }
+
+    /** Returns when all nodes have passed the bug. */
+    void run() {
+        stage.unavailable.add(stage.cluster.faultyNode);
+        stage.voters().forEach(node -> watch(() -> readStream(node, sequence -> isOver)));
+        watch(this::decideIfHalted);
+        submit("a reply");
+        stage.operator.until(this::isAgreed);
+    }
+
+    private void watch(Runnable step) {
+        watchers.add(CompletableFuture.runAsync(
+                () -> {
+                    while (!isOver) {
+                        step.run();
+                        Threads.pause(POLL);
+                    }
+                },
+                Threads::start));
+    }
+
+    private void submit(String source) {
+        for (long number : List.of(FaultyJournal.TRIGGER, FaultyJournal.PROBE)) {
+            stage.operator.until(() -> stage.submitKeyed(number)
+                    .thenAccept(result -> see(result.sequence(), result.reply(), source))
+                    .handle((done, refusal) -> refusal == null)
+                    .join());
+        }
+    }
+
+    private void see(long sequence, byte[] reply, String source) {
+        seen.computeIfAbsent(sequence, unused -> new ConcurrentHashMap<>())
+                .putIfAbsent(Journal.Reply.of(reply), source);
+    }
+
+    /** Reads from the node's oldest result on. Returns false if the stream ends first, as after a revocation. */
+    private boolean readStream(String node, LongPredicate isLast) {
+        StreamOptions options = StreamOptions.builder(
+                        List.of(Cluster.member(node).clientAddress()))
+                .from(StreamOptions.OLDEST)
+                .build();
+        long deadlineNanos = System.nanoTime() + Stage.BOUND.toNanos();
+        try (ResultStream stream = ResultStream.open(options, stage.cluster.transport("console"))) {
+            for (long sequence = 0; System.nanoTime() - deadlineNanos < 0; ) {
+                StreamResult result = stream.take(POLL);
+                if (result != null) {
+                    sequence = result.sequence();
+                    see(sequence, result.reply(), "the stream of " + node);
+                }
+                if (isLast.test(sequence)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (GroupClientException e) {
+            return false;
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private void decideIfHalted() {
+        if (defect.canWin()) {
+            hasDecided |= stage.operator.tryDecide(revokes);
+        }
+    }
+
+    /** Whether a wrong output may hold up a quorum, until all nodes are counted and the operator has decided. */
+    boolean mayNeedAllVoters() {
+        return defect.halts() || defect.canWin() && hasSeenWrongReply();
+    }
+
+    private boolean hasSeenWrongReply() {
+        return seen.values().stream()
+                .flatMap(replies -> replies.keySet().stream())
+                .anyMatch(Disagreement::isWrong);
+    }
+
+    private static boolean isWrong(Journal.Reply reply) {
+        return reply.version() == FaultyJournal.WRONG;
+    }
+
+    private boolean isAgreed() {
+        List<Status> nodes = stage.operator.statuses(false);
+        return nodes.size() == stage.voters().size()
+                && nodes.stream().allMatch(Status::getReady)
+                && SlowCall.isAgreed(nodes);
+    }
+
+    /** Runs after everything is healed. */
+    void check() {
+        stop();
+        watchers.forEach(watcher -> Operator.require("the end of a watcher", watcher));
+        if (hasDecided && revokes) {
+            seen.values().forEach(replies -> replies.keySet().removeIf(Disagreement::isWrong));
+        }
+        Operator.require("late retries", CompletableFuture.runAsync(() -> submit("a late retry"), Threads::start));
+        stage.commit();
+        Operator.require("all nodes have the same state", this::isAgreed);
+        long last = stage.operator.awaitLeader().getReleasedSequence();
+        for (String node : stage.voters()) {
+            Operator.require("the stream of " + node, () -> readStream(node, sequence -> sequence >= last));
+            replay(node, true);
+            if (!replay(node, false) && !hasSeenWrongReply()) {
+                throw new AssertionError("the correct variant cannot replay the log of " + node);
+            }
+        }
+        seen.forEach((sequence, replies) -> {
+            if (replies.size() > 1) {
+                throw new AssertionError("a sequence has two results: sequence=" + sequence + ", " + replies);
+            }
+        });
+        if (hasSeenWrongReply() && (revokes || !hasDecided)) {
+            throw new AssertionError("a wrong result stands, although no operator has kept it: " + seen);
+        }
+        if (!hasSeenWrongReply()) {
+            stage.voters().forEach(this::restore);
+        }
+    }
+
+    /** Returns whether the variant reproduces the node's log. */
+    private boolean replay(String node, boolean isFaulty) {
+        var range = new ReplayRange(ReplayRange.OLDEST, ReplayRange.END, Integer.MAX_VALUE);
+        try (StoredData data = StoredData.open(stage.cluster.file(node))) {
+            return new Replay(data, variant(isFaulty), List.of(), range, 1 << 10, new Silent())
+                    .run(outcome -> {
+                        ByteBuffer reply = new OutputReader(outcome.response().output()).reply();
+                        byte[] bytes = new byte[reply.remaining()];
+                        reply.get(bytes);
+                        see(outcome.response().sequence(), bytes, "a replay of " + node);
+                    })
+                    .difference()
+                    .isEmpty();
+        } catch (ReplayException e) {
+            return false;
+        } catch (IOException | ConfigException | DamagedDataException e) {
+            throw new AssertionError("cannot replay " + node + ": " + e, e);
+        }
+    }
+
+    private void restore(String node) {
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        try {
+            RecoverableData.of(stage.cluster.file(node)).backUp(backup);
+            Restore.dryRun(new ByteArrayInputStream(backup.toByteArray()), variant(false));
+        } catch (IOException | DamagedDataException | RestoreException e) {
+            throw new AssertionError("cannot restore a backup of " + node + ": " + e, e);
+        }
+    }
+
+    private List<StateMachineProvider> variant(boolean isFaulty) {
+        return List.of(new FaultyJournal.Provider(defect, () -> isFaulty));
+    }
+
+    void stop() {
+        isOver = true;
+    }
+
+    private static final class Silent implements ReplayListener {
+        @Override
+        public void onNote(String note) {}
+
+        @Override
+        public void onStart(ReplayStart start) {}
+
+        @Override
+        public void onDigest(DigestPoint point) {}
+
+        @Override
+        public void onProgress(long index, long sequence) {}
+    }
+}
