@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.Input;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -14,8 +15,10 @@ import java.util.stream.Stream;
 public record ArchivedDecision(long index, Input.Decision decision) {
 
     static final String FOLDER = "decisions/";
+    private static final String KINDS =
+            Stream.of(DecisionKind.values()).map(Enum::name).collect(Collectors.joining("|"));
     private static final Pattern KEY =
-            Pattern.compile("decisions/(\\d{16})-(HALT|UPHOLD|CHOOSE)-(\\d{1,18})-([0-9a-f]{16})");
+            Pattern.compile("decisions/(\\d{16})-(" + KINDS + ")-(\\d{1,18})-([0-9a-f]{16})");
 
     static Stream<ArchivedDecision> parse(String key) {
         return Stream.of(KEY.matcher(key))
