@@ -5,8 +5,11 @@ import io.dsfm.ratis.node.monitoring.Housekeeping;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Eraser;
+import io.dsfm.ratis.node.snapshot.NodeRebuild;
 import io.dsfm.ratis.node.snapshot.OldestData;
+import io.dsfm.ratis.node.snapshot.PeerSnapshots;
 import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import java.util.Optional;
 
@@ -21,13 +24,22 @@ final class MaintenanceParts {
     private final Housekeeping housekeeping;
     private final OldestData oldest;
     private final Eraser eraser;
+    private final NodeRebuild rebuild;
 
     MaintenanceParts(
-            StorageParts storage, Execution execution, Snapshots snapshots, GroupParts group, RequestParts requests) {
+            PeerNetwork network,
+            StorageParts storage,
+            Execution execution,
+            SnapshotParts snapshotParts,
+            GroupParts group,
+            RequestParts requests) {
         this.storage = storage;
         SnapshotStore store = storage.store();
+        Snapshots snapshots = snapshotParts.snapshots();
+        PeerSnapshots peers = new PeerSnapshots(network, storage.log(), group.members(), execution.feed(), store);
+        rebuild = new NodeRebuild(execution, store, snapshots, snapshotParts.loader(), peers);
         housekeeping = new Housekeeping(
-                execution, store, snapshots, group.leadership(), group.peers().snapshotPolls::executedIndex);
+                execution, rebuild, snapshots, group.leadership(), group.peers().snapshotPolls::executedIndex);
         oldest = new OldestData(store, execution, requests.clock()::now);
         eraser = new Eraser(oldest, snapshots, storage.log(), requests::expireReplies);
     }
@@ -46,6 +58,7 @@ final class MaintenanceParts {
     }
 
     void stop() throws InterruptedException {
+        rebuild.stop();
         eraser.stop();
     }
 }

@@ -128,7 +128,7 @@ final class NodeParts {
                 new GroupParts.Callbacks(onRemoved, ports::onMembersChanged, this::onJarRequest, fatal);
         group = new GroupParts(stored, network, storage, executing, snapshots, lifecycle, callbacks);
         requests = new RequestParts(stored, surroundings, storage, execution, group, builds, metrics, fatal);
-        maintenance = new MaintenanceParts(storage, execution, snapshots, group, requests);
+        maintenance = new MaintenanceParts(network, storage, execution, snapshotParts, group, requests);
         ShardGate shard = new ShardGate(config);
         calls = new CallParts(config, surroundings, execution, group, requests.features(), shard, fatal);
 

@@ -24,6 +24,7 @@ record SnapshotParts(SnapshotLoader loader, Snapshots snapshots, DataVersion dat
         RatisReplica log = storage.log();
         // A lone voter would elect itself before it has its state, since no other node could reject it.
         Runnable onDeferred = config.members().size() == 1 ? log.elections()::deferFirstElection : () -> {};
+        storage.store().revokeBy(execution.feed()::decisions);
         LocalSnapshots local = new LocalSnapshots(execution, storage.store());
         DataVersion dataVersion = new DataVersion(storage.store(), stored.directory(), version);
         Snapshots snapshots = new Snapshots(

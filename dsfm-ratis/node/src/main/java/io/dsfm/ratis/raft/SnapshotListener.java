@@ -37,4 +37,9 @@ public interface SnapshotListener {
 
     /** An incoming transfer failed. Its leftovers can be deleted. */
     void onNotReceived(String from, String reason);
+
+    /** Whether the snapshot that ends with this entry may be sent. */
+    default boolean maySend(long term, long index) {
+        return true;
+    }
 }

@@ -20,6 +20,7 @@ import io.dsfm.ratis.support.thread.TaskQueue;
 import io.dsfm.ratis.support.thread.Wake;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -210,13 +211,20 @@ public final class Instance implements Runnable {
      * @return the progress after the restore; fails with {@link MachineLostException} if every attempt lost the process
      */
     public CompletableFuture<Progress> replaceState(int attempts, Task<@Nullable Void> restore) {
+        return replaceState(attempts, store::create, restore);
+    }
+
+    /** Like {@link #replaceState(int, Task)}, with a replica from {@code empty}. */
+    public CompletableFuture<Progress> replaceState(
+            int attempts, Callable<Replica> empty, Task<@Nullable Void> restore) {
         return execute(old -> {
             samples.forgetAfter(0);
             replacement.cancel();
             for (int left = attempts - 1; ; left--) {
                 try {
-                    replica = store.create();
+                    replica = empty.call();
                     restore.run(replica);
+                    faults.onRebuilding();
                     return Progress.of(replica);
                 } catch (MachineLostException e) {
                     if (left == 0 || isStopped) {

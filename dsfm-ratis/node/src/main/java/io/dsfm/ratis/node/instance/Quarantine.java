@@ -19,7 +19,7 @@ public final class Quarantine {
     static final long WITHOUT_VERSION = Long.MAX_VALUE;
 
     /** A value of {@code unsoundThrough}: the instance contradicts a checkpoint, and the release thread has yet to see why. */
-    static final long DISSENTING = Long.MAX_VALUE - 1;
+    public static final long DISSENTING = Long.MAX_VALUE - 1;
 
     private static final long NOT_ASKED = -2;
 
@@ -76,6 +76,13 @@ public final class Quarantine {
     /** Withholds trust until {@link #onRestored} or {@link #onUnrestored}. The instance must be paused. */
     public void onRestoring() {
         state.set(InstanceState.RESTORING);
+    }
+
+    /** Like {@link #onRestoring}, for an instance whose earlier state must not be trusted. */
+    public void onReloading() {
+        rebuildAskedFor = NOT_ASKED;
+        rebuilds.incrementAndGet();
+        onRestoring();
     }
 
     public void onRestored() {

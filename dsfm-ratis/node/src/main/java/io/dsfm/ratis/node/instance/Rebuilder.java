@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
@@ -71,8 +71,9 @@ final class Rebuilder {
         try {
             Replica standby = replacement.inherit();
             return standby == null ? store.restore(feed.committed().index()) : standby;
-        } catch (IOException | MachineLostException | ExecutionException e) {
-            // a VersionException propagates to the instance
+        } catch (VersionException e) {
+            throw e; // the instance reports it
+        } catch (IOException | RuntimeException | LinkageError e) {
             if (e instanceof MachineLostException) {
                 store.allowMoreTime();
             }

@@ -84,11 +84,19 @@ public final class StallWatch {
         }
         limits.tick(sample, watchedNanos, nowNanos);
         reviewFault(sample);
-        if (gate.waiting() != null) {
+        if (sample != null && isBlockingRestore(sample.call())) {
+            instance.tryAbandon(
+                    sample,
+                    () -> LOG.warn("abandoning a stalled input to restore the instance: instance={}", instance));
+        } else if (gate.waiting() != null) {
             abortedNanos = NOT_ABORTED; // another attempt may follow
         } else if (sample != null && watchedNanos > 0) {
             onRunning(sample);
         }
+    }
+
+    private boolean isBlockingRestore(MachineCall call) {
+        return instance.state() == InstanceState.RESTORING && call.isSkippable() && watchedNanos >= stallNanos;
     }
 
     /** The call may be filling the heap, so this process may end before the call notices that it is aborted. */

@@ -6,8 +6,8 @@ import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.release.CheckpointAgent;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.snapshot.NodeRebuild;
 import io.dsfm.ratis.node.snapshot.Snapshots;
-import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +30,7 @@ public final class Housekeeping implements Runnable {
 
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final Execution execution;
-    private final SnapshotStore store;
+    private final NodeRebuild nodeRebuild;
     private final Snapshots snapshots;
     private final Leadership leadership;
     private final ToLongFunction<String> executedIndex;
@@ -41,12 +41,12 @@ public final class Housekeeping implements Runnable {
 
     public Housekeeping(
             Execution execution,
-            SnapshotStore store,
+            NodeRebuild nodeRebuild,
             Snapshots snapshots,
             Leadership leadership,
             ToLongFunction<String> executedIndex) {
         this.execution = execution;
-        this.store = store;
+        this.nodeRebuild = nodeRebuild;
         this.snapshots = snapshots;
         this.leadership = leadership;
         this.executedIndex = executedIndex;
@@ -59,7 +59,11 @@ public final class Housekeeping implements Runnable {
                 rebuild(instance);
             }
         }
-        if (!execution.isFit()) {
+        nodeRebuild.tick();
+        if (execution.release().checkpoints().needsReplay() || execution.isLoading()) {
+            // The others may be replaying too. But their snapshots need a leader that writes checkpoints.
+            transferLeadership(node -> nodeRebuild.needsPeer() && executedIndex.applyAsLong(node) > 0);
+        } else if (!execution.isFit()) {
             // A node without a healthy instance reports index 0, and a caretaker gains nothing from another.
             boolean isCaretaker = execution.release().dissents().hasLostAll();
             transferLeadership(node -> !isCaretaker || executedIndex.applyAsLong(node) > 0);
@@ -75,13 +79,15 @@ public final class Housekeeping implements Runnable {
     private boolean mayRebuild(Instance instance) {
         CheckpointAgent checkpoints = execution.release().checkpoints();
         return !execution.release().dissents().isOpen(instance)
+                && !execution.isLoading()
+                && !execution.isUnloaded()
                 && !checkpoints.isContradicted()
                 && !checkpoints.needsReplay();
     }
 
     private void rebuild(Instance instance) {
         long neededIndex = instance.quarantine().unsoundThrough();
-        if (store.latestIndex() >= neededIndex) {
+        if (nodeRebuild.ownIndex() >= neededIndex) {
             instance.rebuild(neededIndex);
         } else if (execution.isFit() && execution.feed().committed().index() >= neededIndex && !isSnapshotRequested) {
             isSnapshotRequested = true;

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.release;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.core.VersionException;
@@ -55,7 +56,7 @@ public final class Execution implements InstanceListener {
     /** Attempts to restore a snapshot if the host process keeps getting lost and the node has no other instance. */
     private static final int ATTEMPTS_ALONE = 6;
 
-    private static final int ATTEMPTS_WITH_OTHERS = 2;
+    static final int ATTEMPTS_WITH_OTHERS = 2;
 
     /** How often a waiting thread checks that the instance or release thread is still alive. */
     private static final long CHECK_MILLIS = 100;
@@ -78,6 +79,7 @@ public final class Execution implements InstanceListener {
 
     private volatile boolean isRestoring;
     private volatile boolean isLoading;
+    private volatile boolean isUnloaded;
 
     /** Receives progress events, on any thread. */
     public interface Listener {
@@ -239,17 +241,36 @@ public final class Execution implements InstanceListener {
         return isRestoring;
     }
 
-    /** Whether the instances are paused to load a snapshot, either at startup or from the leader. */
+    /** Whether the instances are paused to load a snapshot. */
     public boolean isLoading() {
         return isLoading;
     }
 
-    private void pauseAt(EntryId id) throws IOException {
+    /** Whether a {@link Reload} has failed, so that all instances wait for another restore. */
+    public boolean isUnloaded() {
+        return isUnloaded;
+    }
+
+    void onUnloaded() {
+        isUnloaded = true;
+        for (Instance instance : instances) {
+            instance.quarantine().onUnrestored();
+            release.distrust(instance.ordinal(), QuarantineReason.LOST);
+        }
+        isLoading = false;
+    }
+
+    void pause() throws ExecutionException, InterruptedException {
         isLoading = true;
         instances.forEach(Instance::pause);
+        await(release.suspend(), release::isEnded, "the release thread");
+    }
+
+    private void pauseAt(EntryId id) throws IOException {
+
         try {
             // Before the feed's commit index moves: it is unknown whether the pending outcomes are committed.
-            await(release.suspend(), release::isEnded, "the release thread");
+            pause();
         } catch (ExecutionException e) {
             throw new IOException("cannot restore the snapshot: entry=" + id + ", " + e.getCause(), e.getCause());
         } catch (InterruptedException e) {
@@ -313,7 +334,7 @@ public final class Execution implements InstanceListener {
         }
     }
 
-    private void resumeAt(Progress restored, List<Instance> lost) throws ExecutionException, InterruptedException {
+    void resumeAt(Progress restored, List<Instance> lost) throws ExecutionException, InterruptedException {
         await(release.restart(restored, lost), release::isEnded, "the release thread");
         for (Instance instance : instances) {
             if (lost.contains(instance)) {
@@ -323,11 +344,12 @@ public final class Execution implements InstanceListener {
             }
         }
         isRestoring = false;
+        isUnloaded = false;
         isLoading = false;
         instances.forEach(Instance::resume);
     }
 
-    private static void restoreVerified(Replica replica, int version, InputStream in, BooleanSupplier isOver)
+    static void restoreVerified(Replica replica, int version, InputStream in, BooleanSupplier isOver)
             throws IOException {
         try {
             replica.restoreSnapshot(version, new WatchedInput(in, bytes -> {
@@ -376,7 +398,7 @@ public final class Execution implements InstanceListener {
         return first == null ? withoutVersion(Objects.requireNonNull(file), identity) : first;
     }
 
-    private static Progress withoutVersion(Path file, SnapshotFile.Identity identity) throws IOException {
+    static Progress withoutVersion(Path file, SnapshotFile.Identity identity) throws IOException {
         Progress[] progress = new Progress[1];
         SnapshotFile.read(
                 file,
@@ -386,7 +408,7 @@ public final class Execution implements InstanceListener {
     }
 
     /** Waits for {@code answer}, and gives up once the thread that would complete it has stopped. */
-    private static <T> T await(CompletableFuture<T> answer, BooleanSupplier isEnded, Object whose)
+    static <T> T await(CompletableFuture<T> answer, BooleanSupplier isEnded, Object whose)
             throws ExecutionException, InterruptedException {
         while (true) {
             boolean wasEnded = isEnded.getAsBoolean(); // read first: the thread may answer just before it stops

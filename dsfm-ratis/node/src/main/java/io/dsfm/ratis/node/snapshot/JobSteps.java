@@ -205,7 +205,9 @@ final class JobSteps {
             requireNoHalt();
             // Checked second: the entry that was committed may have replaced the snapshot's.
             Standing now = standing.get();
-            if (now == Standing.VOID || !execution.feed().isOpen()) {
+            if (now == Standing.VOID
+                    || execution.release().checkpoints().needsReplay()
+                    || !execution.feed().isOpen()) {
                 throw new ObsoleteException("its entries were truncated, or its instance was contradicted or restored");
             }
             if (isCommitted && now == Standing.SOUND) {

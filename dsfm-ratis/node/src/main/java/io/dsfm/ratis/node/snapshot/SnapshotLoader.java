@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.UncommittedTail;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.Reload;
 import io.dsfm.ratis.raft.storage.InterruptedPurge;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,6 +59,7 @@ public final class SnapshotLoader {
     private volatile @Nullable SnapshotName deferred;
 
     private volatile boolean isSuperseded;
+    private volatile boolean isInstalling;
 
     /** The snapshots that an installation replaces. Ratis deletes them under the lock that votes and heartbeats need. */
     private volatile DeferredDeletion replaced = DeferredDeletion.of(List.of());
@@ -176,12 +179,25 @@ public final class SnapshotLoader {
         }
     }
 
+    interface Reloading {
+        void run(Reload reload) throws IOException;
+    }
+
+    /** Lets a running node restore its instances, unless a snapshot from the leader is replacing them. */
+    synchronized void reload(BooleanSupplier isCancelled, Reloading task) throws IOException {
+        if (!isInstalling) {
+            local.distrust("the node's state is being replaced");
+            task.run(new Reload(execution, store.identity(), () -> isInstalling || isCancelled.getAsBoolean()));
+        }
+    }
+
     /** Cancels the restore and suspends execution, because a snapshot from the leader is about to replace the files. */
     public void onInstalling() throws IOException {
         store.forceTransfers();
         replaced.close();
         replaced = DeferredDeletion.of(store.files());
         isSuperseded = true;
+        isInstalling = true;
         execution.feed().suspend();
     }
 
@@ -203,6 +219,7 @@ public final class SnapshotLoader {
         }
         onLoaded.accept(installed);
         execution.open();
+        isInstalling = false;
         outcome.complete(null);
         return installed;
     }

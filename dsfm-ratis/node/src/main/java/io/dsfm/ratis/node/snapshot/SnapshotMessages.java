@@ -16,6 +16,7 @@ final class SnapshotMessages {
 
     static final byte POLL = 1;
     static final byte READ = 2;
+    static final byte SUPPLY = 27;
 
     private SnapshotMessages() {}
 
@@ -86,6 +87,29 @@ final class SnapshotMessages {
         /** Reads the bytes after the kind. */
         static Read decode(ByteBuffer in) {
             return new Read(new EntryId(in.getLong(), in.getLong()), in.getLong(), in.getInt());
+        }
+    }
+
+    /** Asks for a snapshot that includes {@code index}. The reply is its last entry, or {@link EntryId#NONE} while it is being taken. */
+    record Supply(long index) {
+
+        byte[] encode() {
+            return ByteBuffer.allocate(1 + Long.BYTES)
+                    .put(SUPPLY)
+                    .putLong(index)
+                    .array();
+        }
+
+        static byte[] encodeReply(EntryId entry) {
+            return ByteBuffer.allocate(2 * Long.BYTES)
+                    .putLong(entry.term())
+                    .putLong(entry.index())
+                    .array();
+        }
+
+        static EntryId decodeReply(byte[] reply) {
+            ByteBuffer in = ByteBuffer.wrap(reply);
+            return new EntryId(in.getLong(), in.getLong());
         }
     }
 }

@@ -45,6 +45,7 @@ public final class SnapshotProtocol implements AutoCloseable {
     private final Snapshots snapshots;
     private final FollowerTracker followers;
     private final SnapshotServer server;
+    private final SnapshotSupply supply;
     private final Queue<Runnable> updates = new ConcurrentLinkedQueue<>();
     private volatile Map<String, Long> executedIndices = Map.of();
 
@@ -68,6 +69,7 @@ public final class SnapshotProtocol implements AutoCloseable {
         this.execution = execution;
         this.snapshots = snapshots;
         this.followers = followers;
+        this.supply = new SnapshotSupply(execution, snapshots);
         this.server = new SnapshotServer(snapshots::fileOf);
     }
 
@@ -187,6 +189,7 @@ public final class SnapshotProtocol implements AutoCloseable {
                     CompletableFuture.completedFuture(
                             onPoll(SnapshotMessages.Poll.decode(in)).encode());
                 case SnapshotMessages.READ -> server.read(SnapshotMessages.Read.decode(in));
+                case SnapshotMessages.SUPPLY -> supply.onRequest(new SnapshotMessages.Supply(in.getLong()));
                 default -> failed(PeerException.UNSUPPORTED);
             };
         } catch (BufferUnderflowException e) {

@@ -6,6 +6,7 @@ import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import io.dsfm.ratis.stored.snapshot.SnapshotSource;
@@ -176,9 +177,12 @@ public final class Snapshots {
         return (local.isInUse() || local.isMissing()) && needs.stream().allMatch(Need::mayBeLocal);
     }
 
-    /** Whether the instances are loading a snapshot. */
+    /** Whether the instances are loading a snapshot, or must do so. */
     public boolean isRestoring() {
-        return execution.isRestoring() || !execution.feed().isOpen();
+        return execution.isRestoring()
+                || execution.isLoading()
+                || execution.release().checkpoints().needsReplay()
+                || !execution.feed().isOpen();
     }
 
     /** If this node waits for {@link #pause} or {@link #fetch}, the index that it needs; otherwise {@link #NONE}. */
@@ -362,11 +366,7 @@ public final class Snapshots {
             beforeSeal.run();
             var sealed = running.seal(draft);
             synchronized (directoryLock) {
-                if (isClosed) {
-                    throw new JobSteps.ObsoleteException("the node is shutting down");
-                }
-                SnapshotName stored = store.publish(draft.file(), sealed);
-                version.update();
+                SnapshotName stored = adopt(draft.file(), sealed);
                 taken = new Taken(stored, draft.sequence(), Files.size(stored.file()), false);
             }
         } finally {
@@ -383,8 +383,25 @@ public final class Snapshots {
         return taken;
     }
 
-    private void compact() {
+    /** Makes a sealed file one of this node's snapshots. */
+    SnapshotName adopt(SnapshotStore.Temporary file, SnapshotHandle sealed) throws IOException {
+        synchronized (directoryLock) {
+            if (isClosed) {
+                throw new JobSteps.ObsoleteException("the node is shutting down");
+            }
+            SnapshotName stored = store.publish(file, sealed);
+            version.update();
+            return stored;
+        }
+    }
+
+    void compact() {
         try {
+            synchronized (directoryLock) {
+                if (!isClosed) {
+                    store.deleteRevoked();
+                }
+            }
             List<SnapshotName> all = store.list();
             if (all.size() >= policy.kept()) {
                 deleteBefore(all.get(policy.kept() - 1).index());

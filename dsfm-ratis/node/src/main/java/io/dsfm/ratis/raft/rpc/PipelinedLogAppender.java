@@ -182,7 +182,9 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         daemon = Thread.currentThread();
         while (isRunning()) {
             SnapshotInfo snapshot = shouldInstallSnapshot();
-            if (snapshot != null && snapshots.waitMillis() == 0) {
+            if (snapshot != null
+                    && snapshots.waitMillis() == 0
+                    && rpc.wiring().snapshots().maySend(snapshot.getTerm(), snapshot.getIndex())) {
                 install(snapshot);
             }
             drain();

@@ -20,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshot file format, big endian: a header (8-byte magic, group, application, specification version), the
@@ -138,15 +139,20 @@ public final class SnapshotFile {
 
     /** Returns a snapshot's log time without verifying the file, or 0 if its header is damaged. */
     public static long timestampOf(Path file, Identity identity) throws IOException {
-        long[] nanos = {0};
-        Reader header = (version, in) -> nanos[0] = SnapshotHeader.readFrom(in).timestampNanos();
+        SnapshotHeader header = headerOf(file, identity);
+        return header == null ? 0 : header.timestampNanos();
+    }
+
+    /** Returns a snapshot's header without verifying the file, or null if it is damaged. */
+    static @Nullable SnapshotHeader headerOf(Path file, Identity identity) throws IOException {
+        SnapshotHeader[] header = new SnapshotHeader[1];
         InputStream stream = new BufferedInputStream(Files.newInputStream(file));
         try (stream) {
-            readVerified(stream, Long.MAX_VALUE, identity, header);
+            readVerified(stream, Long.MAX_VALUE, identity, (version, in) -> header[0] = SnapshotHeader.readFrom(in));
         } catch (IOException e) {
-            return 0;
+            return null;
         }
-        return nanos[0];
+        return header[0];
     }
 
     /** Verifies the file, then reads its content. */

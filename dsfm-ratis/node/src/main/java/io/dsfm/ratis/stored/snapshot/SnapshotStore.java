@@ -2,7 +2,9 @@ package io.dsfm.ratis.stored.snapshot;
 
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.storage.IncomingSnapshots;
@@ -24,6 +26,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +53,8 @@ public final class SnapshotStore {
     private volatile @Nullable SnapshotHandle latest;
     /** A snapshot that {@link #verifyAssumed} has found damaged. It stays the latest until another is published. */
     private volatile @Nullable SnapshotName knownDamaged;
+
+    private volatile Supplier<Decisions> decisions = () -> Decisions.NONE;
 
     public record Temporary(Path file, SnapshotName stored) {}
 
@@ -234,11 +240,43 @@ public final class SnapshotStore {
         }
     }
 
-    /** Returns the newest snapshot at or below {@code index} after verifying it, or null if there is none. */
+    /** Sets the source of the decisions that can revoke a snapshot. */
+    public void revokeBy(Supplier<Decisions> committed) {
+        decisions = committed;
+    }
+
+    /** Whether a snapshot may hold revoked results. It can still be the {@link #latest}, since the log continues from it. */
+    boolean isRevoked(SnapshotName snapshot) {
+        Decisions known = decisions.get();
+        if (snapshot.index() >= known.lastChoiceIndex()) {
+            return false;
+        }
+        try {
+            SnapshotHeader header = SnapshotFile.headerOf(snapshot.file(), identity);
+            return header == null || known.isRevoked(snapshot.index(), header.sequence());
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    /** Returns the last index in the newest snapshot that is not revoked, or -1. */
+    public long newestValidIndex() throws IOException {
+        SnapshotHandle newest = latest;
+        if (newest == null || !isRevoked(newest.name())) {
+            return latestIndex();
+        }
+        return list().stream()
+                .filter(each -> !isRevoked(each))
+                .mapToLong(SnapshotName::index)
+                .max()
+                .orElse(-1);
+    }
+
+    /** Returns the newest unrevoked snapshot at or below {@code index} after verifying it, or null if there is none. */
     @Nullable
     public SnapshotName newestThrough(long index) throws IOException {
         for (SnapshotName stored : list()) {
-            if (stored.index() <= index) {
+            if (stored.index() <= index && !isRevoked(stored)) {
                 SnapshotFile.verify(stored.file());
                 return stored;
             }
@@ -247,8 +285,15 @@ public final class SnapshotStore {
     }
 
     public void deleteBefore(long index) throws IOException {
-        for (SnapshotName old :
-                list().stream().filter(each -> each.index() < index).toList()) {
+        delete(each -> each.index() < index);
+    }
+
+    public void deleteRevoked() throws IOException {
+        delete(each -> each.index() < latestIndex() && isRevoked(each));
+    }
+
+    private void delete(Predicate<SnapshotName> isObsolete) throws IOException {
+        for (SnapshotName old : list().stream().filter(isObsolete).toList()) {
             // Deferred, so that the disk does not free the snapshot and the purged log at the same moment.
             try (DeferredDeletion held = DeferredDeletion.ofSnapshot(old.file())) {
                 Files.deleteIfExists(old.file());

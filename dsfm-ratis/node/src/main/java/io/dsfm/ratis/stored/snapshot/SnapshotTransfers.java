@@ -88,6 +88,11 @@ public final class SnapshotTransfers implements SnapshotListener {
     }
 
     @Override
+    public boolean maySend(long term, long index) {
+        return !store.isRevoked(store.directory().snapshot(new EntryId(term, index)));
+    }
+
+    @Override
     public void onSending(String to, long index) {
         sending.put(to, new Sending(index, 0));
         sent.compute(to, (node, before) -> Sent.restarted(before == null ? 0 : before.bytesMax()));

@@ -185,6 +185,11 @@ public final class EntryFeed {
         return log.termAt(index);
     }
 
+    /** Whether no entry after {@code index} has been purged. */
+    public boolean continuesFrom(long index) {
+        return log.startIndex() >= 0 && log.startIndex() <= index + 1;
+    }
+
     /** Whether the feed has this entry and it has not been truncated. */
     public synchronized boolean holds(EntryId id) {
         return isOpen && tail.holds(id);

@@ -1,0 +1,233 @@
+package io.dsfm.ratis.node.snapshot;
+
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.InstanceState;
+import io.dsfm.ratis.node.instance.Quarantine;
+import io.dsfm.ratis.node.release.CheckpointAgent;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.raft.storage.SnapshotHandle;
+import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.stored.snapshot.WriteControl;
+import io.dsfm.ratis.support.thread.Daemons;
+import io.dsfm.ratis.wire.RateLimitedWarning;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Rebuilds a whole node: after the group has chosen other outputs, or when no instance is healthy. It uses the node's own
+ * snapshot if one helps, and otherwise another member's.
+ *
+ * <p>Threading: {@link #tick} on the tick thread. Each attempt has its own thread, which owns the other fields while it runs.
+ */
+public final class NodeRebuild {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRebuild.class);
+    private static final long NOT_NEEDED = Long.MAX_VALUE;
+    /** Stands for an index when neither a snapshot nor the initial state connects to the log. */
+    private static final long NO_STATE = Long.MIN_VALUE;
+
+    private static final long STOP_MILLIS = 2_000;
+
+    private final Execution execution;
+    private final CheckpointAgent checkpoints;
+    private final SnapshotStore store;
+    private final Snapshots snapshots;
+    private final SnapshotLoader loader;
+    private final PeerSnapshots peers;
+    private final RateLimitedWarning warning = new RateLimitedWarning();
+    private final RebuildBackoff rebuilds = new RebuildBackoff();
+    private final RebuildBackoff renewals = new RebuildBackoff();
+
+    private volatile @Nullable Thread attempt;
+    private volatile WriteControl transfer = new WriteControl(false);
+    private volatile boolean isStopped;
+    private volatile boolean needsPeer;
+    private long choiceIndex;
+    /** What the last attempt needed. A failed restore leaves no instance that could tell. */
+    private long attemptedIndex;
+    /** Whether the last attempt failed on this node's own snapshot, which may be damaged. */
+    private boolean hasOwnFailed;
+
+    public NodeRebuild(
+            Execution execution, SnapshotStore store, Snapshots snapshots, SnapshotLoader loader, PeerSnapshots peers) {
+        this.execution = execution;
+        this.checkpoints = execution.release().checkpoints();
+        this.store = store;
+        this.snapshots = snapshots;
+        this.loader = loader;
+        this.peers = peers;
+    }
+
+    /** Starts an attempt if one is needed and due. */
+    public void tick() {
+        Thread running = attempt;
+        if (isStopped
+                || running != null && running.isAlive()
+                || execution.isLoading()
+                || !execution.feed().isOpen()) {
+            return;
+        }
+        if (choiceIndex != execution.feed().decisions().lastChoiceIndex()) {
+            choiceIndex = execution.feed().decisions().lastChoiceIndex();
+            rebuilds.reset();
+            renewals.reset();
+        }
+        long neededIndex = neededIndex();
+        if (neededIndex == NOT_NEEDED) {
+            needsPeer = false;
+            hasOwnFailed = false;
+            renewSnapshot();
+            return;
+        }
+        needsPeer = hasOwnFailed || ownIndex() < neededIndex;
+        if (!needsPeer || rebuilds.isDue(System.nanoTime())) {
+            Thread started = Daemons.named("rebuild").newThread(() -> run(neededIndex));
+            attempt = started;
+            started.start();
+        }
+    }
+
+    /** Until a snapshot follows a choice, each restart repeats the replay, and a new member may get no snapshot. */
+    private void renewSnapshot() {
+        long nowNanos = System.nanoTime();
+        boolean isOutdated = choiceIndex > Math.max(0, store.latestIndex());
+        if (isOutdated
+                && execution.executedOfLog() >= choiceIndex
+                && !execution.release().isDisputed()
+                && snapshots.isIdle()
+                && renewals.isDue(nowNanos)) {
+            renewals.onAttempt(nowNanos, nowNanos);
+            var unused = snapshots.take(); // it reports its own failure
+        }
+    }
+
+    /** Whether this node cannot continue without another member's snapshot. */
+    public boolean needsPeer() {
+        return needsPeer;
+    }
+
+    /** Returns the index of the newest state from which an instance can be rebuilt: -1 for the initial state, and less if there is none. */
+    public long ownIndex() {
+        try {
+            long index = store.newestValidIndex();
+            return index == store.latestIndex() || execution.feed().continuesFrom(Math.max(0, index))
+                    ? index
+                    : NO_STATE;
+        } catch (IOException e) {
+            return NO_STATE;
+        }
+    }
+
+    /** Returns the entry that a snapshot must include for all instances to be restored from it, or {@link #NOT_NEEDED}. */
+    private long neededIndex() {
+        if (checkpoints.needsReplay()) {
+            return Quarantine.SOUND;
+        }
+        if (execution.isUnloaded()) {
+            return attemptedIndex;
+        }
+        if (execution.isFit()) {
+            return NOT_NEEDED;
+        }
+        long needed = NO_STATE;
+        for (Instance instance : execution.instances()) {
+            InstanceState state = instance.state();
+            long unsound = instance.quarantine().unsoundThrough();
+            if (state == InstanceState.QUARANTINED) {
+                continue; // it is still in a call
+            }
+            if (state != InstanceState.STOPPED || unsound == Quarantine.DISSENTING) {
+                return NOT_NEEDED;
+            }
+            if (unsound <= ownIndex() && !checkpoints.isContradicted()) {
+                return NOT_NEEDED; // it is rebuilt on its own
+            }
+            if (instance.faults().missingVersion() == 0 && instance.faults().storageFault() == null) {
+                needed = Math.max(needed, Math.min(unsound, execution.feed().lastIndex()));
+            }
+        }
+        // Read last: the release thread opens a dissent before it says which snapshot the instance needs.
+        boolean isSettled = execution.release().dissents().open().isEmpty();
+        return needed != NO_STATE && isSettled ? needed : NOT_NEEDED;
+    }
+
+    private boolean isPointless() {
+        return isStopped
+                || choiceIndex != execution.feed().decisions().lastChoiceIndex()
+                || neededIndex() == NOT_NEEDED;
+    }
+
+    private void run(long neededIndex) {
+        long startNanos = System.nanoTime();
+        attemptedIndex = neededIndex;
+        long index = Math.max(Math.max(1, neededIndex), Math.max(choiceIndex, store.latestIndex()));
+        try {
+            String source = needsPeer ? peers.findSource(index, this::isPointless) : null;
+            if (source != null) {
+                restoreFrom(source, index);
+                rebuilds.onAttempt(startNanos, System.nanoTime());
+            } else if (ownIndex() >= neededIndex) {
+                restoreOwn();
+            } else if (!isPointless()) {
+                warning.log(
+                        LOG,
+                        Level.WARN,
+                        "no source",
+                        "waiting for a healthy member to rebuild this node from: neededIndex=" + index);
+            }
+        } catch (IOException | RuntimeException e) {
+            rebuilds.onAttempt(startNanos, System.nanoTime());
+            if (!isPointless()) {
+                warning.log(LOG, Level.WARN, "failed", "cannot rebuild this node, will retry: " + e.getMessage());
+            }
+        }
+    }
+
+    private void restoreOwn() throws IOException {
+        hasOwnFailed = true;
+        loader.reload(() -> isStopped, reload -> {
+            if (!isPointless()) {
+                SnapshotName own =
+                        store.newestThrough(execution.feed().committed().index());
+                reload.run(own == null ? null : own.file(), () -> {});
+                LOG.info("restored all instances, replaying the log: afterIndex={}", own == null ? 0 : own.index());
+            }
+        });
+        hasOwnFailed = false;
+    }
+
+    /** The snapshot is stored only once an instance has restored it, because the node could not restart otherwise. */
+    private void restoreFrom(String source, long index) throws IOException {
+        transfer = new WriteControl(false);
+        SnapshotStore.Temporary copy = peers.fetch(source, index, transfer, this::isPointless);
+        try {
+            SnapshotHandle sealed = store.seal(copy);
+            loader.reload(() -> isStopped, reload -> {
+                if (!isPointless() && copy.stored().index() >= store.latestIndex()) {
+                    reload.run(copy.file(), () -> snapshots.adopt(copy, sealed));
+                    LOG.info(
+                            "rebuilt this node from another member: source={}, index={}",
+                            source,
+                            copy.stored().index());
+                    snapshots.compact();
+                }
+            });
+        } finally {
+            store.discard(copy); // already gone if it was stored
+        }
+    }
+
+    /** Cancels the attempt, and waits a bounded time for it. */
+    public void stop() throws InterruptedException {
+        isStopped = true;
+        transfer.cancel();
+        Thread running = attempt;
+        if (running != null) {
+            running.join(STOP_MILLIS);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.dsfm.ratis.node.snapshot;
+
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.node.group.membership.Members;
+import io.dsfm.ratis.node.instance.feed.EntryFeed;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.raft.RaftStatus;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.stored.snapshot.WriteControl;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets a snapshot from another member's {@link SnapshotSupply}, and checks it against this node's log.
+ *
+ * <p>Threading: one thread at a time, which blocks.
+ */
+public final class PeerSnapshots {
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** Bounds the search for a snapshot's checkpoint. The instances compare all later ones anyway. */
+    private static final int ENTRIES_SEARCHED_MAX = 64;
+
+    private final PeerNetwork network;
+    private final RaftStatus log;
+    private final Members members;
+    private final EntryFeed feed;
+    private final SnapshotStore store;
+    /** The members that have been tried, most recent last. */
+    private final List<String> tried = new ArrayList<>();
+
+    public PeerSnapshots(PeerNetwork network, RaftStatus log, Members members, EntryFeed feed, SnapshotStore store) {
+        this.network = network;
+        this.log = log;
+        this.members = members;
+        this.feed = feed;
+        this.store = store;
+    }
+
+    /** Returns a member that has or is taking a snapshot with this entry, or null. Members take turns, followers first. */
+    @Nullable
+    String findSource(long index, BooleanSupplier isPointless) {
+        String leader = log.leaderId();
+        List<String> others = new ArrayList<>(members.others(log.self()));
+        tried.retainAll(others);
+        others.sort(Comparator.<String>comparingInt(tried::indexOf).thenComparing(node -> node.equals(leader)));
+        for (String node : others) {
+            try {
+                ask(node, index, isPointless);
+                tried.remove(node);
+                tried.add(node);
+                return node;
+            } catch (IOException e) {
+                // It is down, unhealthy or of an earlier version.
+            }
+        }
+        return null;
+    }
+
+    private EntryId ask(String node, long index, BooleanSupplier isPointless) throws IOException {
+        return JobSteps.await(
+                network.ask(node, PeerMessage.PROGRESS, new SnapshotMessages.Supply(index).encode())
+                        .thenApply(SnapshotMessages.Supply::decodeReply)
+                        .orTimeout(SnapshotTurns.SILENT_NANOS, TimeUnit.NANOSECONDS),
+                isPointless);
+    }
+
+    /** Waits until the member has its snapshot and this node knows it to be committed. The caller discards the copy. */
+    SnapshotStore.Temporary fetch(String node, long index, WriteControl control, BooleanSupplier isPointless)
+            throws IOException {
+        long startNanos = System.nanoTime();
+        EntryId entry = ask(node, index, isPointless);
+        while (entry.index() < index || feed.committed().index() < entry.index()) {
+            if (isPointless.getAsBoolean() || System.nanoTime() - startNanos > SnapshotTurns.TURN_NANOS_MAX) {
+                throw new IOException("gave up waiting for the snapshot of " + node);
+            }
+            LockSupport.parkNanos(this, POLL_NANOS);
+            entry = ask(node, index, isPointless);
+        }
+        SnapshotFetch source = new SnapshotFetch(
+                new SnapshotTurns.Source(node, entry), body -> network.ask(node, PeerMessage.PROGRESS, body), () -> {});
+        SnapshotStore.Temporary copy = store.copyTemporary(source, control);
+        try {
+            SnapshotFile.read(
+                    copy.file(), store.identity(), (version, in) -> check(SnapshotHeader.readFrom(in), source.entry()));
+            return copy;
+        } catch (IOException | RuntimeException e) {
+            store.discard(copy);
+            throw new IOException("rejected the snapshot of " + node + ": " + e.getMessage(), e);
+        }
+    }
+
+    private void check(SnapshotHeader header, EntryId entry) throws IOException {
+        boolean isInLog = entry.equals(store.latestEntry()) || feed.termAt(entry.index()) == entry.term();
+        if (!isInLog || !entry.equals(new EntryId(header.term(), header.index()))) {
+            throw new IOException("its last entry is not in this node's log");
+        }
+        if (feed.decisions().isRevoked(header.index(), header.sequence())) {
+            throw new IOException("it holds revoked results");
+        }
+        long afterIndex = Math.max(Math.max(0, store.latestIndex()), entry.index() - ENTRIES_SEARCHED_MAX);
+        for (long index = entry.index(); index > afterIndex; index--) {
+            InputBatch batch = feed.read(index - 1, index);
+            Input.Checkpoint found = batch == null ? null : InputBatchCodec.checkpoint(batch.bytes());
+            boolean isOfSnapshot = found != null && found.sequence() > 0 && found.sequence() == header.sequence();
+            if (isOfSnapshot && Objects.requireNonNull(found).chainDigest() != header.chainDigest()) {
+                throw new IOException("its outputs contradict a checkpoint: sequence=" + header.sequence());
+            }
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.dsfm.ratis.node.snapshot;
+
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.peer.PeerException;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Provides a snapshot to a member that has no healthy instance. {@link PeerSnapshots} is the other side.
+ *
+ * <p>Threading: any thread.
+ */
+final class SnapshotSupply {
+
+    private final Execution execution;
+    private final Snapshots snapshots;
+    private CompletableFuture<?> taking = CompletableFuture.completedFuture(null);
+
+    SnapshotSupply(Execution execution, Snapshots snapshots) {
+        this.execution = execution;
+        this.snapshots = snapshots;
+    }
+
+    synchronized CompletableFuture<byte[]> onRequest(SnapshotMessages.Supply request) {
+        long index = Math.max(request.index(), execution.feed().decisions().lastChoiceIndex());
+        if (snapshots.isRestoring()
+                || execution.release().isDisputed()
+                || execution.executed().index() < index) {
+            return refuse("it has no undisputed state that includes the entry");
+        }
+        boolean isIdle = taking.isDone(); // read first, so that its snapshot is visible below
+        EntryId newest = snapshots.newest();
+        if (newest.index() >= index) {
+            return CompletableFuture.completedFuture(SnapshotMessages.Supply.encodeReply(newest));
+        }
+        if (execution.isStalled()) {
+            return refuse("its instances are stalled");
+        }
+        if (taking.isCompletedExceptionally()) {
+            taking = CompletableFuture.completedFuture(null);
+            return refuse("its snapshot has failed");
+        }
+        if (isIdle) {
+            taking = snapshots.take();
+        }
+        return CompletableFuture.completedFuture(SnapshotMessages.Supply.encodeReply(EntryId.NONE));
+    }
+
+    private static CompletableFuture<byte[]> refuse(String reason) {
+        return CompletableFuture.failedFuture(new PeerException(reason));
+    }
+}

@@ -1,0 +1,141 @@
+package io.dsfm.ratis.node;
+
+import static io.dsfm.ratis.node.LedgerMachine.input;
+import static io.dsfm.ratis.node.TestGroup.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.core.DecisionKind;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.node.instance.feed.EntryFeed;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A running node replaces the state of all its instances: after a choice, or when none is healthy. */
+@Tag("slow")
+final class NodeRebuildTest extends ReplayedGroup {
+
+    private void prepare(String... variants) {
+        group.close();
+        group = new TestGroup(directory, variants);
+    }
+
+    private Execution execution(String node) {
+        return group.node(node).parts().execution();
+    }
+
+    private SnapshotStore store(String node) {
+        return group.node(node).parts().storage().store();
+    }
+
+    private void awaitHealthy(String node, long sequence) {
+        eventually(
+                node + " is healthy at " + sequence,
+                () -> released(node) == sequence
+                        && execution(node).instances().stream()
+                                .allMatch(each ->
+                                        each.isTrusted() && each.progress().sequence() == sequence));
+    }
+
+    private long chooseDissentOf(String node) throws Exception {
+        eventually(
+                "the group halts",
+                () -> execution(node).feed().decisions().isHalted()
+                        && !execution(node).release().dissents().open().isEmpty());
+        Input.Checkpoint own =
+                execution(node).release().dissents().open().get(0).own();
+        return choose(own, execution(node).feed().decisions().lastIndex());
+    }
+
+    private long choose(Input.Checkpoint chosen, long afterIndex) throws Exception {
+        Input.Decision choice = new Input.Decision(DecisionKind.CHOOSE, chosen.sequence(), chosen.chainDigest());
+        return group.node(group.awaitLeader())
+                .parts()
+                .requests()
+                .decide(choice, afterIndex)
+                .get(30, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void anOutvotedNodeIsRebuiltFromAnotherEachTimeAndRestarts() throws Exception {
+        prepare("plain", "deviant", "other");
+        group.start().lead("n1");
+        for (int round = 1; round <= 2; round++) {
+            submit(List.of("before", "differ", "after"));
+            awaitHealthy("n2", 3L * round);
+        }
+        group.stop("n2");
+        group.start("n2");
+        group.lead("n2");
+        submit(List.of("more"));
+
+        assertThat(Set.copyOf(group.digestsAt(7))).hasSize(1);
+        assertThat(execution("n2").alarm().quarantines()).isZero();
+    }
+
+    @Test
+    void afterAChoiceAllNodesReplayAndTheLoserIsRebuilt() throws Exception {
+        prepare("deviant", "plain", "other");
+        group.start().lead("n1");
+        submit(List.of("before"));
+        takeSnapshot("n2");
+        try (GroupClient client = group.client()) {
+            var unused = client.submit(input("differ"));
+            long index = chooseDissentOf("n2");
+            submit(List.of("after"));
+            for (String node : List.of("n1", "n2", "n3")) {
+                awaitHealthy(node, 3);
+                eventually(node + " has a fresh snapshot", () -> store(node).latestIndex() >= index);
+            }
+        }
+    }
+
+    /** The wrong variant runs alone at first, so that its output gets into a snapshot. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSingleNodeReplaysFromBeforeItsRevokedSnapshot(boolean restartsAtOnce) throws Exception {
+        prepare("deviant");
+        group.start();
+        submit(List.of("before", "differ"));
+        takeSnapshot("n1");
+        Path revoked = store("n1").files().get(0);
+        Input.Checkpoint correct = replayedBy("plain");
+        group.stop("n1");
+        group.configure(
+                config -> config.withInstances(List.of(InstanceProfile.of("plain"), InstanceProfile.of("other"))));
+        group.start("n1");
+
+        choose(correct, 0);
+        if (restartsAtOnce) {
+            group.stop("n1");
+            group.start("n1");
+        }
+
+        eventually("the revoked snapshot is replaced", () -> !Files.exists(revoked));
+        assertThat(execution("n1").release().stance().get().decided().checkpoint())
+                .isEqualTo(correct);
+        submit(List.of("after"));
+        awaitHealthy("n1", 3);
+    }
+
+    private Input.Checkpoint replayedBy(String variant) throws IOException {
+        EntryFeed feed = execution("n1").feed();
+        Replica replica = new Replica(LedgerMachine.provider(variant).create(), 1 << 20);
+        while (replica.lastIndex() < feed.committed().index()) {
+            replica.execute(feed.read(replica.lastIndex(), feed.committed().index()), outcome -> {});
+        }
+        return new Input.Checkpoint(replica.sequence(), replica.chainDigest());
+    }
+}
