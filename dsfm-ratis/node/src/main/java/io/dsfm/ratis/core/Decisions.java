@@ -64,6 +64,14 @@ public record Decisions(long lastIndex, long haltedSequence, long settledSequenc
 
     /** Returns the entry, with the chosen digest in place of a revoked checkpoint. */
     public InputBatch apply(InputBatch batch) {
+        Input.Decision decision = batch.index() < lastChoiceIndex() ? InputBatchCodec.decision(batch.bytes()) : null;
+        if (decision != null
+                && decision.kind() == DecisionKind.CHOOSE_STATE
+                && isRevoked(batch.index(), decision.sequence())) {
+            // It still ends its halt, but no longer binds the state.
+            Input upheld = new Input.Decision(DecisionKind.UPHOLD, decision.sequence(), 0);
+            return InputBatch.of(batch.term(), batch.index(), batch.timestampNanos(), List.of(upheld), new byte[0]);
+        }
         Input.Checkpoint written = batch.index() < lastChoiceIndex() ? InputBatchCodec.checkpoint(batch.bytes()) : null;
         if (written == null || !isRevoked(batch.index(), written.sequence())) {
             return batch;

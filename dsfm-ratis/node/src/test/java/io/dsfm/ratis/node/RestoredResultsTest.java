@@ -10,6 +10,7 @@ import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.stored.archive.Archive;
 import io.dsfm.ratis.stored.archive.ArchivedSnapshot;
 import io.dsfm.ratis.stored.archive.LogChunk;
@@ -73,6 +74,19 @@ final class RestoredResultsTest {
         assertThat(restore("plain", backup(), atEntry(2)).sequence()).isEqualTo(1);
         assertThatThrownBy(() -> restore("deviant", backup(), atEntry(2))).hasMessageContaining("does not reproduce");
         assertThatThrownBy(() -> restore("deviant", archive(), atEntry(2))).hasMessageContaining("does not reproduce");
+    }
+
+    @Test
+    void aRestoreIsCheckedAgainstARecordedStateUnlessAChoiceRevokesIt() throws Exception {
+        append(new Input.ChangeSettings(new Settings(100 * SECOND_NANOS, 10, 10, 1 << 10, 2)));
+        submit("one", "two");
+        append(List.of(new Input.StateCheckpoint(2, 42), checkpoint("plain", 2)), new byte[0]);
+        append(new Input.Decision(DecisionKind.HALT_STATE, 2, 0));
+        append(new Input.Decision(DecisionKind.CHOOSE_STATE, 2, 42));
+        assertThatThrownBy(() -> restore("plain", backup(), atEntry(4))).hasMessageContaining("state there differs");
+
+        append(new Input.Decision(DecisionKind.CHOOSE, 2, checkpoint("plain", 2).chainDigest()));
+        assertThat(restore("plain", archive(), RestorePoint.END).sequence()).isEqualTo(2);
     }
 
     @Test

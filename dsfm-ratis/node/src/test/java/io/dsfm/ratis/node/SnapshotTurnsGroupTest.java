@@ -167,21 +167,16 @@ final class SnapshotTurnsGroupTest {
     }
 
     @Test
-    void theLeaderWritesItsOwnSnapshotRatherThanFetchADivergedState() throws Exception {
+    void theLeaderFetchesNoDivergedState() throws Exception {
         start(NodeConfig.Release.COMMITTED, "n1", "n2");
         String leader = group.awaitLeader();
-        String follower = group.othersThan(leader).get(0);
         gate.isOpen = true;
-        gate.diverged.add(follower);
-        submit(995);
-        for (String node : List.of(leader, follower)) {
-            var digests = group.node(node).parts().execution().stream().stateDigests();
-            eventually("a digest is recorded", () -> digests.newest().sequence() == 1_000);
-        }
-        await(take(follower));
+        gate.diverged.addAll(group.othersThan(leader));
 
-        await(take(leader));
-        assertThat(gate.begun).containsExactly(follower, leader);
+        assertThatThrownBy(() -> await(take(leader))).hasMessageContaining("disputed");
+        for (String node : List.of("n1", "n2")) {
+            assertThat(group.raftFiles(node, "sm", "snapshot.*")).isEmpty();
+        }
     }
 
     @Test

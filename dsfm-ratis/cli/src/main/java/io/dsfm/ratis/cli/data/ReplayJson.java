@@ -74,6 +74,11 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
                     .put("outputsDigest", HEX.toHexDigits(released.digest()))
                     .put("releasedDigest", HEX.toHexDigits(released.releasedDigest()));
         }
+        if (difference instanceof Difference.FromAgreedState agreed) {
+            return node.put("what", "agreed-state")
+                    .put("variant", agreed.variant())
+                    .put("agreedDigest", HEX.toHexDigits(agreed.agreedDigest()));
+        }
         Difference.BetweenVariants between = (Difference.BetweenVariants) difference;
         node.put("index", between.index()).put("what", between.what().name().toLowerCase(Locale.ROOT));
         ReplayedInput input = between.input();

@@ -118,6 +118,12 @@ final class ReplayText implements ReplayListener {
                     + (released.agreedSequence() + 1));
             return;
         }
+        if (difference instanceof Difference.FromAgreedState agreed) {
+            out.println("DIFFERENCE between variant " + agreed.variant() + " and the group's state at sequence "
+                    + agreed.sequence() + ", whose digest is " + HEX.toHexDigits(agreed.agreedDigest()));
+            out.println("  to find the input, use --compare with a correct variant");
+            return;
+        }
         Difference.BetweenVariants between = (Difference.BetweenVariants) difference;
         out.println("DIFFERENCE at sequence " + between.sequence() + ", index " + between.index() + ": "
                 + switch (between.what()) {

@@ -23,6 +23,9 @@ public sealed interface Difference {
     record FromReleased(String variant, long agreedSequence, long sequence, long digest, long releasedDigest)
             implements Difference {}
 
+    /** A variant's outputs match, but its state after {@code sequence} differs from the digest in the log. */
+    record FromAgreedState(String variant, long sequence, long agreedDigest) implements Difference {}
+
     enum Aspect {
         /** The reply, the events, or the timers scheduled and cancelled. */
         OUTPUT,

@@ -5,7 +5,6 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.history.History;
@@ -21,7 +20,7 @@ import java.util.List;
  *
  * <ul>
  *   <li>each input runs on the version, and the deployed jar, that the log names;
- *   <li>the outputs must match the leader's checkpoints;
+ *   <li>the outputs must match the leader's checkpoints, and the state the recorded digests;
  *   <li>a call that a limit fails here must be {@linkplain LimitFailures confirmed} by a checkpoint.
  * </ul>
  *
@@ -48,7 +47,7 @@ public final class GroupReplay implements AutoCloseable {
         versions = new ProviderVersions(builds);
         replica = versions.replica(
                 history.identity().specificationVersion(), ReplayEngine.OUTPUT_BYTES_MAX, new KeyFile());
-        replica.digests(StateDigests.NONE);
+        replica.digests(new ReplayDigests());
         check = new ReleasedResultsCheck(replica);
         engine = new ReplayEngine(history, until, extent);
     }

@@ -34,6 +34,11 @@ final class ReleasedResultsCheck implements EntryListener {
 
     @Override
     public void onMismatch(CheckpointMismatch mismatch) {
+        if (mismatch.isOfState()) {
+            throw new MismatchException(
+                    mismatch.sequence(),
+                    "its state there differs from the digest that the group agreed on; use a variant that the group ran");
+        }
         throw new MismatchException(
                 mismatch.sequence(), limits.suspect(mismatch.sequence()).orElse(null));
     }

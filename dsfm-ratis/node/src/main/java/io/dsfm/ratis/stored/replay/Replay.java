@@ -151,7 +151,9 @@ public final class Replay {
                     first.replica.sequence(), last.index(), last.timestampNanos(), first.replica.resultDigest());
             holdDigest();
         }
-        if (difference instanceof Difference.FromReleased || agreedSequence >= last.sequence()) {
+        if (difference instanceof Difference.FromReleased
+                || difference instanceof Difference.FromAgreedState
+                || agreedSequence >= last.sequence()) {
             reports.reportThrough(agreedSequence);
             return;
         }
@@ -242,12 +244,15 @@ public final class Replay {
         for (VariantRun run : runs) {
             CheckpointMismatch mismatch = run.mismatch;
             if (difference == null && mismatch != null && (mismatch.sequence() <= range.to() || matched < range.to())) {
-                difference = new Difference.FromReleased(
-                        run.variant(),
-                        agreedSequence,
-                        mismatch.sequence(),
-                        mismatch.chainDigest(),
-                        mismatch.leaderChainDigest());
+                difference = mismatch.isOfState()
+                        ? new Difference.FromAgreedState(
+                                run.variant(), mismatch.sequence(), mismatch.leaderChainDigest())
+                        : new Difference.FromReleased(
+                                run.variant(),
+                                agreedSequence,
+                                mismatch.sequence(),
+                                mismatch.chainDigest(),
+                                mismatch.leaderChainDigest());
                 return;
             }
         }

@@ -7,7 +7,6 @@ import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.RestoreFailure;
-import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.raft.storage.SnapshotName;
@@ -106,7 +105,7 @@ final class VariantRun implements EntryListener, AutoCloseable {
             close();
             int chosen = version == Versions.ANY ? provider.specificationVersion() : version;
             replica = versions.replica(chosen, outputBytesMax, new KeyFile());
-            replica.digests(StateDigests.NONE); // the replay asks for the digests that it needs
+            replica.digests(new ReplayDigests());
         } catch (VersionException e) {
             throw missing(e);
         }

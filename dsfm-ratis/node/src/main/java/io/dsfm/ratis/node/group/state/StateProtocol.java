@@ -14,12 +14,13 @@ import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
 import java.nio.BufferUnderflowException;
-import java.util.List;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Exchanges state digests with the voters, for this node's snapshots and for its {@link StateJudge}.
@@ -27,8 +28,11 @@ import java.util.stream.Stream;
  * <p>Threading: {@link #tick} on the tick thread; the rest on any thread. Nothing blocks.
  */
 public final class StateProtocol {
-    /** How long a snapshot waits for a voter to start watching. */
-    private static final long WATCH_MILLIS = 250;
+    /** A voter that takes longer to answer is probably down. */
+    private static final long PING_MILLIS = 250;
+
+    /** How long a snapshot waits for any other voter to start watching. */
+    private static final long WATCH_MILLIS = 1_000;
 
     private final String self;
     private final Leadership leadership;
@@ -55,12 +59,25 @@ public final class StateProtocol {
 
     /** Prepares all instances for {@link #compare}. Returns the first entry that none of them has passed without a digest. */
     public CompletableFuture<Long> watch() {
-        CompletableFuture<Long> first = CompletableFuture.completedFuture(0L);
-        for (CompletableFuture<Reply> reply : askAll(Purpose.WATCH)) {
+        // Silent voters are found first, because the others' watches would run out while this node waits for them.
+        Map<String, CompletableFuture<Reply>> pings = askAll(Purpose.READ);
+        return highestIndex(pings.values(), PING_MILLIS).thenCompose(unused -> {
+            Map<String, CompletableFuture<Reply>> watches = askAll(Purpose.WATCH);
+            watches.keySet()
+                    .removeIf(
+                            node -> pings.containsKey(node) && !pings.get(node).isDone());
+            return highestIndex(watches.values(), WATCH_MILLIS);
+        });
+    }
+
+    private static CompletableFuture<Long> highestIndex(
+            Collection<CompletableFuture<Reply>> replies, long timeoutMillis) {
+        CompletableFuture<Long> highest = CompletableFuture.completedFuture(0L);
+        for (CompletableFuture<Reply> reply : replies) {
             CompletableFuture<Long> index = reply.thenApply(Reply::lastIndex).exceptionally(failure -> 0L);
-            first = first.thenCombine(index.completeOnTimeout(0L, WATCH_MILLIS, TimeUnit.MILLISECONDS), Math::max);
+            highest = highest.thenCombine(index.completeOnTimeout(0L, timeoutMillis, TimeUnit.MILLISECONDS), Math::max);
         }
-        return first;
+        return highest;
     }
 
     /** Ends a watch, in case no comparison has followed. */
@@ -82,13 +99,12 @@ public final class StateProtocol {
         return poll;
     }
 
-    private List<CompletableFuture<Reply>> askAll(Purpose purpose) {
+    private Map<String, CompletableFuture<Reply>> askAll(Purpose purpose) {
         Request request =
                 new Request(purpose, execution.mostAdvanced().progress().point());
-        return Stream.concat(Stream.of(self), leadership.members().voters().stream())
-                .distinct()
-                .map(node -> ask(node, request))
-                .toList();
+        Map<String, CompletableFuture<Reply>> replies = new HashMap<>(Map.of(self, ask(self, request)));
+        leadership.members().voters().forEach(voter -> replies.computeIfAbsent(voter, node -> ask(node, request)));
+        return replies;
     }
 
     private CompletableFuture<Reply> ask(String node, Request request) {
