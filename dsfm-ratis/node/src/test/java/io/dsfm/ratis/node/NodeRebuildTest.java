@@ -4,20 +4,30 @@ import static io.dsfm.ratis.node.LedgerMachine.input;
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.codahale.metrics.Gauge;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.Erasure;
 import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.NodeConfig.Snapshots;
+import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.DecisionKind;
 import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.stored.replay.Difference;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +59,17 @@ final class NodeRebuildTest extends ReplayedGroup {
                                         each.isTrusted() && each.progress().sequence() == sequence));
     }
 
+    private List<Path> records(String node) {
+        File[] found = directory.resolve(node).resolve("disputes").toFile().listFiles();
+        return found == null ? List.of() : Stream.of(found).map(File::toPath).toList();
+    }
+
+    private void assertReproduces(Path record) throws Exception {
+        SnapshotFile.verify(record.resolve("instance-0.snapshot"));
+        assertThat(replay(record, FROM_FIRST, "plain", "deviant").difference())
+                .containsInstanceOf(Difference.BetweenVariants.class);
+    }
+
     private long chooseDissentOf(String node) throws Exception {
         eventually(
                 "the group halts",
@@ -73,7 +94,9 @@ final class NodeRebuildTest extends ReplayedGroup {
         prepare("plain", "deviant", "other");
         group.start().lead("n1");
         for (int round = 1; round <= 2; round++) {
-            submit(List.of("before", "differ", "after"));
+            submit(List.of("before"));
+            takeSnapshot("n2");
+            submit(List.of("differ", "after"));
             awaitHealthy("n2", 3L * round);
         }
         group.stop("n2");
@@ -83,6 +106,8 @@ final class NodeRebuildTest extends ReplayedGroup {
 
         assertThat(Set.copyOf(group.digestsAt(7))).hasSize(1);
         assertThat(execution("n2").alarm().quarantines()).isZero();
+        assertReproduces(records("n2").get(0));
+        assertThat(records("n1")).isEmpty();
     }
 
     @Test
@@ -100,6 +125,59 @@ final class NodeRebuildTest extends ReplayedGroup {
                 eventually(node + " has a fresh snapshot", () -> store(node).latestIndex() >= index);
             }
         }
+        assertReproduces(records("n1").get(0));
+    }
+
+    @Test
+    void anObserverIsRebuiltEvenIfTheEvidenceCannotBeWritten() throws Exception {
+        prepare("plain", "other", "plain", "deviant");
+        group.observedBy("n4").start();
+        submit(List.of("before"));
+        awaitHealthy("n4", 1);
+        Files.createFile(directory.resolve("n4/disputes"));
+
+        submit(List.of("differ", "after"));
+
+        awaitHealthy("n4", 3);
+    }
+
+    @Test
+    void erasureCountsAndDeletesTheEvidence() throws Exception {
+        prepare("plain", "deviant", "other");
+        group.start().lead("n1");
+        submit(List.of("differ", "after"));
+        awaitHealthy("n2", 2);
+        assertThat(records("n2")).hasSize(1);
+        Gauge<?> age = (Gauge<?>)
+                group.node("n2").parts().monitoring().metrics().getMetrics().get("data.oldestMillis.set-aside");
+        assertThat((Long) age.getValue()).isPositive();
+
+        group.stop("n2");
+        Duration limit = Duration.ofSeconds(5);
+        group.with(new Snapshots(1_000, 1 << 20, 2, 1 << 20, new Erasure(limit.multipliedBy(2), limit, limit)))
+                .start("n2");
+
+        eventually("the record is erased", () -> records("n2").isEmpty());
+    }
+
+    /** The variant {@code fragile} ends its process when it restores a state of four inputs. */
+    @Test
+    void aSnapshotThatCannotBeRestoredIsNotStoredAndALaterOneIsTried() throws Exception {
+        prepare("plain", "other", "plain");
+        ProcessOptions small = ProcessOptions.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m");
+        group.configure(config -> config.node().equals("n3")
+                ? config.withInstances(List.of(InstanceProfile.of("fragile").in(small)))
+                : config);
+        group.start().lead("n1");
+        submit(4, 1);
+        awaitHealthy("n3", 4);
+
+        execution("n3").instances().get(0).distrust(QuarantineReason.DISAGREED);
+
+        eventually("the restore fails", () -> execution("n3").isUnloaded());
+        assertThat(store("n3").files()).isEmpty();
+        submit(1, 1);
+        awaitHealthy("n3", 5);
     }
 
     /** The wrong variant runs alone at first, so that its output gets into a snapshot. */

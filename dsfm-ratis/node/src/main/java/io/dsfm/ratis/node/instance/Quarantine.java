@@ -31,6 +31,9 @@ public final class Quarantine {
     /** Whether the quarantine is for a reason other than wrong outputs. */
     private volatile boolean isSound;
 
+    /** The value of {@code rebuilds} when the instance last disagreed with others. */
+    private volatile long disagreedAt = -1;
+
     private final AtomicLong rebuilds = new AtomicLong();
 
     InstanceState state() {
@@ -51,6 +54,9 @@ public final class Quarantine {
 
     /** Quarantines the instance, and returns whether it was trusted or offered before. */
     boolean tryDistrust(QuarantineReason reason) {
+        if (reason == QuarantineReason.DISAGREED) {
+            disagreedAt = rebuilds.get();
+        }
         isSound = reason == QuarantineReason.LEFT_BEHIND || reason == QuarantineReason.SKIPPED;
         InstanceState before = state.getAndUpdate(
                 now -> now == InstanceState.TRUSTED || now == InstanceState.OFFERED ? InstanceState.QUARANTINED : now);
@@ -65,7 +71,13 @@ public final class Quarantine {
 
     /** Sets the snapshot that a stopped instance needs after it has contradicted a checkpoint. Called by the release thread. */
     public void onContradicted(long unsoundThroughIndex) {
+        disagreedAt = unsoundThroughIndex == SOUND ? -1 : rebuilds.get();
         unsoundThrough = unsoundThroughIndex;
+    }
+
+    /** Whether the instance has stopped because its outputs or its state differ from those of others. */
+    public boolean hasDisagreed() {
+        return state.get() == InstanceState.STOPPED && disagreedAt == rebuilds.get();
     }
 
     /** Accepts the offered state. */

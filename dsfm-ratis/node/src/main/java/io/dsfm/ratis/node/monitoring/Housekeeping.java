@@ -86,6 +86,9 @@ public final class Housekeeping implements Runnable {
     }
 
     private void rebuild(Instance instance) {
+        if (!nodeRebuild.tryKeepEvidence()) {
+            return;
+        }
         long neededIndex = instance.quarantine().unsoundThrough();
         if (nodeRebuild.ownIndex() >= neededIndex) {
             instance.rebuild(neededIndex);

@@ -70,6 +70,7 @@ public final class Eraser {
                 expireReplies.run();
                 appendedNanos = nowNanos;
             }
+            new EvidenceStore(data.store()).deleteOlderThan(nowNanos - schedule.evidenceNanos());
             if (snapshots.isIdle() && !snapshots.isRestoring()) {
                 renewSnapshots(nowNanos, schedule);
             }

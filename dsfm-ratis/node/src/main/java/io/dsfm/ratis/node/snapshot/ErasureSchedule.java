@@ -62,4 +62,9 @@ record ErasureSchedule(Erasure limits) {
     boolean mayBeOldest(long ageNanos) {
         return ageNanos >= graceNanos() && ageNanos < retentionNanos();
     }
+
+    /** Returns the age of its oldest data at which the record of a dispute is deleted. */
+    long evidenceNanos() {
+        return (STEPS_PER_LIMIT - 1) * stepNanos();
+    }
 }

@@ -38,6 +38,7 @@ public final class NodeRebuild {
     private final Snapshots snapshots;
     private final SnapshotLoader loader;
     private final PeerSnapshots peers;
+    private final Evidence evidence;
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final RebuildBackoff rebuilds = new RebuildBackoff();
     private final RebuildBackoff renewals = new RebuildBackoff();
@@ -60,6 +61,7 @@ public final class NodeRebuild {
         this.snapshots = snapshots;
         this.loader = loader;
         this.peers = peers;
+        this.evidence = new Evidence(execution, store);
     }
 
     /** Starts an attempt if one is needed and due. */
@@ -103,6 +105,11 @@ public final class NodeRebuild {
             renewals.onAttempt(nowNanos, nowNanos);
             var unused = snapshots.take(); // it reports its own failure
         }
+    }
+
+    /** Saves the states that have lost a dispute, and returns whether they may now be replaced. */
+    public boolean tryKeepEvidence() {
+        return isStopped || evidence.keep().isDone();
     }
 
     /** Whether this node cannot continue without another member's snapshot. */
@@ -164,7 +171,10 @@ public final class NodeRebuild {
     private void run(long neededIndex) {
         long startNanos = System.nanoTime();
         attemptedIndex = neededIndex;
-        long index = Math.max(Math.max(1, neededIndex), Math.max(choiceIndex, store.latestIndex()));
+        evidence.keep().join();
+        // After a failed restore, a newer state may fare better.
+        long leastIndex = execution.isUnloaded() ? execution.feed().committed().index() : store.latestIndex();
+        long index = Math.max(Math.max(1, neededIndex), Math.max(choiceIndex, leastIndex));
         try {
             String source = needsPeer ? peers.findSource(index, this::isPointless) : null;
             if (source != null) {
@@ -225,6 +235,7 @@ public final class NodeRebuild {
     public void stop() throws InterruptedException {
         isStopped = true;
         transfer.cancel();
+        evidence.cancel();
         Thread running = attempt;
         if (running != null) {
             running.join(STOP_MILLIS);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record OldestData(SnapshotStore store, Execution execution, LongSupplier logTime) {
 
-    private static final long NONE = Long.MAX_VALUE;
+    static final long NONE = Long.MAX_VALUE;
 
     public void register(MetricRegistry metrics, Callable<Long> archiveNanos) {
         Map<String, Callable<Long>> kinds = Map.of(
@@ -40,7 +40,9 @@ public record OldestData(SnapshotStore store, Execution execution, LongSupplier 
                 "replies",
                 () -> execution.mostAdvanced().progress().oldestReplyNanos(),
                 "set-aside",
-                () -> setAside().stream().map(OldestData::modifiedNanos).reduce(NONE, Math::min));
+                () -> setAside().stream()
+                        .map(OldestData::modifiedNanos)
+                        .reduce(new EvidenceStore(store).oldestNanos(), Math::min));
         kinds.forEach((kind, oldest) ->
                 metrics.register("data.oldestMillis." + kind, (Gauge<@Nullable Long>) () -> ageMillis(oldest)));
     }
@@ -59,8 +61,12 @@ public record OldestData(SnapshotStore store, Execution execution, LongSupplier 
     }
 
     private long logNanos() throws IOException, DamagedDataException, DamagedSegmentException {
+        return firstEntryNanos(SegmentName.in(store.directory().segments()));
+    }
+
+    static long firstEntryNanos(List<SegmentName> all)
+            throws IOException, DamagedDataException, DamagedSegmentException {
         long[] found = {NONE};
-        List<SegmentName> all = SegmentName.in(store.directory().segments());
         for (int i = 0; i < all.size() && found[0] == NONE; i++) {
             try (SegmentFile segment = new SegmentFile(all.get(i))) {
                 segment.read(entry -> {

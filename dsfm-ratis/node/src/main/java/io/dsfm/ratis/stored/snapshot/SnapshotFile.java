@@ -72,7 +72,8 @@ public final class SnapshotFile {
     }
 
     /** Writes a new file, which is not durable until it is fsynced. */
-    static void writeUnforced(Path file, Identity identity, Writer content, WriteControl control) throws IOException {
+    public static void writeUnforced(Path file, Identity identity, Writer content, WriteControl control)
+            throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             CRC32C crc = new CRC32C();
             OutputStream buffered = new BufferedOutputStream(control.to(channel), BUFFER_BYTES);
