@@ -8,6 +8,7 @@ import io.dsfm.ratis.node.group.coordination.FallbackMessages;
 import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.group.coordination.LimitProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
+import io.dsfm.ratis.node.group.coordination.QueryMessages;
 import io.dsfm.ratis.node.group.coordination.Ticker;
 import io.dsfm.ratis.node.group.election.LeaderReturn;
 import io.dsfm.ratis.node.group.election.PriorityMessage;
@@ -158,6 +159,7 @@ final class PeerEvents implements PeerListener {
         calls.tick();
         disputes.tick(peers.sender.leaderTerm());
         states.tick();
+        peers.queries.tick();
         peers.guard.onTick(peers.catchUp.leaderId() != null, config.timeouts().electionMax());
         peers.heapNotices.tick(isSlowTick);
     }
@@ -250,6 +252,9 @@ final class PeerEvents implements PeerListener {
         }
         if (StateMessages.isRequest(body)) {
             return states.onRequest(from, body);
+        }
+        if (QueryMessages.isRequest(body)) {
+            return peers.queries.onRequest(from, body);
         }
         if (HeapProtocol.isRequest(body)) {
             return peers.heapNotices.onNotice(from, body);

@@ -9,6 +9,7 @@ import io.dsfm.ratis.node.group.coordination.JoinProtocol;
 import io.dsfm.ratis.node.group.coordination.ProgressAdapter;
 import io.dsfm.ratis.node.group.coordination.ProgressProtocol;
 import io.dsfm.ratis.node.group.coordination.ProgressSender;
+import io.dsfm.ratis.node.group.coordination.QueryProtocol;
 import io.dsfm.ratis.node.group.coordination.RecoveryProtocol;
 import io.dsfm.ratis.node.group.coordination.RemovalProtocol;
 import io.dsfm.ratis.node.group.coordination.StalenessProtocol;
@@ -60,6 +61,7 @@ final class PeerParts {
     final Rivals rivals;
     final SnapshotProtocol snapshotPolls;
     final FallbackProtocol fallbacks;
+    final QueryProtocol queries;
     final NodeHeaps heaps;
     final HeapProtocol heapNotices;
     final Ticker ticker;
@@ -114,6 +116,8 @@ final class PeerParts {
         snapshotPolls = new SnapshotProtocol(network, log, execution, snapshots, followers);
         fallbacks = new FallbackProtocol(node, members, network, log, execution);
         execution.release().fallbacks().connect(fallbacks);
+        queries = new QueryProtocol(node, members, network, log, execution);
+        execution.release().agreement().connect(queries);
         heaps = new NodeHeaps(execution.instances());
         heapNotices = new HeapProtocol(node, members, network, heaps);
 

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.network.gateway;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -10,7 +11,7 @@ import java.util.function.BooleanSupplier;
 public final class QueryTicket {
 
     private final BooleanSupplier isCallerGone;
-    private volatile boolean isLong;
+    private final AtomicBoolean isLong;
 
     /** A ticket for a caller that always waits for the answer. */
     public QueryTicket() {
@@ -18,7 +19,17 @@ public final class QueryTicket {
     }
 
     public QueryTicket(BooleanSupplier isCallerGone) {
+        this(isCallerGone, new AtomicBoolean());
+    }
+
+    private QueryTicket(BooleanSupplier isCallerGone, AtomicBoolean isLong) {
         this.isCallerGone = isCallerGone;
+        this.isLong = isLong;
+    }
+
+    /** Returns a ticket for one attempt at this query, whose caller is also gone once the attempt is over. */
+    public QueryTicket until(BooleanSupplier isOver) {
+        return new QueryTicket(() -> isOver.getAsBoolean() || isCallerGone(), isLong);
     }
 
     /** Whether nobody can receive the answer any more. */
@@ -28,10 +39,10 @@ public final class QueryTicket {
 
     /** The query has turned out to be long, so running it a second time would be costly. */
     public void onLong() {
-        isLong = true;
+        isLong.set(true);
     }
 
     boolean isLong() {
-        return isLong;
+        return isLong.get();
     }
 }

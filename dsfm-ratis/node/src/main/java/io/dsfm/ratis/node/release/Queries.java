@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -50,8 +51,10 @@ record Queries(
         QueryPool pool,
         Executor releaseCycle) {
 
+    private static final byte[] NO_ANSWER = {};
+
     /** The state that an answer reflects. */
-    private record Reflected(long index, long sequence, long position, BooleanSupplier isDecided) {
+    record Reflected(long index, long sequence, long position, BooleanSupplier isDecided) {
 
         /** Call it on the instance's thread. */
         static Reflected of(Instance instance, Replica replica) {
@@ -69,7 +72,15 @@ record Queries(
             long readIndex,
             byte[] query,
             PendingQueries.Held begun,
-            CompletableFuture<byte[]> reply) {}
+            CompletableFuture<byte[]> reply,
+            @Nullable Ballot ballot) {
+
+        void onAborted() {
+            if (ballot != null) {
+                ballot.onAborted();
+            }
+        }
+    }
 
     /** Runs a client's query, in the pool if it turns out to be long, and completes {@code reply} with its answer. */
     void ask(String caller, byte[] query, QueryTicket ticket, CompletableFuture<byte[]> reply) {
@@ -80,6 +91,36 @@ record Queries(
                     (instance, replica) -> answerUnlessLong(replica, caller, query),
                     () -> new Pooled(this, asked, caller, ticket).submit());
         }
+    }
+
+    /**
+     * Runs a pinned query on one instance. The future does not fail.
+     *
+     * @param isHeld whether the vote waits until the state at its point is releasable
+     */
+    CompletableFuture<QueryVote> vote(Instance instance, PinnedQuery pinned, QueryTicket ticket, boolean isHeld) {
+        if (offeredPosition.applyAsLong(instance) < 0) {
+            return CompletableFuture.completedFuture(
+                    QueryVote.Failed.refused(RefusalReason.BUSY, "the queried instance is not healthy: " + instance));
+        }
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        Ballot ballot = new Ballot(pinned.index(), isHeld);
+        Asked asked = new Asked(instance, pinned.index(), pinned.query(), held.begin(reply, false), reply, ballot);
+        Pooled pooled = new Pooled(this, asked, pinned.caller(), ticket);
+        runOnInstance(
+                asked,
+                (same, replica) -> {
+                    byte[] answer = ballot.tryPin(instance, replica)
+                            ? answerUnlessLong(replica, pinned.caller(), pinned.query())
+                            : NO_ANSWER;
+                    if (answer == null) {
+                        pooled.pin(replica);
+                    }
+                    return answer;
+                },
+                pooled::submit);
+        return reply.handle(
+                (answer, failure) -> failure == null ? ballot.toVote(answer) : new QueryVote.Failed(null, failure));
     }
 
     private static byte @Nullable [] answerUnlessLong(Replica replica, String caller, byte[] query) {
@@ -108,7 +149,7 @@ record Queries(
             reply.completeExceptionally(new RefusedException(RefusalReason.BUSY, "this node has no healthy instance"));
             return null;
         }
-        return new Asked(chosen, readIndex.getAsLong(), query, held.begin(reply, isProtocolRead(query)), reply);
+        return new Asked(chosen, readIndex.getAsLong(), query, held.begin(reply, isProtocolRead(query)), reply, null);
     }
 
     /**
@@ -127,8 +168,10 @@ record Queries(
         instance.execute(asked.readIndex, replica -> {
                     requireAnswerable(asked, replica);
                     long digest = QueryBans.digestOf(instance, asked.query);
-                    instance.onQuery(
-                            new RunningQuery(digest, () -> bans.onAbandoned(instance, asked.query, () -> false)));
+                    instance.onQuery(new RunningQuery(digest, () -> {
+                        asked.onAborted();
+                        bans.onAbandoned(instance, asked.query, () -> false);
+                    }));
                     byte[] answer = reader.apply(instance, replica);
                     if (answer == null) {
                         onLong.run();
@@ -151,6 +194,10 @@ record Queries(
     }
 
     private void onAnswer(Asked asked, Reflected state, byte[] answer) {
+        if (asked.ballot != null && (!asked.ballot.isHeld || asked.ballot.state() == null)) {
+            releaseCycle.execute(() -> held.onAnswer(asked.begun, 0, 0, () -> true, answer));
+            return;
+        }
         // The instance would have been quarantined if one of the outcomes that it has offered contradicted a result.
         BooleanSupplier isCompared =
                 () -> offeredPosition.applyAsLong(asked.instance) >= state.position && state.isDecided.getAsBoolean();
@@ -159,6 +206,12 @@ record Queries(
 
     private void onFailed(Asked asked, Throwable failure) {
         Throwable reported = explain(asked, failure);
+        Reflected pinned = asked.ballot == null ? null : asked.ballot.state();
+        if (asked.ballot != null && pinned != null) { // the vote still tells when the others' answer is releasable
+            asked.ballot.onFailed(reported);
+            onAnswer(asked, pinned, NO_ANSWER);
+            return;
+        }
         releaseCycle.execute(() -> held.onFailed(asked.begun, reported));
     }
 
@@ -178,7 +231,8 @@ record Queries(
                 : failure;
     }
 
-    private @Nullable Instance furthest(Predicate<Instance> isEligible) {
+    @Nullable
+    Instance furthest(Predicate<Instance> isEligible) {
         Instance furthest = null;
         for (Instance instance : instances) {
             long position = isEligible.test(instance) ? offeredPosition.applyAsLong(instance) : -1;
@@ -212,6 +266,8 @@ record Queries(
         private final Asked asked;
         private final String caller;
         private final QueryTicket ticket;
+        /** A pinned query's view, until the pool takes it. */
+        private final AtomicReference<FrozenQueries.@Nullable View> pinned = new AtomicReference<>();
 
         // Both set with the view, whose future publishes them. The instance may run another version by the end.
         private Reflected state;
@@ -224,9 +280,18 @@ record Queries(
             this.ticket = ticket;
         }
 
+        /** Freezes the state now, since the instance will have moved on when the query's turn comes. */
+        void pin(Replica replica) {
+            pinned.set(viewOf(replica));
+        }
+
         void submit() {
             ticket.onLong();
             queries.pool.submit(this).whenComplete((answer, failure) -> {
+                FrozenQueries.View untaken = pinned.getAndSet(null);
+                if (untaken != null) {
+                    untaken.release();
+                }
                 if (failure == null) {
                     queries.onAnswer(asked, state, answer);
                 } else {
@@ -247,16 +312,24 @@ record Queries(
 
         @Override
         public CompletableFuture<FrozenQueries.View> freeze() {
+            FrozenQueries.View view = pinned.getAndSet(null);
+            if (view != null) {
+                return CompletableFuture.completedFuture(view);
+            }
             return asked.instance.execute(asked.readIndex, replica -> {
                 queries.requireAnswerable(asked, replica);
-                state = Reflected.of(asked.instance, replica);
-                ban = QueryBans.of(asked.instance, asked.query);
-                return replica.machine()
-                        .internalCapability(FrozenQueries.class)
-                        .orElseThrow(() -> new RefusedException(
-                                RefusalReason.BUSY, "another version was activated while the query waited; retry it"))
-                        .freeze();
+                return viewOf(replica);
             });
+        }
+
+        private FrozenQueries.View viewOf(Replica replica) {
+            state = Reflected.of(asked.instance, replica);
+            ban = QueryBans.of(asked.instance, asked.query);
+            return replica.machine()
+                    .internalCapability(FrozenQueries.class)
+                    .orElseThrow(() -> new RefusedException(
+                            RefusalReason.BUSY, "another version was activated while the query waited; retry it"))
+                    .freeze();
         }
 
         @Override
@@ -271,6 +344,7 @@ record Queries(
 
         @Override
         public void ban(BooleanSupplier isRunning) {
+            asked.onAborted();
             queries.bans.onAbandoned(ban, isRunning);
         }
     }

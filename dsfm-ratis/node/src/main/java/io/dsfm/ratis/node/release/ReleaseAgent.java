@@ -71,8 +71,7 @@ public final class ReleaseAgent {
     private final DutyThread duty;
     private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
     private final PendingQueries pendingQueries = new PendingQueries();
-    private final QueryBans queryBans;
-    private final QueryPool queryPool;
+    private final QueryAgreement agreement;
     private final Queries queries;
 
     private volatile Runnable afterwards = () -> {};
@@ -140,17 +139,16 @@ public final class ReleaseAgent {
                 () -> IDLE_NANOS,
                 e -> fatal.onFatal("the release thread failed: " + e.getMessage(), e));
         this.checkpoints = new CheckpointAgent(feed, gate, arbitration, rules, this::command);
-        this.queryBans = new QueryBans(nanoClock);
-        this.queryPool = new QueryPool(rules.arbiter().stall());
         this.queries = new Queries(
                 this.instances,
                 feed,
                 this::readIndex,
                 arbitration::offeredBy,
                 pendingQueries,
-                queryBans,
-                queryPool,
+                new QueryBans(nanoClock),
+                new QueryPool(rules.arbiter().stall()),
                 this::atNextTurn);
+        this.agreement = new QueryAgreement(queries, arbitration, alarm, rules.policy(), this::command);
     }
 
     /** Starts the thread. While this node leads, each {@link #drain} ends by calling {@code afterDrain}. */
@@ -161,7 +159,7 @@ public final class ReleaseAgent {
 
     /** Stops long queries and the release thread, abandoning any thread that hangs. */
     public void stop(long timeoutMillis) throws InterruptedException {
-        queryPool.stop();
+        queries.pool().stop();
         duty.stop(timeoutMillis, TURN_NANOS_MAX);
     }
 
@@ -379,7 +377,7 @@ public final class ReleaseAgent {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         command(() -> {
             if (isLeader) {
-                queries.ask(caller, query, ticket, reply);
+                agreement.ask(caller, query, ticket, reply);
             } else {
                 reply.completeExceptionally(
                         new RefusedException(RefusalReason.NOT_LEADER, "this node is not the leader"));
@@ -391,7 +389,7 @@ public final class ReleaseAgent {
     /** Runs a query on any node, against a state that includes everything it knows to be committed. */
     public CompletableFuture<byte[]> queryHere(String caller, byte[] query, QueryTicket ticket) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        command(() -> queries.ask(caller, query, ticket, reply));
+        command(() -> agreement.ask(caller, query, ticket, reply));
         return reply;
     }
 
@@ -482,7 +480,11 @@ public final class ReleaseAgent {
     }
 
     public QueryBans queryBans() {
-        return queryBans;
+        return queries.bans();
+    }
+
+    public QueryAgreement agreement() {
+        return agreement;
     }
 
     public FallbackAgent fallbacks() {

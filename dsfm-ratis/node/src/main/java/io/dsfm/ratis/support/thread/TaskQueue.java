@@ -1,6 +1,9 @@
 package io.dsfm.ratis.support.thread;
 
 import java.util.ArrayDeque;
+import java.util.NavigableMap;
+import java.util.Queue;
+import java.util.TreeMap;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 
 /**
@@ -20,8 +23,8 @@ public final class TaskQueue {
     private record Waiting(long index, Runnable task) {}
 
     private final MpscAtomicArrayQueue<Waiting> tasks = new MpscAtomicArrayQueue<>(WAITING_MAX);
-    /** Dequeued, but not yet due. */
-    private final ArrayDeque<Waiting> notDue = new ArrayDeque<>();
+    /** Dequeued, but not yet due. By index, so that a task for a later entry holds up no other. */
+    private final NavigableMap<Long, Queue<Runnable>> notDue = new TreeMap<>();
 
     /** Returns false if the queue is full. */
     public boolean offer(long index, Runnable task) {
@@ -32,8 +35,8 @@ public final class TaskQueue {
     public boolean run(long executedIndex) {
         long startNanos = System.nanoTime();
         int done = 0;
-        while (!notDue.isEmpty() && notDue.peek().index() <= executedIndex) {
-            notDue.poll().task().run();
+        while (!notDue.isEmpty() && notDue.firstKey() <= executedIndex) {
+            takeFirst().run();
             done++;
         }
         while (done == 0 || (done < TASKS_PER_TURN && System.nanoTime() - startNanos < TURN_NANOS)) {
@@ -42,13 +45,23 @@ public final class TaskQueue {
                 break;
             }
             if (next.index() > executedIndex) {
-                notDue.add(next);
+                notDue.computeIfAbsent(next.index(), index -> new ArrayDeque<>())
+                        .add(next.task());
             } else {
                 next.task().run();
                 done++;
             }
         }
         return done > 0;
+    }
+
+    /** Takes one task at a time, because another thread continues if this one is abandoned in the task. */
+    private Runnable takeFirst() {
+        Queue<Runnable> first = notDue.firstEntry().getValue();
+        if (first.size() == 1) {
+            notDue.pollFirstEntry();
+        }
+        return first.remove();
     }
 
     /** Whether no tasks are pending, due or not. */

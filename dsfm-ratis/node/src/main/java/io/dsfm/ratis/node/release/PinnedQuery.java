@@ -1,0 +1,4 @@
+package io.dsfm.ratis.node.release;
+
+/** A query that must be answered from the state right after the entry at {@code index}. */
+public record PinnedQuery(long index, String caller, byte[] query) {}
