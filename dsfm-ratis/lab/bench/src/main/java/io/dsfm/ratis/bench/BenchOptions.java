@@ -1,5 +1,7 @@
 package io.dsfm.ratis.bench;
 
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.raft.Durability;
 import java.time.Duration;
 
@@ -11,9 +13,10 @@ import java.time.Duration;
  * @param schedule the loads
  * @param durability whether both sides fsync log entries before acknowledging them
  * @param hasTls whether both sides use TLS on all connections
+ * @param policy the nodes' {@code arbiter.policy}
  */
 public record BenchOptions(
-        Subject subject, Baseline baseline, Schedule schedule, Durability durability, boolean hasTls) {
+        Subject subject, Baseline baseline, Schedule schedule, Durability durability, boolean hasTls, String policy) {
 
     /** The maximum heap size of each server. */
     static final int HEAP_MEGABYTES = 512;
@@ -24,6 +27,14 @@ public record BenchOptions(
     public static final int PLAIN_CLIENTS_MAX = 64;
 
     public BenchOptions {
+        ReleasePolicy parsed = ReleasePolicy.parse(policy);
+        OptionCheck.require(
+                parsed instanceof ReleasePolicy.Majority
+                        ? subject.instances() == 1
+                        : subject.instances() >= ReleasePolicy.instancesNeeded(parsed),
+                "policy",
+                policy,
+                "majority with one instance in --variants, agree:N with at least N");
         OptionCheck.require(
                 !baseline.isMeasured() || subject.clients() <= PLAIN_CLIENTS_MAX,
                 "clients",
@@ -32,7 +43,11 @@ public record BenchOptions(
     }
 
     public BenchOptions(Subject subject, Baseline baseline, Schedule schedule, Durability durability) {
-        this(subject, baseline, schedule, durability, false);
+        this(subject, baseline, schedule, durability, false, NodeConfig.Arbitration.DEFAULT.policy());
+    }
+
+    public BenchOptions withPolicy(String other) {
+        return new BenchOptions(subject, baseline, schedule, durability, hasTls, other);
     }
 
     /**
@@ -46,6 +61,6 @@ public record BenchOptions(
                 "transport",
                 baseline.transport(),
                 "GRPC, because plain Ratis needs it for TLS");
-        return new BenchOptions(subject, baseline, schedule, durability, true);
+        return new BenchOptions(subject, baseline, schedule, durability, true, policy);
     }
 }

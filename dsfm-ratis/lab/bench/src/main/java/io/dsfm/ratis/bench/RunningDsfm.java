@@ -77,6 +77,10 @@ final class RunningDsfm implements RunningSystem {
                         .withConfiguration(config -> config.with(subject.release())
                                 .withInstances(subject.profiles(config.members().indexOf(config.self()), process))
                                 .with(subject.entries().of(config.limits()))
+                                .with(new NodeConfig.Arbitration(
+                                        options.policy(),
+                                        config.arbiter().dispute(),
+                                        config.arbiter().stall()))
                                 .with(tls.get(config.node())))
                         .withFlags(List.of("-D" + Durability.PROPERTY + "="
                                 + options.durability().label()))
@@ -158,6 +162,7 @@ final class RunningDsfm implements RunningSystem {
         NodeConfig config = cluster.nodes().get(0).config();
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("what", "a group of " + cluster.nodes().size() + " nodes");
+        settings.put("arbiter.policy", config.arbiter().policy());
         settings.put("release", config.release().name().toLowerCase(Locale.ROOT));
         settings.put("durability", durability.label());
         settings.put("transport", "DSFM's pipelined transport on Netty");

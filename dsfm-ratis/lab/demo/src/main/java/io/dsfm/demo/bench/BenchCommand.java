@@ -210,6 +210,14 @@ final class BenchCommand implements Callable<Integer> {
             description = "The nodes' limits.entry-bytes, 65KiB to 32MiB" + NODE_DEFAULT)
     private List<String> entryBytes = new ArrayList<>();
 
+    @Option(
+            names = "--policy",
+            paramLabel = "P",
+            defaultValue = "earliest",
+            description =
+                    "The nodes' arbiter.policy: earliest, majority, sticky:WINDOW or agree:N (default: ${DEFAULT-VALUE}).")
+    private String policy;
+
     @Option(names = "--tls", description = "Use TLS on all connections of both sides, with generated certificates.")
     private boolean tls;
 
@@ -347,6 +355,7 @@ final class BenchCommand implements Callable<Integer> {
                         durabilities,
                         baselines)
                 .runs(schedule).stream()
+                        .map(options -> options.withPolicy(policy))
                         .map(options -> tls ? options.withTls() : options)
                         .toList();
     }
