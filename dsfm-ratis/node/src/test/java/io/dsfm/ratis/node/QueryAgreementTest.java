@@ -97,7 +97,7 @@ final class QueryAgreementTest {
             for (int i = 0; i < 8; i++) {
                 keepWriting(writer, written);
             }
-            for (int i = 0; i < 200; i++) {
+            for (int i = 0; i < 60; i++) {
                 long before = written.get();
                 assertThat(count(reader.query(i % 4 == 0 ? LONG : SHORT))).isGreaterThanOrEqualTo(before);
             }

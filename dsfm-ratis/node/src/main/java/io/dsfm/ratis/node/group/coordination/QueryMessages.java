@@ -7,7 +7,6 @@ import io.dsfm.ratis.node.release.PinnedQuery;
 import io.dsfm.ratis.node.release.QueryVote;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /**
  * The encoding of the {@link QueryProtocol}. Malformed bytes cause a runtime exception.
@@ -121,6 +120,8 @@ public final class QueryMessages {
     }
 
     private static byte[] rest(ByteBuffer in) {
-        return Arrays.copyOfRange(in.array(), in.position(), in.limit());
+        byte[] bytes = new byte[in.remaining()];
+        in.get(bytes);
+        return bytes;
     }
 }
