@@ -56,6 +56,8 @@ final class AccessMatrix {
         transfer      | node: 'none'                          | administer |
         member        | node: 'none'                          | administer |
         skip          | step: CHECK_INPUT                     | administer |
+        dispute       | sequence: 1                           | administer | request diverged_request reply event rejection
+        decide        | uphold: true                          | administer |
         bootstrap     |                                       | administer |
         stop_notice   | cancel: true                          | administer |
         snapshot      |                                       | administer |

@@ -8,6 +8,7 @@ import io.dsfm.ratis.cli.data.ImpactCommand;
 import io.dsfm.ratis.cli.data.ReplayCommand;
 import io.dsfm.ratis.cli.data.TableCommand;
 import io.dsfm.ratis.cli.group.BootstrapCommand;
+import io.dsfm.ratis.cli.group.DisputeCommand;
 import io.dsfm.ratis.cli.group.MemberCommand;
 import io.dsfm.ratis.cli.group.SafeToStopCommand;
 import io.dsfm.ratis.cli.group.SkipCommand;
@@ -56,6 +57,7 @@ final class BuiltInCommands {
         BY_NAME.put("snapshot", SnapshotCommand.class);
         BY_NAME.put("transfer", TransferCommand.class);
         BY_NAME.put("safe-to-stop", SafeToStopCommand.class);
+        BY_NAME.put("dispute", DisputeCommand.class);
         BY_NAME.put("skip", SkipCommand.class);
         BY_NAME.put("calls", CallsCommand.class);
         BY_NAME.put("member", MemberCommand.class);

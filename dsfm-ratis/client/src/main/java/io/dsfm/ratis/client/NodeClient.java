@@ -9,10 +9,13 @@ import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.BootstrapRequest;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.proto.DecideRequest;
 import io.dsfm.ratis.proto.DeployReply;
 import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.DifferencesRequest;
+import io.dsfm.ratis.proto.DisputeReport;
+import io.dsfm.ratis.proto.DisputeRequest;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.InputsRequest;
 import io.dsfm.ratis.proto.LoggedInputs;
@@ -339,6 +342,20 @@ public final class NodeClient implements AutoCloseable {
                 .thenApply(frame -> frame.getSkipReply().getObjection());
     }
 
+    /** Returns what the node knows about a dispute, with the input and the outputs at {@code sequence} as text unless that is 0. */
+    public CompletableFuture<DisputeReport> dispute(long sequence) {
+        return ask(id -> ClientFrame.newBuilder()
+                        .setDispute(
+                                DisputeRequest.newBuilder().setCorrelationId(id).setSequence(sequence)))
+                .thenApply(NodeFrame::getDispute);
+    }
+
+    /** Ends a dispute, as {@code dsfm dispute} does, and returns the index of the committed decision. */
+    public CompletableFuture<Long> decide(DecideRequest request) {
+        return ask(id -> ClientFrame.newBuilder().setDecide(request.toBuilder().setCorrelationId(id)))
+                .thenApply(frame -> frame.getDecided().getIndex());
+    }
+
     /** Closes the connection. Unanswered requests fail with {@link IndeterminateException}. */
     @Override
     public void close() {
@@ -450,6 +467,8 @@ public final class NodeClient implements AutoCloseable {
                 case TRANSFERRED -> complete(frame.getTransferred().getCorrelationId(), frame);
                 case MEMBER_CHANGED -> complete(frame.getMemberChanged().getCorrelationId(), frame);
                 case COMMAND_PROGRESS -> onReport(frame.getCommandProgress());
+                case DISPUTE -> complete(frame.getDispute().getCorrelationId(), frame);
+                case DECIDED -> complete(frame.getDecided().getCorrelationId(), frame);
                 case SKIP_REPLY -> complete(frame.getSkipReply().getCorrelationId(), frame);
                 case NOTED -> complete(frame.getNoted().getCorrelationId(), frame);
                 case REFUSAL -> onRefusal(frame.getRefusal());

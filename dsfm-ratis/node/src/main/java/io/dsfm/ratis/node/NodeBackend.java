@@ -15,9 +15,11 @@ import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.network.gateway.Requests;
 import io.dsfm.ratis.network.gateway.StreamSink;
 import io.dsfm.ratis.network.gateway.SubmitReader;
+import io.dsfm.ratis.node.monitoring.DisputeReader;
 import io.dsfm.ratis.node.monitoring.StatusReader;
 import io.dsfm.ratis.node.monitoring.StopNotices;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.request.DecisionRequests;
 import io.dsfm.ratis.node.request.HeapAdmission;
 import io.dsfm.ratis.node.request.InputRequests;
 import io.dsfm.ratis.node.request.MemberDirectory;
@@ -33,10 +35,12 @@ import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.proto.DecideRequest;
 import io.dsfm.ratis.proto.DeployAction;
 import io.dsfm.ratis.proto.DeployReply;
 import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
+import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.LoggedInputs;
@@ -423,6 +427,16 @@ final class NodeBackend implements NodeService {
     @Override
     public CompletableFuture<Void> transfer(String node) {
         return group.leaderReturn().transferAndHold(node);
+    }
+
+    @Override
+    public CompletableFuture<DisputeReport> dispute(long sequence) {
+        return new DisputeReader(log, execution).read(sequence);
+    }
+
+    @Override
+    public CompletableFuture<Long> decide(DecideRequest request) {
+        return new DecisionRequests(execution.release(), requestParts::decide).decide(request);
     }
 
     @Override

@@ -50,18 +50,22 @@ public final class GroupWait {
     public List<NodeAnswer<Status>> poll() throws ConfigException, CommandException, InterruptedException {
         while (true) {
             try {
-                members = members.isEmpty() ? NodeRequests.members(group, timeout()) : members;
-                List<NodeAnswer<Status>> answers =
-                        NodeRequests.statusOfAll(members, group, timeout(), NodeClient::glance);
-                members = answers.stream().map(NodeAnswer::address).toList();
-                NodeRequests.requireAnyAnswer(answers);
-                return answers;
+                return pollOnce();
             } catch (CommandException e) {
                 if (e.exitCode() == ExitCode.NOT_PERMITTED || !pause("no node can be reached")) {
                     throw e;
                 }
             }
         }
+    }
+
+    /** Like {@link #poll}, but fails at once if no member answers. */
+    public List<NodeAnswer<Status>> pollOnce() throws ConfigException, CommandException, InterruptedException {
+        members = members.isEmpty() ? NodeRequests.members(group, timeout()) : members;
+        List<NodeAnswer<Status>> answers = NodeRequests.statusOfAll(members, group, timeout(), NodeClient::glance);
+        members = answers.stream().map(NodeAnswer::address).toList();
+        NodeRequests.requireAnyAnswer(answers);
+        return answers;
     }
 
     public <T> NodeAnswer<T> ask(NodeAddress node, NodeRequests.Request<T> request)

@@ -66,8 +66,18 @@ final class AccessGuard {
             case DEPLOY -> Right.DEPLOY;
             case INPUTS -> Right.INSPECT;
             case SUBSCRIBE -> Right.FOLLOW;
-            case SNAPSHOT, TRANSFER, BACKUP, MEMBER, DIFFERENCES, TRY_VERSION, ACTIVATE, BOOTSTRAP, STOP_NOTICE, SKIP ->
-                Right.ADMINISTER;
+            case SNAPSHOT,
+                    TRANSFER,
+                    BACKUP,
+                    MEMBER,
+                    DIFFERENCES,
+                    TRY_VERSION,
+                    ACTIVATE,
+                    BOOTSTRAP,
+                    STOP_NOTICE,
+                    SKIP,
+                    DISPUTE,
+                    DECIDE -> Right.ADMINISTER;
             // Every client may find the leader and read the status and schemas. Credit and unsubscribe apply to a
             // subscription that was already authorized.
             case HELLO, PING, STATUS, HISTORY, STREAM_CREDIT, UNSUBSCRIBE, KIND_NOT_SET -> null;
@@ -127,6 +137,8 @@ final class AccessGuard {
             case ACTIVATE -> frame.getActivate().getCorrelationId();
             case BOOTSTRAP -> frame.getBootstrap().getCorrelationId();
             case STOP_NOTICE -> frame.getStopNotice().getCorrelationId();
+            case DISPUTE -> frame.getDispute().getCorrelationId();
+            case DECIDE -> frame.getDecide().getCorrelationId();
             case SKIP -> frame.getSkip().getCorrelationId();
             case PING -> frame.getPing().getCorrelationId();
             case HELLO, SUBMIT, KEEP_ALIVE, SUBSCRIBE, STREAM_CREDIT, UNSUBSCRIBE, KIND_NOT_SET -> null;

@@ -9,9 +9,11 @@ import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.proto.DecideRequest;
 import io.dsfm.ratis.proto.DeployReply;
 import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
+import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.LoggedInputs;
@@ -203,6 +205,12 @@ public interface NodeService {
 
     /** Carries out one step of skipping an input, and returns why it must not be skipped, or an empty string. */
     CompletableFuture<String> skip(SkipRequest request);
+
+    /** Reports what the instances have computed in a dispute, with texts for {@code sequence}. */
+    CompletableFuture<DisputeReport> dispute(long sequence);
+
+    /** Ends a dispute, and returns the index of the committed decision. */
+    CompletableFuture<Long> decide(DecideRequest request);
 
     /** Transfers leadership. Completes when the target node is the leader. */
     CompletableFuture<Void> transfer(String node);

@@ -6,6 +6,7 @@ import io.dsfm.ratis.network.access.StatusFilter;
 import io.dsfm.ratis.proto.Answer;
 import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.Decided;
 import io.dsfm.ratis.proto.KeepAlive;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Noted;
@@ -149,6 +150,17 @@ final class RequestAdapter {
                 node.onStopNotice(frame.getStopNotice());
                 noted(id);
             }
+            case DISPUTE ->
+                call(
+                        id,
+                        () -> node.dispute(frame.getDispute().getSequence()),
+                        report -> reply.setDispute(report.toBuilder().setCorrelationId(id)));
+            case DECIDE ->
+                call(
+                        id,
+                        () -> node.decide(frame.getDecide()),
+                        index -> reply.setDecided(
+                                Decided.newBuilder().setCorrelationId(id).setIndex(index)));
             case SKIP -> {
                 SkipReply.Builder skip = SkipReply.newBuilder().setCorrelationId(id);
                 call(id, () -> node.skip(frame.getSkip()), why -> reply.setSkipReply(skip.setObjection(why)));

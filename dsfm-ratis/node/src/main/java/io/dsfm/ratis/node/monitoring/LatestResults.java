@@ -58,7 +58,7 @@ public final class LatestResults {
         return lines;
     }
 
-    private ResultLine format(StreamResult result) {
+    ResultLine format(StreamResult result) {
         TextFormat format = OutputText.format(execution.instances().get(0).provider());
         List<Event> events = result.events().stream()
                 .map(event -> new Event(event.type(), event.payload()))

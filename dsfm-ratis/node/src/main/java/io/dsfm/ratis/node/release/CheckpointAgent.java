@@ -277,6 +277,12 @@ public final class CheckpointAgent {
         return finalSequence;
     }
 
+    /** Looks up the sequence of the last committed checkpoint, whether or not this node has computed it. */
+    public CompletableFuture<Long> lastSequence() {
+        return CompletableFuture.supplyAsync(
+                () -> Math.max(check.lastCommitted().sequence(), check.checked().sequence()), releaseCycle);
+    }
+
     /** Finds out whether this node's results match a checkpoint in its log, even an uncommitted one. */
     public CompletableFuture<Boolean> hasComputed(Input.Checkpoint checkpoint) {
         return CompletableFuture.supplyAsync(

@@ -8,9 +8,11 @@ import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.proto.DecideRequest;
 import io.dsfm.ratis.proto.DeployReply;
 import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
+import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.LoggedInputs;
@@ -463,6 +465,16 @@ public final class FakeNode implements NodeService, AutoCloseable {
     public CompletableFuture<Activated> activate(int version, long jar) {
         return CompletableFuture.failedFuture(
                 new UnsupportedOperationException("this node does not support version changes"));
+    }
+
+    @Override
+    public CompletableFuture<DisputeReport> dispute(long sequence) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node has no disputes"));
+    }
+
+    @Override
+    public CompletableFuture<Long> decide(DecideRequest request) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node has no disputes"));
     }
 
     @Override

@@ -193,19 +193,32 @@ public final class StreamAgent implements Runnable {
 
     /** Looks up at most {@code count} of the newest records, oldest first. Never completes once the stream has stopped. */
     public CompletableFuture<List<byte[]>> latest(int count) {
-        CompletableFuture<List<byte[]>> found = new CompletableFuture<>();
-        command(() -> {
-            List<byte[]> records = new ArrayList<>();
-            long from = Math.max(store.oldest(), store.last() - count + 1);
-            // One read may stop early, at the end of a file.
-            for (int reads = 0; reads < count && from + records.size() <= store.last(); reads++) {
-                if (!store.read(from + records.size(), record -> records.add(record) && records.size() < count)) {
-                    break;
-                }
+        return CompletableFuture.supplyAsync(
+                () -> records(Math.max(store.oldest(), store.last() - count + 1), count), this::command);
+    }
+
+    /** Looks up at most {@code count} records from a sequence on; none if that result is not retained. */
+    public CompletableFuture<List<byte[]>> read(long from, int count) {
+        if (isStopped) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    takeWaitingResults();
+                    return from < store.oldest() ? List.of() : records(from, count);
+                },
+                this::command);
+    }
+
+    private List<byte[]> records(long from, int count) {
+        List<byte[]> records = new ArrayList<>();
+        // One read may stop early, at the end of a file.
+        for (int reads = 0; reads < count && records.size() < count && from + records.size() <= store.last(); reads++) {
+            if (!store.read(from + records.size(), record -> records.add(record) && records.size() < count)) {
+                break;
             }
-            found.complete(records);
-        });
-        return found;
+        }
+        return records;
     }
 
     /** Sets the age by which a result must be gone. Call it before {@link #start}. */

@@ -1,0 +1,51 @@
+package io.dsfm.ratis.cli.group;
+
+import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.proto.DecideRequest;
+import io.dsfm.ratis.proto.ReleasedResult;
+import java.util.List;
+
+/**
+ * The group's first disputed input, and the sides that its instances take.
+ *
+ * @param input empty if no node that answers has it
+ * @param releasedSequence the last released result; below {@code sequence} if the disputed output is not released
+ * @param results the released results from {@code sequence} on, as far as the nodes retain them
+ */
+record Dispute(long sequence, String input, List<Side> sides, long releasedSequence, List<ReleasedResult> results) {
+
+    /**
+     * One output, and who computed it.
+     *
+     * @param output empty if it is unknown
+     * @param instances each as {@code NODE/INSTANCE}
+     * @param decision continues from the state of these instances
+     */
+    record Side(String output, List<String> instances, DecideRequest decision) {
+
+        boolean isReleased() {
+            return decision.getUphold();
+        }
+    }
+
+    /** Returns how many results the choice of this side revokes. */
+    long revokedBy(Side side) {
+        return side.isReleased() ? 0 : Math.max(0, releasedSequence - sequence + 1);
+    }
+
+    /** Returns the side of a node or an instance. */
+    Side sideOf(String name) throws CommandException {
+        List<Side> found = sides.stream()
+                .filter(side ->
+                        side.instances.stream().anyMatch(each -> each.equals(name) || each.startsWith(name + "/")))
+                .toList();
+        if (found.size() == 1) {
+            return found.get(0);
+        }
+        String why = found.isEmpty()
+                ? "no running instance of that name has a state to continue from"
+                : "that node's instances disagree";
+        throw CommandException.usage("nothing was changed, because " + why + ": found '" + name + "'; accepted: one of "
+                + sides.stream().flatMap(side -> side.instances.stream()).toList());
+    }
+}

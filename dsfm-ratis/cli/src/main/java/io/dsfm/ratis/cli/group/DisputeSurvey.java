@@ -1,0 +1,201 @@
+package io.dsfm.ratis.cli.group;
+
+import io.dsfm.ratis.proto.DecideRequest;
+import io.dsfm.ratis.proto.DisputeReport;
+import io.dsfm.ratis.proto.InstanceOutputs;
+import io.dsfm.ratis.proto.ReleasedResult;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Combines the nodes' reports into a {@link Dispute}. A checkpoint covers many results, so a dissenter knows only the range in
+ * which it differs. Another node's result stream narrows that down to one input.
+ *
+ * <p>Threading: the main thread.
+ */
+final class DisputeSurvey {
+
+    private static final long NONE = Long.MAX_VALUE;
+    private static final int RESULTS_MAX = 100_000;
+
+    /** Asks all nodes for their reports, with the texts of one sequence. */
+    interface Nodes {
+        List<DisputeReport> ask(long sequence) throws Exception;
+    }
+
+    private final Nodes nodes;
+    private final List<DisputeReport> reports;
+    private final long decisionIndex;
+    private final long releasedSequence;
+    private final TreeMap<Long, ReleasedResult> released = new TreeMap<>();
+
+    DisputeSurvey(Nodes nodes) throws Exception {
+        this.nodes = nodes;
+        List<DisputeReport> all = nodes.ask(0);
+        decisionIndex =
+                all.stream().mapToLong(DisputeReport::getDecisionIndex).max().orElse(0);
+        reports = current(all);
+        releasedSequence = reports.stream()
+                .mapToLong(DisputeReport::getReleasedSequence)
+                .max()
+                .orElse(0);
+    }
+
+    /** A node that has missed a decision may report a dispute that is over. */
+    private List<DisputeReport> current(List<DisputeReport> all) {
+        return all.stream()
+                .filter(report -> report.getReflectedIndex() >= decisionIndex)
+                .toList();
+    }
+
+    /** Returns the report of the leader or caretaker. */
+    Optional<DisputeReport> leader() {
+        return reports.stream().filter(DisputeReport::getLeads).findAny();
+    }
+
+    /** Returns why the group releases nothing, or an empty string. */
+    String problem() {
+        return leader().or(() -> reports.stream()
+                        .filter(report -> !report.getProblem().isEmpty())
+                        .findAny())
+                .map(DisputeReport::getProblem)
+                .orElse("");
+    }
+
+    /** Returns null if the nodes report no dispute. */
+    @Nullable
+    Dispute dispute() throws Exception {
+        long halted = reports.stream()
+                .mapToLong(DisputeReport::getHaltedSequence)
+                .filter(at -> at > 0)
+                .min()
+                .orElse(NONE);
+        readReleased(dissenters()
+                .mapToLong(each -> each.getAgreedSequence() + 1)
+                .min()
+                .orElse(halted));
+        long first = dissenters().mapToLong(this::firstDifference).min().orElse(halted);
+        long sequence = first == NONE && !problem().isEmpty() ? firstTie() : first;
+        return sequence == NONE ? null : describe(sequence);
+    }
+
+    private static Stream<InstanceOutputs> instances(List<DisputeReport> of) {
+        return of.stream().flatMap(report -> report.getInstancesList().stream());
+    }
+
+    private Stream<InstanceOutputs> dissenters() {
+        return instances(reports).filter(each -> each.getDissentSequence() > 0);
+    }
+
+    private void readReleased(long from) throws Exception {
+        for (long next = from;
+                next <= releasedSequence && released.size() < RESULTS_MAX;
+                next = released.lastKey() + 1) {
+            for (DisputeReport report : current(nodes.ask(next))) {
+                report.getResultsList().forEach(result -> released.put(result.getSequence(), result));
+            }
+            if (!released.containsKey(next)) {
+                return;
+            }
+        }
+    }
+
+    private long firstDifference(InstanceOutputs dissenter) {
+        return released.values().stream()
+                .filter(result -> dissenter.getChainDigestsOrDefault(result.getSequence(), result.getChainDigest())
+                        != result.getChainDigest())
+                .mapToLong(ReleasedResult::getSequence)
+                .findFirst()
+                .orElse(dissenter.getDissentSequence());
+    }
+
+    /** Returns the first unreleased sequence for which instances have different outputs. */
+    private long firstTie() {
+        Map<Long, Set<Long>> digests = new TreeMap<>();
+        instances(reports)
+                .forEach(instance -> instance.getChainDigestsMap()
+                        .forEach((at, digest) -> digests.computeIfAbsent(at, absent -> new HashSet<>())
+                                .add(digest)));
+        return digests.entrySet().stream()
+                .filter(each ->
+                        each.getKey() > releasedSequence && each.getValue().size() > 1)
+                .mapToLong(Map.Entry::getKey)
+                .findFirst()
+                .orElse(NONE);
+    }
+
+    private Dispute describe(long sequence) throws Exception {
+        ReleasedResult result = released.getOrDefault(sequence, ReleasedResult.getDefaultInstance());
+        Map<DecideRequest, Dispute.Side> sides = new LinkedHashMap<>();
+        if (sequence <= releasedSequence) {
+            sides.put(uphold(), new Dispute.Side(result.getOutput(), List.of(), uphold()));
+        }
+        String input = result.getInput();
+        for (DisputeReport report : current(nodes.ask(sequence))) {
+            for (InstanceOutputs instance : report.getInstancesList()) {
+                input = input.isEmpty() ? instance.getInput() : input;
+                DecideRequest decision = decisionFor(instance, sequence);
+                if (decision != null) {
+                    sides.merge(
+                            decision,
+                            new Dispute.Side(instance.getOutput(), List.of(name(report, instance)), decision),
+                            DisputeSurvey::join);
+                }
+            }
+        }
+        return new Dispute(
+                sequence,
+                input,
+                List.copyOf(sides.values()),
+                releasedSequence,
+                List.copyOf(released.tailMap(sequence).values()));
+    }
+
+    private static Dispute.Side join(Dispute.Side one, Dispute.Side other) {
+        return new Dispute.Side(
+                one.output().isEmpty() ? other.output() : one.output(),
+                Stream.concat(one.instances().stream(), other.instances().stream())
+                        .toList(),
+                one.decision());
+    }
+
+    private static String name(DisputeReport report, InstanceOutputs instance) {
+        long namesakes = report.getInstancesList().stream()
+                .filter(each -> each.getName().equals(instance.getName()))
+                .count();
+        return report.getNode() + "/" + instance.getName() + (namesakes > 1 ? "/" + instance.getOrdinal() : "");
+    }
+
+    /** Returns null if the instance has no state to continue from. */
+    private @Nullable DecideRequest decisionFor(InstanceOutputs instance, long sequence) {
+        if (instance.getDissentSequence() > 0) {
+            return choose(instance, firstDifference(instance));
+        }
+        if (sequence > releasedSequence) {
+            return instance.containsChainDigests(sequence) ? choose(instance, sequence) : null;
+        }
+        return instance.getTrusted() && instance.getAgreedSequence() >= releasedSequence ? uphold() : null;
+    }
+
+    private DecideRequest choose(InstanceOutputs instance, long sequence) {
+        return decision()
+                .setSequence(sequence)
+                .setChainDigest(instance.getChainDigestsOrThrow(sequence))
+                .build();
+    }
+
+    private DecideRequest uphold() {
+        return decision().setUphold(true).build();
+    }
+
+    private DecideRequest.Builder decision() {
+        return DecideRequest.newBuilder().setDecisionIndex(decisionIndex).setReleasedSequence(releasedSequence);
+    }
+}

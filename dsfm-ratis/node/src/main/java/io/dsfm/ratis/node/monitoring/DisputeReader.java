@@ -1,0 +1,106 @@
+package io.dsfm.ratis.node.monitoring;
+
+import io.dsfm.ratis.application.version.OutputText;
+import io.dsfm.ratis.core.Decisions;
+import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.Stance;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.monitoring.live.ResultLine;
+import io.dsfm.ratis.node.release.Dissent;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.NodeStance;
+import io.dsfm.ratis.node.release.ReleaseAgent;
+import io.dsfm.ratis.proto.DisputeReport;
+import io.dsfm.ratis.proto.InstanceOutputs;
+import io.dsfm.ratis.proto.ReleasedResult;
+import io.dsfm.ratis.raft.Raft;
+import io.dsfm.ratis.stream.ResultCodec;
+import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.statemachine.TextFormat;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Collects what this node knows about a dispute, for {@code dsfm dispute}. It needs no leader and no healthy instance.
+ *
+ * <p>Threading: any thread; nothing blocks. The report is assembled in the common pool.
+ */
+public record DisputeReader(Raft log, Execution execution) {
+
+    private static final int PAGE_RESULTS = 128;
+    private static final long TIMEOUT_SECONDS = 5;
+
+    /** Returns the report, with texts if {@code sequence} is positive. */
+    public CompletableFuture<DisputeReport> read(long sequence) {
+        return CompletableFuture.supplyAsync(() -> report(sequence));
+    }
+
+    private DisputeReport report(long sequence) {
+        ReleaseAgent release = execution.release();
+        Decisions decisions = execution.feed().decisions();
+        NodeStance stance = await(release.stance());
+        DisputeReport.Builder report = DisputeReport.newBuilder()
+                .setNode(log.self())
+                .setLeads(log.isLeaderReady())
+                .setDecisionIndex(decisions.lastIndex())
+                .setReflectedIndex(stance.decisionIndex())
+                .setHaltedSequence(decisions.haltedSequence())
+                .setReleasedSequence(await(release.checkpoints().lastSequence()));
+        if (release.checkpoints().needsReplay()) {
+            return report.build(); // its instances have outputs of a dispute that is over
+        }
+        report.setProblem(Objects.requireNonNullElse(release.problem(), ""));
+        for (Instance instance : execution.instances()) {
+            report.addInstances(describe(instance, stance.instances().get(instance.ordinal()), sequence));
+        }
+        for (byte[] record : await(execution.stream().read(sequence, PAGE_RESULTS))) {
+            StreamResult result = ResultCodec.decode(ByteBuffer.wrap(record));
+            ResultLine line = new LatestResults(execution, log.reader()).format(result);
+            report.addResults(ReleasedResult.newBuilder()
+                    .setSequence(result.sequence())
+                    .setChainDigest(result.chainDigest())
+                    .setClientId(result.clientId())
+                    .setInput(line.input())
+                    .setOutput(line.output()));
+        }
+        return report.build();
+    }
+
+    private InstanceOutputs describe(Instance instance, Stance stance, long sequence) {
+        Dissent dissent = execution.release().dissents().open().stream()
+                .filter(each -> each.instance() == instance.ordinal())
+                .findAny()
+                .orElse(null);
+        InstanceOutputs.Builder described = InstanceOutputs.newBuilder()
+                .setOrdinal(instance.ordinal())
+                .setName(instance.profile().label())
+                .setTrusted(instance.isTrusted())
+                .setAgreedSequence(stance.agreedSequence());
+        if (dissent != null && stance.dissent() != null) {
+            described
+                    .setDissentSequence(dissent.own().sequence())
+                    .putChainDigests(dissent.own().sequence(), dissent.own().chainDigest());
+        }
+        List<Outcome> outputs =
+                dissent == null ? await(execution.release().unconfirmedOf(instance)) : dissent.outputs();
+        for (Outcome output : outputs) {
+            long at = output.sequenceAt(output.position());
+            described.putChainDigests(at, output.chainDigest());
+            if (at == sequence && output.response() != null) {
+                TextFormat format = OutputText.format(instance.provider());
+                described
+                        .setInput(new LoggedInputs(log.reader())
+                                .text(output.logIndex(), output.clientId(), output.number(), format))
+                        .setOutput(OutputText.output(output.response().output(), format));
+            }
+        }
+        return described.build();
+    }
+
+    private static <T> T await(CompletableFuture<T> answer) {
+        return answer.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    }
+}

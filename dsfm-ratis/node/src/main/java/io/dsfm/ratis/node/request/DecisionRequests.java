@@ -1,0 +1,45 @@
+package io.dsfm.ratis.node.request;
+
+import io.dsfm.ratis.core.DecisionKind;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.network.gateway.RefusedException;
+import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
+import io.dsfm.ratis.node.release.ReleaseAgent;
+import io.dsfm.ratis.proto.DecideRequest;
+import io.dsfm.ratis.proto.RefusalReason;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Writes an operator's decision to the log, if the dispute is still the one that the operator has seen.
+ *
+ * <p>Threading: any thread; nothing blocks.
+ */
+public record DecisionRequests(ReleaseAgent release, DisputeProtocol.DecisionLog log) {
+
+    /** Returns the decision's index once it is committed. */
+    public CompletableFuture<Long> decide(DecideRequest request) {
+        return release.checkpoints().lastSequence().thenComposeAsync(releasedSequence -> {
+            if (release.problem() == null || release.checkpoints().needsReplay()) {
+                throw new RefusedException(
+                        RefusalReason.FAILED, "this node knows of no dispute that waits for a decision");
+            }
+            if (releasedSequence != request.getReleasedSequence()) {
+                throw new RefusedException(
+                        RefusalReason.FAILED,
+                        "the released results have changed: releasedSequence=" + releasedSequence
+                                + "; check with 'dsfm dispute'");
+            }
+            return log.decide(decision(request), request.getDecisionIndex());
+        });
+    }
+
+    private static Input.Decision decision(DecideRequest request) {
+        if (request.getUphold()) {
+            return new Input.Decision(DecisionKind.UPHOLD, request.getReleasedSequence(), 0);
+        }
+        if (!request.hasChainDigest() || request.getSequence() <= 0) {
+            throw new RefusedException(RefusalReason.INVALID, "a choice needs a positive sequence and a digest");
+        }
+        return new Input.Decision(DecisionKind.CHOOSE, request.getSequence(), request.getChainDigest());
+    }
+}
