@@ -13,7 +13,6 @@ import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.stored.replay.Difference;
-import io.dsfm.ratis.stored.replay.ReplayRange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +35,20 @@ final class FallbackTest extends ReplayedGroup {
 
     private Execution execution(String node) {
         return group.node(node).parts().execution();
+    }
+
+    /** Waits until the node has lost its only instance, and then has the group's results instead of its fallback. */
+    private void awaitRebuilt(String node, long sequence) {
+        eventually(
+                node + " is rebuilt",
+                () -> execution(node).alarm().quarantines() > 0
+                        && execution(node).isFit()
+                        && released(node) >= sequence);
+        Long stored = execution(node).stream().chainDigest(sequence).join();
+        eventually("n3 has the result", () -> released("n3") >= sequence);
+        assertThat(stored)
+                .isIn(null, execution("n3").release().stance().join().decided().chainDigest());
+        assertThat(group.status(node).getInstances(0).getSequence()).isEqualTo(sequence);
     }
 
     private static long count(GroupClient client, String text) throws Exception {
@@ -145,21 +158,15 @@ final class FallbackTest extends ReplayedGroup {
     }
 
     @Test
-    void aLeaderThatFailsAloneHandsOverAndLosesAgainAfterARestart() throws Exception {
+    void aLeaderThatFailsAloneHandsOverAndIsRebuilt() throws Exception {
         prepare("broken", "plain", "other");
         group.start();
         group.lead("n1");
         try (GroupClient client = group.client()) {
             assertThat(count(client, "stumble")).isEqualTo(1);
             assertThat(group.awaitLeaderOtherThan("n1")).isIn("n2", "n3");
-            assertThat(execution("n1").isFit()).isFalse();
-            awaitCheckpoint(1);
         }
-        group.stop("n1");
-        group.start("n1");
-
-        eventually("n1 fails again", () -> !execution("n1").isFit());
-        assertThat(released("n1")).isZero();
+        awaitRebuilt("n1", 1);
         assertThat(replay("n2", FROM_FIRST, "broken").difference()).containsInstanceOf(Difference.FromReleased.class);
         assertThat(replay("n2", FROM_FIRST, "plain", "broken").difference())
                 .get()
@@ -179,10 +186,8 @@ final class FallbackTest extends ReplayedGroup {
             assertThat(count(client, "fail")).isEqualTo(FALLBACK);
             assertThat(count(client, "good")).isEqualTo(2);
         }
-        eventually(
-                "the others are quarantined",
-                () -> !execution("n1").isFit() && !execution("n2").isFit());
-        assertThat(released("n1") + released("n2")).isZero();
+        awaitRebuilt("n1", 3);
+        awaitRebuilt("n2", 3);
     }
 
     /** The paused follower stands for one that is restoring a snapshot or replaying its log. */
@@ -208,23 +213,25 @@ final class FallbackTest extends ReplayedGroup {
             eventually("n1 has failed", () -> broken.fallbacks() == 1);
 
             Thread.sleep(2_000); // well past the deadline for late voters
+            assertThat(released("n1")).isEqualTo(1);
             late.resume();
 
-            eventually("n1 loses", () -> !execution("n1").isFit() || released("n1") > 1);
-            assertThat(released("n1")).isEqualTo(1);
+            awaitRebuilt("n1", 2);
             assertThat(count(client, "good")).isEqualTo(3);
         }
     }
 
-    /** No checkpoint follows the input, and the others restart from snapshots that include it. */
+    /** The others restart from snapshots that include the input, so their arbiters do not know it. */
     @Test
     void aFallbackLosesToStoredResultsAfterTheWholeGroupHasRestarted() throws Exception {
         prepare("broken", "plain", "other");
         group.start();
         group.lead("n2");
         try (GroupClient client = group.client()) {
+            execution("n1").instances().forEach(Instance::pause);
             assertThat(count(client, "stumble")).isEqualTo(1);
-            eventually("n1 fails", () -> !execution("n1").isFit());
+            long index = execution("n2").release().released().index();
+            eventually("n1 has the entry", () -> execution("n1").feed().lastIndex() >= index);
             group.stop("n1");
         }
         for (String node : List.of("n2", "n3")) {
@@ -235,9 +242,6 @@ final class FallbackTest extends ReplayedGroup {
         group.awaitLeader();
         group.start("n1");
 
-        eventually("n1 fails again", () -> !execution("n1").isFit());
-        assertThat(released("n1")).isZero();
-        replay("n1", new ReplayRange(ReplayRange.OLDEST, 1, 100), "broken");
-        assertThat(notes).anyMatch(note -> note.contains("no checkpoint confirms"));
+        awaitRebuilt("n1", 1);
     }
 }

@@ -10,7 +10,6 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Arbitration;
 import io.dsfm.ratis.config.NodeConfig.Dispute;
-import io.dsfm.ratis.core.VoteRule;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.proto.InstanceStatus;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** An instance that fails stops no other instance, and is rebuilt from a healthy one's snapshot. */
 @Tag("slow")
@@ -86,44 +85,49 @@ final class QuarantineTest {
         }
     }
 
-    /** A checkpoint of the wrong result would quarantine the two correct instances of every node. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theGroupSurvivesAWrongResultThatIsOutvotedAfterItsRelease(boolean isNextInputBeforeTheVote) throws Exception {
+    @EnumSource(Dispute.class)
+    void aResultThatIsOutvotedAfterItsReleaseHaltsTheGroupOrStands(Dispute rule) throws Exception {
         String variants = "deviant+plain+other";
-        try (TestGroup group = new TestGroup(directory, variants, variants, variants).start();
+        try (TestGroup group = new TestGroup(directory, variants, variants, variants)
+                        .with(new Arbitration("earliest", rule, Duration.ofSeconds(30)))
+                        .start();
                 GroupClient client = group.client()) {
-            String leader = group.awaitLeader();
-            List<Instance> slower =
-                    group.node(leader).parts().execution().instances().subList(1, 3);
+            List<Instance> slower = group.node(group.awaitLeader())
+                    .parts()
+                    .execution()
+                    .instances()
+                    .subList(1, 3);
             submit(client, "before", 5);
             group.digestsAt(5);
             slower.forEach(Instance::pause);
-
-            client.submit(input("differ")).get(30, TimeUnit.SECONDS);
-            if (!isNextInputBeforeTheVote) {
-                slower.forEach(Instance::resume);
-                eventually("it is outvoted", () -> quarantines(group, leader) > 0);
-            }
-            TimeUnit.MILLISECONDS.sleep(100); // makes a checkpoint due
-            submit(client, "next", 1);
+            assertThat(count(client, "differ")).isEqualTo(7);
             slower.forEach(Instance::resume);
-            submit(client, "after", 5);
 
             for (String node : NODES) {
-                eventually(node + " has compared the outputs", () -> quarantines(group, node) > 0);
-                awaitAllTrusted(group, node);
+                eventually(node + " has two dissenters", () -> quarantines(group, node) >= 2);
+                if (rule == Dispute.HALT) {
+                    eventually(
+                            node + " halts",
+                            () -> group.node(node)
+                                    .parts()
+                                    .execution()
+                                    .feed()
+                                    .decisions()
+                                    .isHalted());
+                } else {
+                    awaitAllTrusted(group, node);
+                }
             }
-            List<Long> digests = group.digestsAt(12);
-            assertThat(digests).hasSize(9).containsOnly(digests.get(0));
-            for (String node : NODES) {
-                assertThat(quarantines(group, node)).isEqualTo(1);
+            if (rule == Dispute.TRUST_EARLIEST) {
+                submit(client, "after", 1);
+                assertThat(group.digestsAt(7).stream().distinct()).hasSize(1);
             }
         }
     }
 
     @Test
-    void aLeaderWhoseOnlyInstanceBreaksHandsOverAndIsNoCandidate() throws Exception {
+    void aLeaderWhoseOnlyInstanceBreaksHandsOverAndIsRebuiltFromAnotherNode() throws Exception {
         try (TestGroup group = new TestGroup(directory, "broken", "plain", "other").start()) {
             group.lead("n1");
             try (GroupClient client = group.client()) {
@@ -135,8 +139,8 @@ final class QuarantineTest {
             }
             assertThat(group.awaitLeaderOtherThan("n1")).isIn("n2", "n3");
             assertThat(group.node("n1").isLeaderReady()).isFalse();
-            assertThat(group.node("n1").parts().group().peers().guard.appliedIndex())
-                    .isEqualTo(VoteRule.UNFIT);
+            awaitAllTrusted(group, "n1");
+            assertThat(group.digestsAt(11).stream().distinct()).hasSize(1);
         }
     }
 
@@ -161,7 +165,6 @@ final class QuarantineTest {
         }
     }
 
-    /** Under {@code earliest}, the disputed output may have been released, and then any further log entry ends the halt. */
     @Test
     void whereOneStandsAgainstOneNothingLeavesAnyMore() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain+deviant", "plain+deviant", "plain+deviant")
