@@ -291,14 +291,14 @@ final class LocalSnapshotsTest {
         start("n1", "n2", "n3");
         group.lead("n1");
         fill();
-        assertThat(localDirectories("n3")).hasSize(1);
+        var suspect = localDirectories("n3").get(0);
 
         try (GroupClient client = group.client()) {
             client.submit(LedgerMachine.input("throw")).join();
         }
 
-        TestGroup.eventually("it is deleted", () -> localDirectories("n3").isEmpty());
-        assertThat(localDirectories("n2")).hasSize(1);
+        TestGroup.eventually("it is deleted", () -> !localDirectories("n3").contains(suspect));
+        assertThat(localDirectories("n1")).isNotEmpty();
     }
 
     private void fillLogSegments() {

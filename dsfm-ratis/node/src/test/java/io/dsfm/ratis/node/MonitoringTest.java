@@ -5,6 +5,7 @@ import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.monitoring.Readiness;
 import io.dsfm.ratis.support.metrics.NodeMetric;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -118,11 +120,20 @@ final class MonitoringTest {
                 return readiness.ready().equals(new Readiness.Verdict(true, "leader"));
             });
 
-            client.submit(input("throw")).get(30, TimeUnit.SECONDS);
+            // While the others are paused, n1 cannot be rebuilt.
+            List<Instance> others = group.othersThan("n1").stream()
+                    .map(node -> group.node(node).parts().execution().mostAdvanced())
+                    .toList();
+            others.forEach(Instance::pause);
+            var unused = client.submit(input("throw"));
 
-            eventually("n1 is not ready", () -> get(group, "n1", "/readyz").statusCode() == 503);
-            assertThat(get(group, "n1", "/readyz").body()).startsWith("no healthy instance: broken is ");
+            eventually(
+                    "n1 is not ready",
+                    () -> get(group, "n1", "/readyz").body().startsWith("no healthy instance: broken is "));
+            assertThat(get(group, "n1", "/readyz").statusCode()).isEqualTo(503);
             assertThat(get(group, "n1", "/livez").statusCode()).isEqualTo(200);
+            others.forEach(Instance::resume);
+            eventually("n1 is rebuilt", () -> get(group, "n1", "/readyz").statusCode() == 200);
 
             group.stop("n1");
             group.stop("n3");

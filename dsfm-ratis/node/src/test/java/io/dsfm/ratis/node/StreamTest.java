@@ -262,7 +262,7 @@ final class StreamTest {
     }
 
     @Test
-    void aSecondaryThatIsWrongSaysSoAndShowsNothingMoreOfIt() throws Exception {
+    void aSubscriberOfAWrongFollowerGetsOnlyTheReleasedResults() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain", "deviant").start()) {
             group.lead("n1");
             try (GroupClient client = group.client();
@@ -272,30 +272,10 @@ final class StreamTest {
                     assertThat(wrong.take(TIMEOUT).sequence()).isEqualTo(i);
                 }
                 client.submit(input("differ")).join();
-                // Otherwise a lagging n3 could execute the next checkpoint before it has streamed the wrong result.
-                assertThat(wrong.take(TIMEOUT).sequence()).isEqualTo(11);
-                StreamEndedException end = null;
-                long inputs = 11;
-                long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-                while (end == null) {
-                    submit(client, 5, "after"); // the leader's word comes along, now and then
-                    inputs += 5;
-                    try {
-                        for (int i = 0; i < 5 && wrong.take(Duration.ofMillis(100)) != null; i++) {
-                            assertThat(System.nanoTime() - deadlineNanos)
-                                    .as("it has noticed in time")
-                                    .isNegative();
-                        }
-                    } catch (StreamEndedException e) {
-                        end = e;
-                    }
-                }
-                assertThat(end.reason()).isEqualTo(StreamEndedException.Reason.CONTRADICTED);
-                assertThat(end.resumeSequence()).isGreaterThan(11);
-                List<StreamResult> right = take(stream(group, "n1", 1), (int) inputs);
-                for (StreamResult shown : take(stream(group, "n3", 1), (int) inputs)) {
-                    assertThat(shown.encoded())
-                            .isEqualTo(right.get((int) shown.sequence() - 1).encoded());
+                submit(client, 5, "after");
+
+                for (StreamResult right : take(stream(group, "n1", 11), 6)) {
+                    assertThat(wrong.take(TIMEOUT).encoded()).isEqualTo(right.encoded());
                 }
             }
         }
