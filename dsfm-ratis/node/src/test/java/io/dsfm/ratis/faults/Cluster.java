@@ -63,6 +63,8 @@ final class Cluster implements AutoCloseable {
     volatile @Nullable Defect defect;
 
     volatile String faultyNode = "";
+    /** The sequence of the last wrong reply that any instance has computed. */
+    volatile long wrongSequence;
 
     private final Path directory;
     private final boolean hasLimit;
@@ -241,7 +243,8 @@ final class Cluster implements AutoCloseable {
 
     private StateMachineCatalog catalog(String node) {
         if (defect != null) {
-            return new StateMachineCatalog(List.of(new FaultyJournal.Provider(defect, () -> node.equals(faultyNode))));
+            return new StateMachineCatalog(List.of(new FaultyJournal.Provider(
+                    defect, () -> node.equals(faultyNode), sequence -> wrongSequence = sequence)));
         }
         if (!hasLimit) {
             return Journal.catalog();

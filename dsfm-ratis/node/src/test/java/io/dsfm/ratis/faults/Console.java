@@ -113,6 +113,8 @@ final class Console implements AutoCloseable {
                 case MEMBER_CHANGED -> frame.getMemberChanged().getCorrelationId();
                 case ACTIVATED -> frame.getActivated().getCorrelationId();
                 case DEPLOY_REPLY -> frame.getDeployReply().getCorrelationId();
+                case DISPUTE -> frame.getDispute().getCorrelationId();
+                case DECIDED -> frame.getDecided().getCorrelationId();
                 case REFUSAL -> frame.getRefusal().getCorrelationId();
                 default -> 0;
             };

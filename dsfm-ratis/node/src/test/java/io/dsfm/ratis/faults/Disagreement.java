@@ -1,11 +1,14 @@
 package io.dsfm.ratis.faults;
 
-import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.ResultStream;
+import io.dsfm.ratis.client.StreamEndedException;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.OutputReader;
+import io.dsfm.ratis.peer.MemoryLinks.Message;
+import io.dsfm.ratis.peer.MemoryLinks.Part;
+import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.stored.backup.RecoverableData;
 import io.dsfm.ratis.stored.history.StoredData;
@@ -50,6 +53,7 @@ final class Disagreement {
 
     private final List<CompletableFuture<?>> watchers = new CopyOnWriteArrayList<>();
     private volatile boolean hasDecided;
+    private volatile boolean hasFaultyNodeLed;
     private volatile boolean isOver;
 
     /** {@code revokes} says whether the operator chooses the correct output, or keeps the released one. */
@@ -116,7 +120,7 @@ final class Disagreement {
                 }
             }
             return false;
-        } catch (GroupClientException e) {
+        } catch (StreamEndedException e) {
             return false;
         } catch (InterruptedException e) {
             throw new AssertionError(e);
@@ -124,14 +128,22 @@ final class Disagreement {
     }
 
     private void decideIfHalted() {
-        if (defect.canWin()) {
-            hasDecided |= stage.operator.tryDecide(revokes);
+        if (mayNeedAllVoters()) {
+            hasDecided |= stage.operator.tryDecide(revokes, stage.cluster.wrongSequence);
         }
     }
 
     /** Whether a wrong output may hold up a quorum, until all nodes are counted and the operator has decided. */
     boolean mayNeedAllVoters() {
-        return defect.halts() || defect.canWin() && hasSeenWrongReply();
+        return defect.canWin() && hasFaultyNodeLed;
+    }
+
+    void onMessage(Message message) {
+        if (message.type() == PeerMessage.APPEND_ENTRIES
+                && message.part() != Part.REPLY
+                && message.from().equals(stage.cluster.faultyNode)) {
+            hasFaultyNodeLed = true;
+        }
     }
 
     private boolean hasSeenWrongReply() {
@@ -213,7 +225,7 @@ final class Disagreement {
     }
 
     private List<StateMachineProvider> variant(boolean isFaulty) {
-        return List.of(new FaultyJournal.Provider(defect, () -> isFaulty));
+        return List.of(new FaultyJournal.Provider(defect, () -> isFaulty, sequence -> {}));
     }
 
     void stop() {

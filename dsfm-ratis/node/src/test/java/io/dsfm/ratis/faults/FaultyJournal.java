@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 /** A {@link Journal} that has a {@link Defect} on one node. */
 final class FaultyJournal implements StateMachine {
@@ -29,7 +30,8 @@ final class FaultyJournal implements StateMachine {
     private boolean isStateWrong;
 
     /** {@code isFaulty} is asked at each input, because the node is chosen after the first election. */
-    record Provider(Defect defect, BooleanSupplier isFaulty) implements StateMachineProvider {
+    record Provider(Defect defect, BooleanSupplier isFaulty, LongConsumer onWrongReply)
+            implements StateMachineProvider {
         @Override
         public String application() {
             return Journal.APPLICATION;
@@ -68,6 +70,9 @@ final class FaultyJournal implements StateMachine {
         }
         isStateWrong |= symptom == Defect.Symptom.STATE;
         boolean isWrong = symptom == Defect.Symptom.REPLY || isStateWrong && number == PROBE;
+        if (isWrong) {
+            provider.onWrongReply.accept(context.sequence());
+        }
         outputs.reply(new Journal.Reply(number, journal.append(number), isWrong ? WRONG : 1).bytes());
     }
 

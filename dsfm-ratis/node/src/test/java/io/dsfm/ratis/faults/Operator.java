@@ -5,11 +5,15 @@ import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.proto.Activate;
 import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.DecideRequest;
 import io.dsfm.ratis.proto.DeployAction;
 import io.dsfm.ratis.proto.DeployRequest;
+import io.dsfm.ratis.proto.DisputeReport;
+import io.dsfm.ratis.proto.DisputeRequest;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.MemberStatus;
+import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.SnapshotRequest;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.TransferRequest;
@@ -18,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -164,8 +169,46 @@ final class Operator implements AutoCloseable {
                                                 .setJar(jar))));
     }
 
-    boolean tryDecide(boolean revokes) {
-        return false;
+    /** If the log holds a halt, keeps the released output or chooses a dissenter's at a sequence. Returns whether it has asked. */
+    boolean tryDecide(boolean revokes, long sequence) {
+        List<DisputeReport> reports = cluster.running().stream()
+                .map(node -> console.ask(
+                                node,
+                                id -> ClientFrame.newBuilder()
+                                        .setDispute(DisputeRequest.newBuilder().setCorrelationId(id)))
+                        .exceptionally(failure -> NodeFrame.getDefaultInstance())
+                        .join()
+                        .getDispute())
+                .toList();
+        DisputeReport leader = reports.stream()
+                .filter(report -> report.getLeads() && report.getHaltedSequence() > 0)
+                .findAny()
+                .orElse(null);
+        if (leader == null) {
+            return false;
+        }
+
+        DecideRequest.Builder request = DecideRequest.newBuilder()
+                .setDecisionIndex(leader.getDecisionIndex())
+                .setReleasedSequence(leader.getReleasedSequence())
+                .setSequence(sequence);
+        if (revokes) {
+            Map.Entry<Long, Long> chosen = reports.stream()
+                    .flatMap(report -> report.getInstancesList().stream())
+                    .filter(instance -> instance.getDissentSequence() > 0)
+                    .flatMap(instance -> instance.getChainDigestsMap().entrySet().stream())
+                    .filter(digest -> digest.getKey() == sequence)
+                    .findAny()
+                    .orElse(null);
+            if (chosen == null) {
+                return false;
+            }
+            request.setChainDigest(chosen.getValue());
+        } else {
+            request.setUphold(true);
+        }
+        succeeds(console.ask(leader.getNode(), id -> ClientFrame.newBuilder().setDecide(request.setCorrelationId(id))));
+        return true;
     }
 
     void snapshot(String node) {

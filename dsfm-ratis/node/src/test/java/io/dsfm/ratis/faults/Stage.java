@@ -180,6 +180,13 @@ final class Stage implements Scene, AutoCloseable {
         return writer.submit(Journal.input(number), SubmitOptions.DEFAULT.withIdempotencyKey("key-" + number));
     }
 
+    void onMessage(Message message) {
+        reports.onMessage(message);
+        if (disagreement != null) {
+            disagreement.onMessage(message);
+        }
+    }
+
     Disagreement disagree(boolean revokes) {
         disagreement = new Disagreement(this, cluster.defect, revokes);
         return disagreement;

@@ -144,7 +144,7 @@ final class Trial {
         if (test.isBusy()) {
             load.scheduleWithFixedDelay(this::writeIfIdle, 0, WRITE_MILLIS, TimeUnit.MILLISECONDS);
         }
-        stage.cluster.links().intercept(trap.andThen(stage.reports::onMessage));
+        stage.cluster.links().intercept(trap.andThen(stage::onMessage));
         CompletableFuture<?> done = CompletableFuture.runAsync(protocol, Threads::start);
         // A protocol that cuts a link itself may be unable to end before it is healed.
         Threads.await(FAULT_TIME.multipliedBy(6), CompletableFuture.anyOf(trap.sprung, done));
@@ -208,7 +208,7 @@ final class Trial {
     private void recover(CompletableFuture<?> done) {
         stage.cluster.links().intercept(message -> {
             stage.cluster.links().pass(message);
-            stage.reports.onMessage(message);
+            stage.onMessage(message);
         });
         stage.cluster.heal();
         Operator.require("a write after healing", stage.write());
