@@ -71,8 +71,6 @@ public class Arbiter {
 
     private long highest;
     private int disputes;
-    /** Those at decided positions, where the states differ behind equal outputs. */
-    private int decidedDisputes;
     /** The last fallback that lost to another node. */
     private @Nullable Outcome rejected;
 
@@ -113,7 +111,6 @@ public class Arbiter {
         discarded = position;
         highest = position;
         disputes = 0;
-        decidedDisputes = 0;
         history.restart(position);
         ring.clear();
     }
@@ -349,9 +346,7 @@ public class Arbiter {
     private void setDisputed(OutcomeSet outcomes, boolean isDisputed) {
         if (outcomes.isDisputed != isDisputed) {
             outcomes.isDisputed = isDisputed;
-            int change = isDisputed ? 1 : -1;
-            disputes += change;
-            decidedDisputes += outcomes.result == null ? 0 : change;
+            disputes += isDisputed ? 1 : -1;
         }
     }
 
@@ -424,8 +419,7 @@ public class Arbiter {
             if (outcomes.isDisputed) {
                 resolve(outcomes);
             }
-            boolean mayDecide =
-                    !outcomes.isDisputed && decidedDisputes == 0 && (isChoosing || isOfferedByAll(decided + 1));
+            boolean mayDecide = !outcomes.isDisputed && (isChoosing || isOfferedByAll(decided + 1));
             int chosen = mayDecide ? chooser.choose(outcomes) : -1;
             if (chosen < 0 || outcomes.byInstance[chosen] == null) {
                 return;
@@ -444,7 +438,6 @@ public class Arbiter {
         chooser.onDecided(decided);
         effects.add(result, decided);
         if (outcomes.isDisputed) {
-            decidedDisputes++;
             resolve(outcomes);
         }
     }

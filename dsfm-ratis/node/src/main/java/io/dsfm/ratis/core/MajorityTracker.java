@@ -2,6 +2,7 @@ package io.dsfm.ratis.core;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +20,7 @@ public final class MajorityTracker {
 
     private static final class Follower {
         private final ArrayDeque<CheckpointAt> early = new ArrayDeque<>();
+        private CheckpointAt latest = CheckpointAt.NONE;
         private long agreedSequence;
         private volatile boolean differs;
     }
@@ -41,6 +43,7 @@ public final class MajorityTracker {
             follower.early.removeLast();
         }
         follower.early.add(last);
+        follower.latest = last;
     }
 
     /**
@@ -64,9 +67,13 @@ public final class MajorityTracker {
     }
 
     private long compare(Follower follower, long executedIndex) {
-        while (!follower.early.isEmpty()
-                && follower.early.element().sequence() <= own.decided().sequence()) {
-            CheckpointAt report = follower.early.remove();
+        // After a truncation, a report may have a lower sequence than those before it.
+        for (Iterator<CheckpointAt> reports = follower.early.iterator(); reports.hasNext(); ) {
+            CheckpointAt report = reports.next();
+            if (report.sequence() > own.decided().sequence()) {
+                continue;
+            }
+            reports.remove();
             CheckpointAt result = own.resultAt(report.sequence());
             follower.differs = result != null && result.chainDigest() != report.chainDigest();
             // A report from a truncated entry is about another input, even if the output is equal.
@@ -75,8 +82,8 @@ public final class MajorityTracker {
             }
         }
         // A follower with more results for the same entry has fired a timer that the leader has not.
-        CheckpointAt ahead = follower.early.peek();
-        follower.differs |= ahead != null && ahead.entry().index() <= executedIndex;
+        boolean isAhead = follower.latest.sequence() > own.decided().sequence();
+        follower.differs |= isAhead && follower.latest.entry().index() <= executedIndex;
         return follower.agreedSequence;
     }
 

@@ -103,6 +103,33 @@ final class Outcomes {
                 false);
     }
 
+    /** A result whose position and index are its sequence, and whose output is its chain digest. */
+    static Outcome chained(long sequence, long chainDigest) {
+        byte[] output = {(byte) chainDigest};
+        Response answer = new Response(sequence, sequence, sequence, 0, 0, Digest64.of(output), output);
+        return new Outcome(
+                OutcomeKind.EXECUTED,
+                sequence,
+                1,
+                sequence,
+                1,
+                1,
+                sequence,
+                0,
+                0,
+                answer,
+                chainDigest,
+                0,
+                ReleaseLevel.LOCAL,
+                Owner.NONE,
+                false);
+    }
+
+    /** A checkpoint in an entry of term 1. */
+    static CheckpointAt checkpoint(long index, long sequence, long chainDigest) {
+        return new CheckpointAt(new EntryId(1, index), sequence, chainDigest);
+    }
+
     /** An outcome without a result, in the entry at {@code index}. */
     static Outcome refused(long position, long index) {
         return new Outcome(
