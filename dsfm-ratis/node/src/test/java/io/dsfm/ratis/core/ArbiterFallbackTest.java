@@ -154,7 +154,7 @@ final class ArbiterFallbackTest implements EachResult {
 
         arbiter.offer(1, ordinary(1), 0);
 
-        assertThat(effects).containsExactly("1 LOST", "fallback 1", "1 DISAGREED");
+        assertThat(effects).containsExactly("1 LOST", "fallback 1", "divergence", "1 DISAGREED");
     }
 
     @Test

@@ -114,17 +114,16 @@ final class ArbiterTest implements EachResult {
     }
 
     @Test
-    void anotherStateOrKindIsADivergence() {
+    void anotherKindIsADivergenceButStatesAreLeftToTheGroup() {
         arbiter.offer(0, outcome(OutcomeKind.EXECUTED, 1, 7, 5), 0);
         arbiter.offer(1, outcome(OutcomeKind.EXECUTED, 1, 7, 6), 0);
-        assertThat(divergences).hasSize(1);
-        assertThat(divergences.get(0).description()).contains("states differ");
+        assertThat(divergences).isEmpty();
 
         arbiter.offer(2, outcome(OutcomeKind.OUT_OF_ORDER, 1, 0, 0), 0);
-        assertThat(divergences).hasSize(2);
-        assertThat(divergences.get(1).description()).contains("EXECUTED", "OUT_OF_ORDER");
-        assertThat(divergences.get(1).sequence()).isEqualTo(1);
-        assertThat(effects).containsExactly("halted 1");
+        assertThat(divergences).hasSize(1);
+        assertThat(divergences.get(0).description()).contains("EXECUTED", "OUT_OF_ORDER");
+        assertThat(divergences.get(0).sequence()).isEqualTo(1);
+        assertThat(effects).containsExactly("quarantined 2 DISAGREED");
     }
 
     @Test
@@ -142,11 +141,13 @@ final class ArbiterTest implements EachResult {
 
     @Test
     void nothingLeavesWhileSomebodyWhoCouldDecideIsAwaited() {
+        arbiter.onChoosing(false);
         arbiter.offer(0, outcome(OutcomeKind.EXECUTED, 1, 7, 0), 0);
         arbiter.offer(1, outcome(OutcomeKind.EXECUTED, 1, 8, 0), 0);
         arbiter.offer(1, executed(2), 0);
+        arbiter.onChoosing(true);
         assertThat(arbiter.isDisputed()).isTrue();
-        assertThat(positions()).containsExactly(1L);
+        assertThat(positions()).isEmpty();
 
         arbiter.offer(2, outcome(OutcomeKind.EXECUTED, 1, 8, 0), 0);
 
@@ -158,14 +159,16 @@ final class ArbiterTest implements EachResult {
     }
 
     @Test
-    void oneAgainstOneHalts() {
+    void oneAgainstOneHaltsBeforeAChoice() {
         Arbiter pair = arbiter(2, ReleasePolicy.EARLIEST, DisputePolicy.HALT);
+        pair.onChoosing(false);
         pair.offer(0, outcome(OutcomeKind.EXECUTED, 1, 7, 0), 0);
         pair.offer(1, outcome(OutcomeKind.EXECUTED, 1, 8, 0), 0);
+        pair.onChoosing(true);
         pair.offer(0, executed(2), 0);
         pair.offer(1, executed(2), 0);
         assertThat(effects).containsExactly("halted 1");
-        assertThat(positions()).containsExactly(1L);
+        assertThat(positions()).isEmpty();
 
         pair.onUntrusted(0, QuarantineReason.DISAGREED);
 
@@ -178,8 +181,10 @@ final class ArbiterTest implements EachResult {
     @Test
     void oneAgainstOneTrustsTheEarliestIfToldTo() {
         Arbiter pair = arbiter(2, ReleasePolicy.EARLIEST, DisputePolicy.TRUST_EARLIEST);
+        pair.onChoosing(false);
         pair.offer(0, outcome(OutcomeKind.EXECUTED, 1, 7, 0), 0);
         pair.offer(1, outcome(OutcomeKind.EXECUTED, 1, 8, 0), 0);
+        pair.onChoosing(true);
         pair.offer(0, executed(2), 0);
 
         assertThat(effects).containsExactly("quarantined 1 DISAGREED");
@@ -237,9 +242,10 @@ final class ArbiterTest implements EachResult {
 
     @Test
     void theStalledOneDoesNotKeepADisputeOpen() {
-        arbiter.offer(0, outcome(OutcomeKind.EXECUTED, 1, 7, 0), 0);
-        arbiter.offer(1, outcome(OutcomeKind.EXECUTED, 1, 8, 0), 0);
-        arbiter.tick(101, 100);
+        Arbiter agreeing = arbiter(3, new ReleasePolicy.Agree(2), DisputePolicy.HALT);
+        agreeing.offer(0, outcome(OutcomeKind.EXECUTED, 1, 7, 0), 0);
+        agreeing.offer(1, outcome(OutcomeKind.EXECUTED, 1, 8, 0), 0);
+        agreeing.tick(101, 100);
 
         assertThat(effects).containsExactly("quarantined 2 STALLED", "halted 1");
     }
@@ -291,8 +297,8 @@ final class ArbiterTest implements EachResult {
 
     @Test
     void aRebuiltInstanceMayOfferAgainWhatItOfferedWrong() {
-        arbiter.offer(0, outcome(OutcomeKind.EXECUTED, 1, 8, 0), 0);
         arbiter.offer(1, executed(1), 0);
+        arbiter.offer(0, outcome(OutcomeKind.EXECUTED, 1, 8, 0), 0);
         arbiter.offer(2, executed(1), 0);
         assertThat(effects).containsExactly("quarantined 0 DISAGREED");
         assertThat(arbiter.tryReadmit(0, 0, 0)).isTrue();
@@ -411,7 +417,7 @@ final class ArbiterTest implements EachResult {
 
     @Test
     void aDisputeThatIsTruncatedIsOver() {
-        Arbiter pair = arbiter(2, ReleasePolicy.EARLIEST, DisputePolicy.HALT);
+        Arbiter pair = arbiter(2, new ReleasePolicy.Agree(2), DisputePolicy.HALT);
         pair.offer(0, outcome(OutcomeKind.EXECUTED, 1, 7, 0), 0);
         pair.offer(1, outcome(OutcomeKind.EXECUTED, 1, 8, 0), 0);
         assertThat(pair.isDisputed()).isTrue();
@@ -519,6 +525,7 @@ final class ArbiterTest implements EachResult {
 
     @Test
     void policiesAreReadFromTheirNames() {
+        assertThat(ReleasePolicy.parse("majority")).isEqualTo(new ReleasePolicy.Majority());
         assertThat(ReleasePolicy.parse("earliest")).isEqualTo(ReleasePolicy.EARLIEST);
         assertThat(ReleasePolicy.parse("sticky:100")).isEqualTo(new ReleasePolicy.Sticky(100));
         assertThat(ReleasePolicy.parse("agree:2")).isEqualTo(new ReleasePolicy.Agree(2));

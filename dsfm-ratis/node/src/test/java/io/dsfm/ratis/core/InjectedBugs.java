@@ -101,7 +101,36 @@ public final class InjectedBugs {
         addRestore(all);
         addQueries(all);
         addVersions(all);
+        addCheckpoints(all);
         return all;
+    }
+
+    private static void addCheckpoints(Map<String, Rules> all) {
+        all.put(
+                "a leader releases before its checkpoint is safe",
+                gates(effects -> new ReleaseGate(effects) {
+                            @Override
+                            public long finalSequence(ReleaseLevel level) {
+                                return isLeader() ? check().decided().sequence() : super.finalSequence(level);
+                            }
+                        })
+                        .in(FaultProfile.VARIANTS));
+        all.put(
+                "a checkpoint counts whatever its digest",
+                gates(effects -> new ReleaseGate(effects) {
+                            @Override
+                            public long finalSequence(ReleaseLevel level) {
+                                return Math.max(check().lastCommitted().sequence(), super.finalSequence(level));
+                            }
+                        })
+                        .in(FaultProfile.VARIANTS));
+        all.put(
+                "a choice revokes no checkpoint",
+                gates(effects -> new ReleaseGate(effects) {
+                            @Override
+                            public void onChosen(CheckpointAt chosen) {}
+                        })
+                        .in(FaultProfile.VARIANTS));
     }
 
     private static void addVersions(Map<String, Rules> all) {

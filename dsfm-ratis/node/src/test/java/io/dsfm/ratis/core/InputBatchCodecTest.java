@@ -319,7 +319,7 @@ final class InputBatchCodecTest {
                                     : new Input.CloseSession(
                                             random.nextLong(), 1 + (random.nextLong() >>> 2), owner(random));
                         case 2 -> new Input.FireTimers(random.nextInt());
-                        case 3 -> new Input.Checkpoint(random.nextLong(), random.nextLong());
+                        case 3 -> new Input.Checkpoint(random.nextLong() >>> 1, random.nextLong());
                         case 4 ->
                             new Input.ChangeSettings(
                                     new Settings(1 + (random.nextLong() >>> 1 >>> 1), 1, 2, Integer.MAX_VALUE, 3));

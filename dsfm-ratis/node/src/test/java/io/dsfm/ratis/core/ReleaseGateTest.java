@@ -16,6 +16,8 @@ final class ReleaseGateTest implements EachRelease {
     private final List<String> effects = new ArrayList<>();
     private final List<Long> committed = new ArrayList<>();
     private final ReleaseGate gate = new ReleaseGate(this);
+    private final List<CheckpointAt> checkpoints = new ArrayList<>();
+    private long commitIndex;
 
     @Override
     public void release(Outcome outcome, boolean isProvisional) {
@@ -44,7 +46,24 @@ final class ReleaseGateTest implements EachRelease {
 
     /** The result at a position that is also its sequence, in the entry at {@code index}. */
     private void offer(int position, int index, ReleaseLevel level) {
-        gate.offer(Outcomes.executed(position, index, position), level);
+        offer(Outcomes.executed(position, index, position), level);
+    }
+
+    /** Each result's checkpoint is in its own entry. {@link CheckpointReleaseTest} has the other cases. */
+    private void offer(Outcome outcome, ReleaseLevel level) {
+        if (outcome.isNewResult()) {
+            CheckpointAt checkpoint = CheckpointAt.of(outcome, outcome.position());
+            checkpoints.add(checkpoint);
+            gate.onCheckpointAppended(checkpoint);
+        }
+        gate.offer(outcome, level);
+        commit(0);
+    }
+
+    private void commit(long index) {
+        commitIndex = Math.max(commitIndex, index);
+        checkpoints.stream().filter(each -> each.entry().index() <= commitIndex).forEach(gate::onCheckpointCommitted);
+        gate.onCommitted(index);
     }
 
     private void lead() {
@@ -55,13 +74,13 @@ final class ReleaseGateTest implements EachRelease {
     @Test
     void holdsAnOutcomeUntilItsInputIsCommitted() {
         offer(1, 5, COMMITTED);
-        gate.onCommitted(4);
+        commit(4);
         assertThat(effects).isEmpty();
         assertThat(gate.waiting()).isEqualTo(1);
         assertThat(gate.releasedSequence()).isZero();
         assertThat(gate.watermark()).isEqualTo(Watermark.NONE);
 
-        gate.onCommitted(5);
+        commit(5);
 
         assertThat(effects).containsExactly("final 1");
         assertThat(gate.waiting()).isZero();
@@ -82,7 +101,7 @@ final class ReleaseGateTest implements EachRelease {
         assertThat(effects).as("covered before").containsExactly("final 1");
         assertThat(gate.gateFor(LOCAL)).isEqualTo(5);
 
-        gate.onCommitted(6);
+        commit(6);
         assertThat(effects).containsExactly("final 1", "final 2");
 
         gate.onVotersChange(false);
@@ -100,10 +119,10 @@ final class ReleaseGateTest implements EachRelease {
         assertThat(effects).containsExactly("provisional 1", "final 2", "provisional 3");
         assertThat(committed).isEmpty();
 
-        gate.onCommitted(6);
+        commit(6);
         assertThat(committed).containsExactly(1L, 2L);
         gate.onTruncated(6);
-        gate.onCommitted(9);
+        commit(9);
         assertThat(committed).containsExactly(1L, 2L);
         offer(3, 8, COMMITTED);
         assertThat(committed).containsExactly(1L, 2L, 3L);
@@ -114,7 +133,7 @@ final class ReleaseGateTest implements EachRelease {
         lead();
         offer(1, 5, LOCAL);
         gate.restart(new EntryId(1, 20), 10, 10, 0);
-        gate.onCommitted(30);
+        commit(30);
         offer(11, 21, COMMITTED);
         assertThat(committed).containsExactly(11L);
     }
@@ -131,7 +150,7 @@ final class ReleaseGateTest implements EachRelease {
 
     @Test
     void letsWhatIsCommittedAlreadyThroughAtOnce() {
-        gate.onCommitted(5);
+        commit(5);
 
         offer(1, 5, COMMITTED);
 
@@ -148,14 +167,14 @@ final class ReleaseGateTest implements EachRelease {
             Outcomes.refused(5, 4)
         };
         for (Outcome outcome : outcomes) {
-            gate.offer(outcome, COMMITTED);
+            offer(outcome, COMMITTED);
         }
-        gate.onCommitted(1);
-        gate.onCommitted(1);
+        commit(1);
+        commit(1);
         assertThat(effects).containsExactly("final 1", "final 2");
 
-        gate.onCommitted(9);
-        gate.onCommitted(3);
+        commit(9);
+        commit(3);
 
         assertThat(effects).containsExactly("final 1", "final 2", "final 3", "final 4", "final 5");
         assertThat(gate.releasedSequence()).isEqualTo(3);
@@ -164,8 +183,8 @@ final class ReleaseGateTest implements EachRelease {
 
     @Test
     void theCommitIndexNeverGoesBack() {
-        gate.onCommitted(5);
-        gate.onCommitted(2);
+        commit(5);
+        commit(2);
 
         offer(1, 5, COMMITTED);
 
@@ -179,7 +198,7 @@ final class ReleaseGateTest implements EachRelease {
         assertThat(effects).isEmpty();
 
         gate.onCovered(5);
-        gate.onCommitted(5);
+        commit(5);
 
         assertThat(effects).containsExactly("final 1");
         assertThat(gate.watermark()).isEqualTo(new Watermark(1, 5, 1));
@@ -192,7 +211,7 @@ final class ReleaseGateTest implements EachRelease {
         offer(1, 5, COVERED);
         assertThat(effects).isEmpty();
 
-        gate.onCommitted(5);
+        commit(5);
 
         assertThat(effects).containsExactly("final 1");
     }
@@ -219,11 +238,11 @@ final class ReleaseGateTest implements EachRelease {
         assertThat(gate.watermark()).isEqualTo(Watermark.NONE);
         assertThat(gate.releasedSequence()).isEqualTo(2);
 
-        gate.onCommitted(5);
+        commit(5);
         assertThat(effects).containsExactly("provisional 1", "provisional 2", "confirmed 1");
         assertThat(gate.watermark()).isEqualTo(new Watermark(1, 5, 1));
 
-        gate.onCommitted(6);
+        commit(6);
         assertThat(effects).containsExactly("provisional 1", "provisional 2", "confirmed 1", "confirmed 2");
     }
 
@@ -232,7 +251,7 @@ final class ReleaseGateTest implements EachRelease {
         lead();
         gate.onCovered(5);
         offer(1, 5, LOCAL);
-        gate.onCommitted(5);
+        commit(5);
 
         assertThat(effects).containsExactly("final 1");
     }
@@ -265,7 +284,7 @@ final class ReleaseGateTest implements EachRelease {
         gate.onCovered(9);
         assertThat(effects).isEmpty();
 
-        gate.onCommitted(5);
+        commit(5);
 
         assertThat(effects).containsExactly("final 1", "final 2", "final 3");
     }
@@ -288,7 +307,7 @@ final class ReleaseGateTest implements EachRelease {
         effects.clear();
 
         offer(2, 6, COMMITTED);
-        gate.onCommitted(6);
+        commit(6);
         assertThat(effects).containsExactly("confirmed 1", "final 2");
     }
 
@@ -317,7 +336,7 @@ final class ReleaseGateTest implements EachRelease {
     @Test
     void aTruncationBelowTheCommitPointIsRefused() {
         offer(1, 5, COMMITTED);
-        gate.onCommitted(5);
+        commit(5);
 
         assertThatThrownBy(() -> gate.onTruncated(4))
                 .isInstanceOf(IllegalStateException.class)
@@ -332,22 +351,22 @@ final class ReleaseGateTest implements EachRelease {
         gate.onTruncated(1);
         assertThat(effects).containsExactly("provisional 1", "provisional 2");
 
-        gate.onCommitted(1);
+        commit(1);
         gate.offer(Outcomes.repeated(2, 1, new byte[0]), LOCAL);
-        gate.onCommitted(2);
+        commit(2);
         assertThat(effects).containsExactly("provisional 1", "provisional 2", "confirmed 1", "final 2");
     }
 
     @Test
     void aResultOutOfOrderNeverLeaves() {
-        gate.onCommitted(9);
+        commit(9);
         offer(1, 1, COMMITTED);
 
         assertThatThrownBy(() -> offer(3, 2, COMMITTED))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("position=3, expected=2");
         assertThatThrownBy(() -> offer(1, 2, COMMITTED)).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> gate.offer(Outcomes.executed(2, 2, 3), COMMITTED))
+        assertThatThrownBy(() -> offer(Outcomes.executed(2, 2, 3), COMMITTED))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("sequence=3, releasedSequence=1");
         assertThat(effects).hasSize(1);
@@ -368,8 +387,8 @@ final class ReleaseGateTest implements EachRelease {
         assertThat(gate.releasedIndex()).isEqualTo(50);
         assertThat(gate.watermark()).isEqualTo(new Watermark(3, 50, 40));
         effects.clear();
-        gate.offer(Outcomes.executed(61, 51, 41), COMMITTED);
-        gate.onCommitted(51);
+        offer(Outcomes.executed(61, 51, 41), COMMITTED);
+        commit(51);
         assertThat(effects).containsExactly("final 61");
     }
 
@@ -377,14 +396,14 @@ final class ReleaseGateTest implements EachRelease {
     void theWatermarkTellsTheTermInWhichItLeft() {
         gate.onLeader(7, false);
         offer(1, 5, COMMITTED);
-        gate.onCommitted(5);
+        commit(5);
 
         assertThat(gate.watermark()).isEqualTo(new Watermark(7, 5, 1));
     }
 
     @Test
     void aQueryIsShownByTheSameRules() {
-        gate.onCommitted(3);
+        commit(3);
         assertThat(gate.gateFor(LOCAL)).isEqualTo(3);
         lead();
         gate.onCovered(5);

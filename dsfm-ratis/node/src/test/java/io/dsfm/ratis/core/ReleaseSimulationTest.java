@@ -56,18 +56,6 @@ final class ReleaseSimulationTest {
     }
 
     @Test
-    void aWrongStateIsToldAtItsSequenceAtTheLatestWhenDigestsAreCompared() {
-        Seeds.each(SEEDS_WITH_FAULT, ReleaseSimulationTest.class, random -> {
-            long wrongSequence = 1L + random.nextInt(40);
-            Simulation simulation = new Simulation(random, withWrong(new WrongState(wrongSequence), random));
-            simulation.settings = settings -> settings(settings, settings.answerBytesKept(), 1);
-            simulation.run();
-
-            simulation.assertFirstFault(wrongSequence, "states differ");
-        });
-    }
-
-    @Test
     void aTimerTooManyIsToldAtTheSequenceThatScheduledIt() {
         Seeds.each(SEEDS_WITH_FAULT, ReleaseSimulationTest.class, random -> {
             long wrongSequence = 1L + random.nextInt(40);
@@ -134,6 +122,7 @@ final class ReleaseSimulationTest {
         }
 
         void run() {
+            gate.onLeader(1, true);
             RandomLog entries = new RandomLog(random);
             for (int i = 0; i < ENTRIES; i++) {
                 RandomLog.Entry entry = entries.next();
@@ -207,6 +196,11 @@ final class ReleaseSimulationTest {
         @Override
         public void first(Outcome outcome) {
             gate.offer(outcome, ReleaseLevel.COMMITTED);
+            if (outcome.isNewResult()) {
+                gate.onCheckpointAppended(new CheckpointAt(
+                        new EntryId(1, outcome.logIndex()),
+                        gate.check().decided().checkpoint()));
+            }
         }
 
         @Override
@@ -261,33 +255,6 @@ final class ReleaseSimulationTest {
         private void spoil(InputContext context, Outputs outputs) {
             if (context.sequence() == wrongSequence) {
                 outputs.event(1, new byte[] {1});
-            }
-        }
-    }
-
-    /** Changes a counter that no input names, at one sequence. */
-    private static final class WrongState extends Counters.InArray {
-        private final long wrongSequence;
-
-        WrongState(long wrongSequence) {
-            this.wrongSequence = wrongSequence;
-        }
-
-        @Override
-        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-            super.execute(context, input, outputs);
-            spoil(context);
-        }
-
-        @Override
-        public void onTimer(InputContext context, long timerId, Outputs outputs) {
-            super.onTimer(context, timerId, outputs);
-            spoil(context);
-        }
-
-        private void spoil(InputContext context) {
-            if (context.sequence() == wrongSequence) {
-                set(200, 1);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.core.sim;
 
+import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
@@ -15,7 +16,8 @@ import java.util.TreeMap;
 /**
  * Sees everything, and fails at the first promise that is broken. What a node thinks it knows does not matter here.
  *
- * <p>What left for good must survive, with two exceptions: what left as {@code covered} and is not committed when a majority
+ * <p>What left for good must survive, unless an operator revokes it, with two exceptions:
+ * what left as {@code covered} and is not committed when a majority
  * has lost its memory at once; and everything, when disks have lost what they had flushed.
  */
 final class Checker {
@@ -54,7 +56,7 @@ final class Checker {
 
     int answers;
 
-    private final SimModel model = new SimModel();
+    final SimModel model = new SimModel();
 
     private final long[] lastShown;
     private long maxCommitIndex;
@@ -63,6 +65,9 @@ final class Checker {
     int settled;
     int elections;
     int halts;
+    int caretakers;
+    int revokingChoices;
+    private long choiceIndex;
     int votesWhileRestoring;
     int commitsNeedingRestoring;
 
@@ -164,7 +169,7 @@ final class Checker {
                 lastShown[node.id]);
         lastShown[node.id]++;
         Response answer = outcome.response();
-        if (outcome.isNewResult() && answer != null && !areDisksBroken) {
+        if (outcome.isNewResult() && answer != null && !areDisksBroken && !isBeforeChoice(node)) {
             EntryId id = new EntryId(outcome.term(), outcome.logIndex());
             Final result = new Final(id, outcome.clientId(), outcome.number(), outcome.chainDigest());
             Final known = shown.putIfAbsent(answer.sequence(), result);
@@ -186,7 +191,7 @@ final class Checker {
     /** A query was answered from the state after {@code sequence}: it shows what had left before it was asked, and what stays. */
     void onAnswered(int node, long sequence, long chainDigest, long floor) {
         answers++;
-        if (isLossPossible()) {
+        if (isLossPossible() || isBeforeChoice(simulation.nodes[node])) {
             return;
         }
         require(sequence >= floor, "a query does not see a result that had left before", node, sequence, floor);
@@ -258,7 +263,7 @@ final class Checker {
         Response answer = outcome.response();
         EntryId id = new EntryId(outcome.term(), outcome.logIndex());
         boolean isWeak = areDisksBroken || outcome.logIndex() > maxCommitIndex && simulation.isMajorityLost();
-        if (answer == null || answer.isSkipped() || isWeak) {
+        if (answer == null || answer.isSkipped() || isWeak || isBeforeChoice(node)) {
             return;
         }
         long sequence = answer.sequence();
@@ -298,6 +303,23 @@ final class Checker {
         }
     }
 
+    void onChosen(Decisions.Choice choice) {
+        require(!simulation.scenario.needsMajority(), "the majority policy has needed an operator's choice", choice);
+        if (choice.index() > choiceIndex) {
+            choiceIndex = choice.index();
+            long from = choice.chosen().sequence();
+            revokingChoices += lastFinal() >= from ? 1 : 0;
+            finals.tailMap(from).clear();
+            shown.keySet().removeIf(sequence -> sequence >= from);
+            answered.keySet().removeIf(sequence -> sequence >= from);
+        }
+    }
+
+    /** A node may show revoked results until it learns of the choice. */
+    private boolean isBeforeChoice(SimNode node) {
+        return choiceIndex > 0 && node.host.checkpoints.decisionIndex() < choiceIndex;
+    }
+
     // Elections
 
     /** A vote was given in earnest. */
@@ -315,6 +337,7 @@ final class Checker {
 
     void onElected(SimNode node) {
         elections++;
+        caretakers += node.election.isCaretaker ? 1 : 0;
         requireCovers(node, node.election.knownAtCampaign, node.election.claimedIndex);
         if (areDisksBroken) {
             return;
@@ -327,7 +350,9 @@ final class Checker {
                     result,
                     node.disk.log.last());
             require(
-                    Math.min(node.election.claimedIndex, node.election.executedAtCampaign) >= result.id.index(),
+                    node.election.isCaretaker
+                            || Math.min(node.election.claimedIndex, node.election.executedAtCampaign)
+                                    >= result.id.index(),
                     "a new leader has not executed a result that left",
                     node.id,
                     result);
@@ -354,10 +379,10 @@ final class Checker {
 
     /** What left is what the log says, by the version that the group ran there. */
     private void checkModel() {
-        if (simulation.scenario.rules.faults() == Rules.FaultProfile.UPGRADE) {
-            model.check(sequence -> {
+        if (simulation.scenario.rules.faults() == Rules.FaultProfile.UPGRADE || simulation.scenario.needsMajority()) {
+            model.chainDigests().forEach((sequence, digest) -> {
                 Final left = shown.get(sequence);
-                return left == null ? SimModel.NONE : left.outputDigest;
+                require(left == null || left.outputDigest == digest, "a result is by the wrong rules", sequence);
             });
         }
     }

@@ -41,10 +41,23 @@ public class Rules {
         /** The group changes the version of the application, and back; results leave as covered. */
         UPGRADE,
         /** Nodes restart often and take long to restore their snapshots, while they store entries and vote. */
-        RESTORE
+        RESTORE,
+        /** One variant gives a wrong reply, and may win the race. A node may restart with another variant. */
+        VARIANTS
     }
 
     private FaultProfile faults = FaultProfile.ANY;
+    private boolean hasCheckpoints = true;
+
+    /** Applies the rules of version 1.0: every node chooses its own results, and releases them without a checkpoint. */
+    public final Rules withoutCheckpoints() {
+        hasCheckpoints = false;
+        return this;
+    }
+
+    final boolean hasCheckpoints() {
+        return hasCheckpoints;
+    }
 
     /** The same rules, tried in groups of one kind. */
     public final Rules in(FaultProfile chosen) {

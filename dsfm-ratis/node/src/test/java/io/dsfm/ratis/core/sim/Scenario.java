@@ -34,7 +34,10 @@ final class Scenario {
     private final int liar;
 
     private final int thrower;
-    private final long wrongAt;
+    /** The nodes below this one may run the faulty variant of {@link Rules.FaultProfile#VARIANTS}. */
+    private final int faultyNodes;
+
+    final long wrongAt;
     /** Instances up to this one can revert; the others restore a snapshot. */
     private final int reverting;
     /** How much slower the last instance is than the others. */
@@ -54,16 +57,21 @@ final class Scenario {
         } else {
             boolean isCommitted = faults == Rules.FaultProfile.BAD_DISKS
                     || isStormy && kind < 2
-                    || isRestoreSlow && kind < 5
+                    || (isRestoreSlow || hasVariants()) && kind < 5
                     || faults == Rules.FaultProfile.EMPTIED && kind < 6;
             level = isCommitted ? ReleaseLevel.COMMITTED : ReleaseLevel.COVERED;
         }
-        int shape = isAny || isRestoreSlow ? random.nextInt(10) : 0;
+        int shape = isAny || isRestoreSlow || hasVariants() ? random.nextInt(10) : 0;
         instances = shape < 3 ? 1 : shape < 8 ? 2 : 3;
-        policy = shape < 6
-                ? ReleasePolicy.EARLIEST
-                : shape < 8 ? new ReleasePolicy.Sticky(4) : new ReleasePolicy.Agree(2);
-        liar = instances == 3 ? random.nextInt(3) : -1;
+        if (hasVariants()) {
+            policy = instances == 1 && random.nextBoolean() ? new ReleasePolicy.Majority() : ReleasePolicy.EARLIEST;
+        } else {
+            policy = shape < 6
+                    ? ReleasePolicy.EARLIEST
+                    : shape < 8 ? new ReleasePolicy.Sticky(4) : new ReleasePolicy.Agree(2);
+        }
+        faultyNodes = hasVariants() && instances > 1 ? 1 + random.nextInt(nodes) : nodes / 2;
+        liar = instances == 3 || hasVariants() ? random.nextInt(instances) : -1;
         thrower = instances == 2 && random.nextBoolean() ? random.nextInt(2) : -1;
         wrongAt = 1L + random.nextInt(24);
         reverting = random.nextInt(instances + 1);
@@ -71,7 +79,8 @@ final class Scenario {
         lossPercent = random.nextInt(4) == 0 ? 0 : random.nextInt(25);
         duplicatePercent = random.nextInt(10);
         int faultsMax = random.nextInt(5) == 0 ? 1 : isStormy ? 90 : 40;
-        faultsPerMille = isAny && !isStormy ? random.nextInt(faultsMax) : 15 + random.nextInt(faultsMax);
+        faultsPerMille =
+                (isAny || hasVariants()) && !isStormy ? random.nextInt(faultsMax) : 15 + random.nextInt(faultsMax);
         boolean isSlowDisk = isStormy
                 || faults == Rules.FaultProfile.AMNESIA
                 || faults == Rules.FaultProfile.TORN
@@ -88,7 +97,24 @@ final class Scenario {
         return rules.faults() == Rules.FaultProfile.MEMBERS ? 0b111 : (1 << nodes) - 1;
     }
 
-    SimMachine machine(int node, int ordinal) {
+    boolean hasVariants() {
+        return rules.faults() == Rules.FaultProfile.VARIANTS;
+    }
+
+    boolean hasDisputes() {
+        return hasVariants() && rules.hasCheckpoints();
+    }
+
+    boolean needsMajority() {
+        return policy instanceof ReleasePolicy.Majority;
+    }
+
+    SimMachine machine(int node, int ordinal, long starts) {
+        if (ordinal == liar && hasVariants()) {
+            return node < faultyNodes && starts % 2 == 1
+                    ? new SimMachine(SimMachine.Wrong.LIES_ONCE, wrongAt)
+                    : rebuilt(ordinal);
+        }
         if (ordinal == liar) {
             return new SimMachine(SimMachine.Wrong.LIES, wrongAt + node);
         }

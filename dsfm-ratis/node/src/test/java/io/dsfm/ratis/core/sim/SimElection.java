@@ -21,6 +21,7 @@ final class SimElection {
 
     // For the checker: what the node claimed in its last campaign, and what it had really executed and been told.
     long claimedIndex;
+    boolean isCaretaker;
     long executedAtCampaign;
     Watermark knownAtCampaign = Watermark.NONE;
 
@@ -57,7 +58,9 @@ final class SimElection {
             return;
         }
         EntryId last = disk.log.last();
-        claimedIndex = node.votes.candidacyIndex(node.host.candidacyIndex(), node.lastLog());
+        isCaretaker = node.host.checkpoints.isContradicting() && ticksWithoutLeader() > 3 * ELECTION_TICKS_MIN;
+        claimedIndex =
+                node.votes.candidacyIndex(isCaretaker ? last.index() : node.host.candidacyIndex(), node.lastLog());
         executedAtCampaign = node.host.trulyExecutedIndex();
         resetTimer();
         if (preVoteFirst) {

@@ -2,6 +2,7 @@ package io.dsfm.ratis.core.sim;
 
 import io.dsfm.ratis.core.Arbiter;
 import io.dsfm.ratis.core.ArbiterEffects;
+import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.Divergence;
 import io.dsfm.ratis.core.EachRelease;
 import io.dsfm.ratis.core.EntryId;
@@ -42,6 +43,8 @@ final class SimHost implements ArbiterEffects, EachRelease {
     private boolean isRestoring;
     private long truncations;
     final SimQueries queries;
+    final SimCheckpoints checkpoints;
+    private boolean isTied;
     /** A snapshot that was installed and is not loaded yet. */
     private @Nullable SimSnapshot loading;
     /** A snapshot that is complete and waits for the last entry in it to be committed. */
@@ -58,10 +61,11 @@ final class SimHost implements ArbiterEffects, EachRelease {
         Rules rules = scenario.rules;
         gate = rules.gate(this);
         arbiter = rules.arbiter(scenario.instances, scenario.policy, this);
+        checkpoints = new SimCheckpoints(node, gate, arbiter);
         tail = rules.tail();
         instances = new SimInstance[scenario.instances];
         for (int i = 0; i < instances.length; i++) {
-            SimMachine machine = scenario.machine(node.id, i);
+            SimMachine machine = scenario.machine(node.id, i, disk.starts);
             instances[i] = new SimInstance(i, this, checker, machine, rules.replica(machine, node.id));
         }
         queries = new SimQueries(node, this);
@@ -150,6 +154,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         }
         arbiter.restart(snapshot.position(), truncations);
         gate.restart(snapshot.executed(), snapshot.sequence(), snapshot.position(), instances[0].replica.chainDigest());
+        checkpoints.restart(snapshot);
         checker.onRestart(node.id, snapshot.position());
     }
 
@@ -179,6 +184,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         truncations++;
         arbiter.truncate(truncations, toIndex, gate.onTruncated(toIndex));
         queries.onTruncated(toIndex);
+        checkpoints.onTruncated(toIndex);
         checker.onTruncated(node.id, toIndex);
         for (SimInstance instance : instances) {
             instance.work.add(new SimInstance.Revert(toIndex, truncations));
@@ -187,6 +193,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
 
     /** This node leads from now on. */
     void onLeader() {
+        checkpoints.raiseBarrier();
         if (scenario.rules.asksLogAsLeader()) {
             verify();
         }
@@ -194,7 +201,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
 
     /** This node, the leader, knows that entries up to here are committed, whatever of them it was given to apply. */
     void onDurable(long index) {
-        if (!isLoading()) {
+        if (!isLoading() && !checkpoints.needsReplay) {
             gate.onCommitted(index);
         }
     }
@@ -211,17 +218,10 @@ final class SimHost implements ArbiterEffects, EachRelease {
                 continue;
             }
             checker.onCommitted(batch);
-            if (tail.size() > 0) {
-                long toIndex = tail.commit(entry.id());
-                if (toIndex == UncommittedTail.NOTHING) {
-                    continue;
-                }
-                truncate(toIndex);
-            }
-            onAppended(entry);
-            tail.commit(entry.id());
+            commit(entry);
+            checkpoints.onCommitted(entry.id(), batch.bytes());
         }
-        if (isRestoring) {
+        if (isRestoring || checkpoints.needsReplay) {
             return;
         }
         // As on a node: of what carries inputs; of others nothing is seen.
@@ -229,6 +229,18 @@ final class SimHost implements ArbiterEffects, EachRelease {
         for (SimInstance instance : instances) {
             instance.forgetBefore(tail.committed().index());
         }
+    }
+
+    private void commit(SimEntry entry) {
+        if (tail.size() > 0) {
+            long toIndex = tail.commit(entry.id());
+            if (toIndex == UncommittedTail.NOTHING) {
+                return;
+            }
+            truncate(toIndex);
+        }
+        onAppended(entry);
+        tail.commit(entry.id());
     }
 
     boolean hasRoom() {
@@ -243,6 +255,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
     void release(int ordinal, int atMost) {
         SimInstance instance = instances[ordinal];
         gate.onLease(node.hasLease());
+        checkpoints.follow();
         for (int left = atMost; left > 0 && !instance.out.isEmpty(); ) {
             Object next = instance.poll(left);
             left -= next instanceof OutcomeRun taken ? taken.size() : 1;
@@ -252,18 +265,36 @@ final class SimHost implements ArbiterEffects, EachRelease {
                 arbiter.onReverted(ordinal, reverted.truncation());
             } else if (next instanceof QuarantineReason reason) {
                 arbiter.onUntrusted(ordinal, reason);
+            } else if (next instanceof CheckpointAt contradicted) {
+                checkpoints.onContradicted(ordinal, contradicted);
             }
         }
+        checkpoints.follow();
+    }
+
+    /** Lets an instance execute all that it has, and takes its outcomes. */
+    void drain(int ordinal) {
+        while (instances[ordinal].step()) {
+            // Each step does the work.
+        }
+        release(ordinal, Integer.MAX_VALUE);
     }
 
     void tick() {
+        checkpoints.follow();
+        isTied &= arbiter.isDisputed();
         arbiter.tick(node.clock, STALL_TICKS);
         gate.onLease(node.hasLease());
     }
 
     /** Rebuilds an instance that is not trusted, from the snapshot and the log behind it. */
     void rebuild(int ordinal) {
-        if (arbiter.isTrusted(ordinal) || isLoading()) {
+        boolean hasLostAll = scenario.hasDisputes() && !isFit() && !checkpoints.hasDissent();
+        if (!isLoading() && (checkpoints.needsReplay || hasLostAll)) {
+            replayAll(hasLostAll);
+        }
+        boolean awaitsVerdict = checkpoints.hasDissent() || gate.check().contradicted() != null;
+        if (arbiter.isTrusted(ordinal) || isLoading() || awaitsVerdict) {
             return;
         }
         // Only what the log has is fed.
@@ -273,6 +304,21 @@ final class SimHost implements ArbiterEffects, EachRelease {
         instance.rebuild(machine, scenario.rules.replica(machine, node.id), disk.snapshot);
         // The snapshot may include entries that no instance of this node has executed yet.
         if (arbiter.tryReadmit(ordinal, disk.snapshot.position(), truncations)) {
+            feed(instance, disk.snapshot.last().index(), tail.newest().index());
+        }
+    }
+
+    private void replayAll(boolean isRepaired) {
+        verify();
+        truncations++;
+        for (SimInstance instance : instances) {
+            if (isRepaired) {
+                instance.machine = scenario.rebuilt(instance.ordinal);
+                instance.replica = scenario.rules.replica(instance.machine, node.id);
+            }
+        }
+        restoreState(disk.snapshot);
+        for (SimInstance instance : instances) {
             feed(instance, disk.snapshot.last().index(), tail.newest().index());
         }
     }
@@ -338,13 +384,29 @@ final class SimHost implements ArbiterEffects, EachRelease {
         boolean isSound = waiting.truncations == truncations && arbiter.isTrusted(waiting.by.ordinal);
         if (!isSound && scenario.rules.discardsTruncatedSnapshots()) {
             written = null;
-        } else if (snapshot.position() <= arbiter.decidedPosition()) {
+        } else if (snapshot.position() <= arbiter.decidedPosition() && hasCheckpoint(waiting)) {
             written = null;
-            if (snapshot.last().index() > disk.snapshot.last().index()) {
+            if (snapshot.last().index() > disk.snapshot.last().index()
+                    && !checkpoints.decisions.isRevoked(snapshot.last().index(), snapshot.sequence())) {
                 disk.snapshot = snapshot;
                 disk.log.rebase(snapshot.last());
             }
         }
+    }
+
+    private boolean hasCheckpoint(Written waiting) {
+        boolean isDisputed = checkpoints.needsReplay || checkpoints.decisions.isHalted();
+        boolean isChecked = waiting.snapshot.sequence() <= gate.finalSequence(ReleaseLevel.COMMITTED)
+                && hasOffered(waiting.by.ordinal, waiting.snapshot.position());
+        return !scenario.rules.hasCheckpoints() || isChecked && !isDisputed;
+    }
+
+    boolean hasOffered(int ordinal, long position) {
+        return arbiter.offeredPosition(ordinal) >= position;
+    }
+
+    boolean isTied() {
+        return isTied;
     }
 
     SimSnapshot snapshot() {
@@ -379,7 +441,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         if (isRestoring) {
             return scenario.rules.appliedIndexWhileRestoring(disk.snapshot.last(), disk.log.last());
         }
-        return isFit() ? appliedIndex() : VoteRule.UNFIT;
+        return isFit() && !checkpoints.needsReplay ? appliedIndex() : VoteRule.UNFIT;
     }
 
     /** Tells the checker that an instance of this node has executed an entry. */
@@ -450,22 +512,30 @@ final class SimHost implements ArbiterEffects, EachRelease {
     @Override
     public void divergence(Divergence divergence) {
         int first = divergence.firstInstance();
-        if (instances[first].machine.isHonest() && instances[divergence.otherInstance()].machine.isHonest()) {
+        if (!scenario.hasVariants()
+                && instances[first].machine.isHonest()
+                && instances[divergence.otherInstance()].machine.isHonest()) {
             throw new AssertionError("honest instances disagree: node=" + node.id + ", " + divergence);
         }
     }
 
     @Override
     public void quarantine(int instance, QuarantineReason reason) {
-        if (reason == QuarantineReason.DISAGREED && instances[instance].machine.isHonest()) {
+        queries.onQuarantined(instance);
+        if (!scenario.hasVariants() && reason == QuarantineReason.DISAGREED && instances[instance].machine.isHonest()) {
             throw new AssertionError("an honest instance is quarantined for another: node=" + node.id);
         }
     }
 
-    /** Until an instance that is being rebuilt is there to decide. */
+    @Override
+    public void dissent(int instance, Outcome own, CheckpointAt result, boolean isFirst) {
+        checkpoints.onDissent(instance, result);
+    }
+
     @Override
     public void halted(long position) {
         checker.halts++;
+        isTied = true;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.core.sim;
 
+import io.dsfm.ratis.core.CheckpointAt;
+import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
@@ -79,7 +81,12 @@ final class SimInstance implements OutcomeListener {
         }
         host.onExecuted(new EntryId(batch.term(), batch.index())); // even in part: earlier inputs have outcomes
         try {
-            replica.executePacked(batch, this);
+            CheckpointMismatch mismatch = replica.executePacked(host.checkpoints.decisions.apply(batch), this);
+            if (mismatch != null) {
+                isDead = true;
+                out.add(new CheckpointAt(
+                        new EntryId(batch.term(), batch.index()), mismatch.sequence(), mismatch.leaderChainDigest()));
+            }
         } catch (ExecutionException e) {
             isDead = true;
             out.add(QuarantineReason.THREW);

@@ -37,8 +37,10 @@ class SimMachine implements StateMachine {
         NOTHING,
         /** Throws, once: when it executes the input again, all is well. */
         THROWS,
-        /** Gives another reply. */
-        LIES
+        /** Gives other replies from there on. */
+        LIES,
+        /** Gives another reply only there. */
+        LIES_ONCE
     }
 
     SimMachine(Wrong wrong, long wrongAt) {
@@ -47,7 +49,7 @@ class SimMachine implements StateMachine {
     }
 
     boolean isHonest() {
-        return wrong != Wrong.LIES;
+        return wrong != Wrong.LIES && wrong != Wrong.LIES_ONCE;
     }
 
     @Override
@@ -64,7 +66,8 @@ class SimMachine implements StateMachine {
             outputs.scheduleTimer(register, context.timestampNanos() + 3);
         }
         long reply = registers[register];
-        if (context.sequence() >= wrongAt && wrong == Wrong.LIES) {
+        if (context.sequence() >= wrongAt && wrong == Wrong.LIES
+                || context.sequence() == wrongAt && wrong == Wrong.LIES_ONCE) {
             reply = ~reply;
         }
         outputs.reply(ByteBuffer.allocate(8).putLong(reply).array());

@@ -2,14 +2,11 @@ package io.dsfm.ratis.core.sim;
 
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Replica;
+import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongUnaryOperator;
 
 /** What the results have to be: the committed log, executed once, in order, by the right rules. */
 final class SimModel {
-
-    /** When nothing has left for a sequence. */
-    static final long NONE = Long.MIN_VALUE;
 
     private final TreeMap<Long, InputBatch> log = new TreeMap<>();
 
@@ -17,12 +14,9 @@ final class SimModel {
         log.putIfAbsent(batch.index(), batch);
     }
 
-    /**
-     * Compares all results.
-     *
-     * @param shown the digest of all outputs up to a sequence, as a node has shown it; or {@link #NONE}
-     */
-    void check(LongUnaryOperator shown) {
+    /** Returns the digest of all outputs up to each sequence. */
+    Map<Long, Long> chainDigests() {
+        Map<Long, Long> digests = new TreeMap<>();
         Replica replica =
                 new Rules().in(Rules.FaultProfile.UPGRADE).replica(new SimMachine(SimMachine.Wrong.NOTHING, 0), 0);
         SimSnapshot.INITIAL.restore(replica);
@@ -33,13 +27,10 @@ final class SimModel {
             }
             replica.execute(batch, outcome -> {
                 if (outcome.isNewResult() && outcome.response() != null) {
-                    long sequence = outcome.response().sequence();
-                    long digest = shown.applyAsLong(sequence);
-                    if (digest != NONE && digest != outcome.chainDigest()) {
-                        throw new AssertionError("a result is by the wrong rules: sequence=" + sequence);
-                    }
+                    digests.put(outcome.response().sequence(), outcome.chainDigest());
                 }
             });
         }
+        return digests;
     }
 }

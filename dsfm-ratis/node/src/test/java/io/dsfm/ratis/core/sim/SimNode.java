@@ -3,10 +3,12 @@ package io.dsfm.ratis.core.sim;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.VoteRule;
 import io.dsfm.ratis.core.Watermark;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -39,6 +41,7 @@ final class SimNode {
     final SimVoters voters;
     final SimEnrolment enrolment;
     final SimElection election;
+    private final SimDisputes disputes = new SimDisputes(this);
 
     Role role = Role.FOLLOWER;
     int leader = Disk.NO_NODE;
@@ -140,10 +143,12 @@ final class SimNode {
         enrolment.onLog();
         voters.follow();
         if (role == Role.LEADER) {
-            if (!host.isFit()) {
+            if (!host.isFit() && !host.checkpoints.isContradicting() || host.checkpoints.isOutvoted()) {
                 becomeFollower(disk.term, Disk.NO_NODE);
                 return;
             }
+            disputes.tick();
+            writeCheckpoint();
             sendToAll();
         } else {
             election.tick();
@@ -171,7 +176,10 @@ final class SimNode {
         } else if (leader != Disk.NO_NODE && (!last.equals(lastReport) || clock % 4 == 0)) {
             lastReport = last;
             acknowledge(last);
-            simulation.send(id, leader, new Wire.Executed(disk.term, last));
+            simulation.send(
+                    id,
+                    leader,
+                    new Wire.Executed(disk.term, last, host.gate.check().decided()));
         }
     }
 
@@ -228,15 +236,51 @@ final class SimNode {
 
     /** Takes requests of a client; gives whether they are in the log now. */
     boolean submit(List<Input> inputs, byte[] bytes) {
-        if (role != Role.LEADER || !host.hasRoom() || !host.isFit()) {
+        if (role != Role.LEADER || !host.hasRoom() || !host.isFit() || host.checkpoints.decisions.isHalted()) {
             return false;
         }
-        InputBatch batch = InputBatch.of(disk.term, disk.log.last().index() + 1, simulation.nowNanos(), inputs, bytes);
-        append(batch);
-        for (int other = 0; other < scenario.nodes; other++) {
-            sendAppend(other);
+        if (scenario.rules.hasCheckpoints()) {
+            appendWithCheckpoint(inputs, bytes);
+        } else {
+            append(nextBatch(inputs, bytes));
         }
+        sendToAll();
         return true;
+    }
+
+    /** Appends a checkpoint in an entry of its own, if results wait for one. */
+    void writeCheckpoint() {
+        if (host.checkpoints.isDue()) {
+            appendWithCheckpoint(List.of(), new byte[0]);
+            sendToAll();
+        }
+    }
+
+    /** The instances get a copy of the entry. If one is quick, the entry's checkpoint covers its own inputs. */
+    private void appendWithCheckpoint(List<Input> requests, byte[] bytes) {
+        List<Input> inputs = new ArrayList<>(requests);
+        inputs.add(0, Input.Checkpoint.NONE);
+        InputBatch batch = nextBatch(inputs, bytes);
+        EntryId entry = new EntryId(batch.term(), batch.index());
+        disk.log.append(new SimEntry(entry, batch, null));
+        host.onAppended(new SimEntry(
+                entry,
+                InputBatchCodec.decode(
+                        batch.term(), batch.index(), batch.bytes().clone()),
+                null));
+        if (simulation.random.nextBoolean()) {
+            host.drain(simulation.random.nextInt(scenario.instances));
+        }
+        host.checkpoints.complete(entry, batch.bytes());
+    }
+
+    void decide(Input.Decision decision) {
+        host.checkpoints.raiseBarrier();
+        append(nextBatch(List.of(decision), new byte[0]));
+    }
+
+    private InputBatch nextBatch(List<Input> inputs, byte[] bytes) {
+        return InputBatch.of(disk.term, disk.log.last().index() + 1, simulation.nowNanos(), inputs, bytes);
     }
 
     private void append(@Nullable InputBatch batch) {
@@ -473,6 +517,7 @@ final class SimNode {
             onAppended(from, reply);
         } else if (message instanceof Wire.Executed executed) {
             voters.onExecuted(from, executed.term(), executed.last());
+            host.checkpoints.onComputed(from, executed.computed());
             onCover();
         } else if (message instanceof Wire.VoteRequest request) {
             election.onVoteRequest(from, request);

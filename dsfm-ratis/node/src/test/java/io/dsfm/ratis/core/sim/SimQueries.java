@@ -18,7 +18,7 @@ final class SimQueries {
     private record Waiting(long term, long clock, int ordinal, long floor) {}
 
     /** One that was executed in the state after {@code index}. */
-    private record Held(long index, long sequence, long chainDigest, long floor) {}
+    private record Held(long index, long sequence, long chainDigest, long floor, int ordinal, long position) {}
 
     private final SimNode node;
     private final SimHost host;
@@ -55,11 +55,21 @@ final class SimQueries {
         }
         for (Iterator<Held> all = held.iterator(); all.hasNext(); ) {
             Held next = all.next();
-            if (next.index <= host.gate.gateFor(node.scenario.level)) {
+            if (next.index <= host.gate.gateFor(node.scenario.level) && hasCheckpoint(next)) {
                 all.remove();
                 node.checker.onAnswered(node.id, next.sequence, next.chainDigest, next.floor);
             }
         }
+    }
+
+    private boolean hasCheckpoint(Held answer) {
+        return !node.scenario.rules.hasCheckpoints()
+                || answer.sequence <= host.gate.sequenceFor(node.scenario.level)
+                        && host.hasOffered(answer.ordinal, answer.position);
+    }
+
+    void onQuarantined(int ordinal) {
+        held.removeIf(answer -> answer.ordinal == ordinal);
     }
 
     private boolean isHeard(Waiting query) {
@@ -77,7 +87,9 @@ final class SimQueries {
                     instance.replica.lastIndex(),
                     instance.replica.sequence(),
                     instance.replica.chainDigest(),
-                    query.floor));
+                    query.floor,
+                    query.ordinal,
+                    instance.replica.position()));
         }
         return true;
     }
@@ -93,6 +105,7 @@ final class SimQueries {
     void onReplaced() {
         if (node.scenario.rules.holdsWhileLoading()) {
             held.clear();
+            waiting.clear();
         }
     }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /** One run: a few hundred random steps with faults, then none, until every client has its answers. */
 final class Simulation {
@@ -102,7 +103,8 @@ final class Simulation {
 
     private void step() {
         now++;
-        if (scenario.rules.faults() == Rules.FaultProfile.MEMBERS && random.nextInt(3) == 0) {
+        if (scenario.rules.faults() == Rules.FaultProfile.MEMBERS && random.nextInt(3) == 0
+                || scenario.hasVariants() && random.nextInt(15) == 0) {
             live();
             return;
         }
@@ -126,6 +128,7 @@ final class Simulation {
             executeOne(node);
         } else if (choice < 850) {
             node.host.release(random.nextInt(scenario.instances), 1 + random.nextInt(6));
+            node.writeCheckpoint();
         } else if (choice < 880) {
             if (random.nextInt(100) < scenario.flushPercent) {
                 node.flush();
@@ -157,7 +160,7 @@ final class Simulation {
             if (random.nextInt(100) < scenario.flushPercent) {
                 node.flush();
             }
-            if (node.role == SimNode.Role.LEADER && random.nextInt(8) == 0) {
+            if (!scenario.hasVariants() && node.role == SimNode.Role.LEADER && random.nextInt(8) == 0) {
                 node.changeVote(random.nextInt(nodes.length));
             }
         }
@@ -389,6 +392,11 @@ final class Simulation {
         return isLinked || isReply || scenario.rules.answersStrangers() && message.isTold();
     }
 
+    Stream<SimNode> reachableFrom(SimNode from) {
+        return Arrays.stream(nodes)
+                .filter(to -> to != null && (to.id == from.id || (unreachable[from.id] >> to.id & 1) == 0));
+    }
+
     private void deliverOne() {
         if (flights.isEmpty()) {
             return;
@@ -490,11 +498,9 @@ final class Simulation {
             arriving.forEach(this::deliver);
             for (SimNode node : nodes) {
                 for (SimInstance instance : node.host.instances) {
-                    while (instance.step()) {
-                        // Everything it has.
-                    }
-                    node.host.release(instance.ordinal, Integer.MAX_VALUE);
+                    node.host.drain(instance.ordinal);
                 }
+                node.writeCheckpoint();
                 node.report();
                 node.flush();
             }
@@ -509,12 +515,20 @@ final class Simulation {
         }
         for (SimNode node : nodes) {
             if (node.host.gate.unsettled() > 0
+                    || scenario.hasDisputes() && !hasRecovered(node.host)
                     || node.host.isRestoring()
                     || node.disk.membership.status() != JoinStatus.FULL) {
                 return false;
             }
         }
         return true;
+    }
+
+    private boolean hasRecovered(SimHost host) {
+        return host.isFit()
+                && !host.checkpoints.hasDissent()
+                && !host.checkpoints.decisions.isHalted()
+                && host.gate.releasedSequence() >= checker.lastFinal();
     }
 
     String describe() {
@@ -534,6 +548,8 @@ final class Simulation {
                 text.append(", unsettled=").append(node.host.gate.unsettled());
                 text.append(", isRestoring=").append(node.host.isRestoring());
                 text.append(", isFit=").append(node.host.isFit());
+                text.append(", stances=").append(node.host.checkpoints.stances());
+                text.append(", ").append(node.host.checkpoints.decisions);
             }
         }
         for (SimClient client : clients) {

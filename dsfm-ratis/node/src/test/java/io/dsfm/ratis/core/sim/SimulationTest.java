@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.dsfm.ratis.core.InjectedBugs;
 import io.dsfm.ratis.core.sim.Rules.FaultProfile;
 import java.util.Map;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,30 @@ final class SimulationTest {
         assertThat(found).hasMessageContaining("failed with seed ").hasMessageContaining("-Ddsfm.seed=");
         System.out.println("found that " + name + ": "
                 + found.getMessage().lines().findFirst().orElseThrow());
+    }
+
+    @Test
+    void theRulesOfVersion1GiveOneSequenceTwoResults() {
+        Rules rules = new Rules().withoutCheckpoints().in(FaultProfile.VARIANTS);
+
+        assertThat(catchThrowableOfType(
+                        AssertionError.class,
+                        () -> LongStream.rangeClosed(1, 100).forEach(seed -> Runs.run(seed, rules))))
+                .hasMessageContaining("a result contradicts one that left");
+    }
+
+    @Test
+    void faultyVariantsWinRacesAndCaretakersLead() {
+        long choices = 0;
+        long caretakers = 0;
+        for (long seed = 1; seed <= 200; seed++) {
+            Simulation simulation = new Simulation(seed, new Rules().in(FaultProfile.VARIANTS));
+            simulation.run();
+            choices += simulation.checker.revokingChoices;
+            caretakers += simulation.checker.caretakers;
+        }
+        assertThat(choices).isGreaterThan(10);
+        assertThat(caretakers).isGreaterThan(5);
     }
 
     @Test

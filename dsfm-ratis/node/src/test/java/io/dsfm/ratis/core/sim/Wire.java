@@ -1,5 +1,6 @@
 package io.dsfm.ratis.core.sim;
 
+import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinRule;
 import io.dsfm.ratis.core.Watermark;
@@ -41,8 +42,8 @@ sealed interface Wire {
     record Vote(long term, boolean isPreVote, long electionTerm, boolean isGranted, Watermark watermark)
             implements Wire {}
 
-    /** The last entry that the sender holds and has executed. */
-    record Executed(long term, EntryId last) implements Wire {}
+    /** The last entry that the sender holds and has executed, and its last result. */
+    record Executed(long term, EntryId last, CheckpointAt computed) implements Wire {}
 
     /** A question by a node without data, in the life that it has now. */
     record Enrol(long term, long number, long life) implements Wire {}
