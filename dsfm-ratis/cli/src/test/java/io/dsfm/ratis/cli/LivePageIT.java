@@ -10,6 +10,7 @@ import io.dsfm.ratis.cluster.ClusterOptions;
 import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.ratis.cluster.NodeProcess;
+import io.dsfm.ratis.config.NodeConfig;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +73,9 @@ final class LivePageIT {
     private static ClusterOptions options() {
         List<String> variants = List.of("plain", "second", "crooked");
         return ClusterOptions.of("echo", directory.resolve("group"), List.of(variants, variants, variants))
+                // Under earliest, the group would halt whenever the wrong variant wins.
+                .withConfiguration(config -> config.with(new NodeConfig.Arbitration(
+                        "agree:2", config.arbiter().dispute(), config.arbiter().stall())))
                 .withHeapMegabytes(128)
                 .withStartTimeout(Duration.ofMinutes(2))
                 .withLivePage();

@@ -11,6 +11,7 @@ import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.DecisionKind;
+import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.Replica;
@@ -21,6 +22,7 @@ import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -206,6 +208,39 @@ final class NodeRebuildTest extends ReplayedGroup {
                 .isEqualTo(correct);
         submit(List.of("after"));
         awaitHealthy("n1", 3);
+    }
+
+    @Test
+    void aNodeWithOnlyARevokedSnapshotFetchesOneFromAfterTheChoice() throws Exception {
+        prepare("deviant", "deviant", "plain");
+        group.start().lead("n1");
+        submit(List.of("before"));
+        awaitHealthy("n3", 1);
+        group.stop("n3");
+        submit(List.of("differ"));
+        awaitHealthy("n2", 2);
+        NodeParts purged = group.node("n2").parts();
+        eventually("n2 has purged its log", () -> {
+            try {
+                purged.log().closeSegment();
+                takeSnapshot("n2");
+                purged.snapshotParts().snapshots().deleteBefore(store("n2").latestIndex());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return !execution("n2").feed().continuesFrom(0);
+        });
+        EntryId revoked = store("n2").latestEntry();
+        Input.Checkpoint correct = replayedBy("plain");
+
+        choose(correct, 0);
+        eventually(
+                "n2 would not send it", () -> !purged.storage().transfers().maySend(revoked.term(), revoked.index()));
+        group.start("n3");
+
+        submit(List.of("after"));
+        awaitHealthy("n1", 3);
+        awaitHealthy("n2", 3);
     }
 
     private Input.Checkpoint replayedBy(String variant) throws IOException {

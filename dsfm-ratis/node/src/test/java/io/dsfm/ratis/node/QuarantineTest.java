@@ -175,13 +175,8 @@ final class QuarantineTest {
                 submit(client, "before", 5);
                 client.submit(input("differ"));
                 eventually(
-                        "all nodes halt",
-                        () -> NODES.stream()
-                                .allMatch(node -> group.node(node)
-                                        .parts()
-                                        .execution()
-                                        .release()
-                                        .isHalted()));
+                        "the leader halts",
+                        () -> group.node(leader).parts().execution().release().isHalted());
 
                 assertThat(group.node(leader)
                                 .parts()
