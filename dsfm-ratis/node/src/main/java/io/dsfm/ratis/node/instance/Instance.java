@@ -210,11 +210,6 @@ public final class Instance implements Runnable {
      * @param attempts how many times to try if the host process is lost during the restore
      * @return the progress after the restore; fails with {@link MachineLostException} if every attempt lost the process
      */
-    public CompletableFuture<Progress> replaceState(int attempts, Task<@Nullable Void> restore) {
-        return replaceState(attempts, store::create, restore);
-    }
-
-    /** Like {@link #replaceState(int, Task)}, with a replica from {@code empty}. */
     public CompletableFuture<Progress> replaceState(
             int attempts, Callable<Replica> empty, Task<@Nullable Void> restore) {
         return execute(old -> {

@@ -293,7 +293,7 @@ public final class Execution implements InstanceListener {
             int attempts = instances.size() > 1 ? ATTEMPTS_WITH_OTHERS : ATTEMPTS_ALONE;
             for (Instance instance : instances) {
                 BooleanSupplier isOver = () -> instance.isEnded() || isCancelled.getAsBoolean();
-                restored.add(instance.replaceState(attempts, replica -> {
+                restored.add(instance.replaceState(attempts, instance.store()::create, replica -> {
                     if (file != null) {
                         SnapshotFile.read(
                                 file, identity, (version, in) -> restoreVerified(replica, version, in, isOver));
@@ -321,12 +321,13 @@ public final class Execution implements InstanceListener {
     public void loadLocal(Instance.Task<@Nullable Void> restore) throws IOException {
         Instance only = instances.get(0);
         try {
-            Progress restored = await(only.replaceState(1, restore), only::isEnded, "instance=" + only);
+            Progress restored =
+                    await(only.replaceState(1, only.store()::create, restore), only::isEnded, "instance=" + only);
             feed.onCommittedThrough(restored.index());
             resumeAt(restored, List.of());
         } catch (ExecutionException e) {
             // Otherwise the node would report the index of a state that it does not have.
-            CompletableFuture<Progress> unused = only.replaceState(1, replica -> null);
+            CompletableFuture<Progress> unused = only.replaceState(1, only.store()::create, replica -> null);
             throw new IOException(String.valueOf(e.getCause()), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
