@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A replica's recent state digests, for comparison with those that the log records later. It is not replicated state: a
  * digest that this replica has skipped is not compared.
  *
- * <p>Threading: the replica's thread.
+ * <p>Threading: the replica's thread. Any thread may call {@link #atHalt}.
  */
 public final class StateHistory {
     private static final int KEPT = 4_096;
@@ -16,7 +16,7 @@ public final class StateHistory {
     private final Replica replica;
     private final ChainHistory chain;
     private final TreeMap<Long, Sample> periodic = new TreeMap<>();
-    private @Nullable Sample atHalt;
+    private volatile @Nullable Sample atHalt;
     private ObjLongConsumer<StatePoint> listener = (point, digest) -> {};
 
     private record Sample(StatePoint point, long digest) {}
@@ -42,6 +42,12 @@ public final class StateHistory {
         }
         listener.accept(sample.point, sample.digest);
         return sample.digest;
+    }
+
+    /** Returns the digest at the {@link DecisionKind#HALT_STATE} with this index, or 0 if this replica has executed none there. */
+    public long atHalt(long index) {
+        Sample last = atHalt;
+        return last != null && last.point.index() == index ? last.digest : 0;
     }
 
     void forgetAfter(long sequence) {

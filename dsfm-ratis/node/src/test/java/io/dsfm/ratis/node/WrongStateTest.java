@@ -77,11 +77,12 @@ final class WrongStateTest {
         submit(1);
         group.awaitCaughtUp();
 
-        CompletableFuture<Taken> unused = take("n2");
-        eventually("the follower is outvoted", () -> {
+        CompletableFuture<Taken> taking = take("n2");
+        while (!taking.isDone() && execution("n2").alarm().quarantines() == 0) {
             submit(20);
-            return execution("n2").alarm().quarantines() > 0;
-        });
+        }
+
+        eventually("the follower is outvoted", () -> execution("n2").alarm().quarantines() > 0);
 
         assertSound("n1", await(take("n1")));
         assertThat(execution("n1").alarm().quarantines()
@@ -119,17 +120,12 @@ final class WrongStateTest {
 
         long haltIndex = execution("n1").feed().decisions().lastIndex();
         StateSamples plain = execution("n1").instances().get(1).samples;
-        eventually("the halt is executed", () -> plain.after(haltIndex).isPresent());
+        eventually("the halt is executed", () -> plain.atHalt(haltIndex) != 0);
         await(group.node("n1")
                 .parts()
                 .group()
                 .disputes()
-                .decide(
-                        new Input.Decision(
-                                DecisionKind.CHOOSE_STATE,
-                                3,
-                                plain.after(haltIndex).orElseThrow()),
-                        haltIndex));
+                .decide(new Input.Decision(DecisionKind.CHOOSE_STATE, 3, plain.atHalt(haltIndex)), haltIndex));
 
         eventually(
                 "the loser is rebuilt", () -> execution("n1").instances().get(0).rebuilds() > 0);

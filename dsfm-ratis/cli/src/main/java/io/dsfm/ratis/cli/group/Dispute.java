@@ -24,8 +24,13 @@ record Dispute(long sequence, String input, List<Side> sides, long releasedSeque
     record Side(String output, List<String> instances, DecideRequest decision) {
 
         boolean isReleased() {
-            return decision.getUphold();
+            return decision.getUphold() || decision.hasStateDigest();
         }
+    }
+
+    /** Whether the sides have equal outputs, and differ only in their states. */
+    boolean isOfStates() {
+        return sides.stream().anyMatch(side -> side.decision.hasStateDigest());
     }
 
     /** Returns how many results the choice of this side revokes. */

@@ -5,6 +5,7 @@ import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.InstanceOutputs;
 import io.dsfm.ratis.proto.ReleasedResult;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +78,9 @@ final class DisputeSurvey {
                 .filter(at -> at > 0)
                 .min()
                 .orElse(NONE);
+        if (dissenters().findAny().isEmpty() && instances(reports).anyMatch(each -> each.getStateDigest() != 0)) {
+            return describeStates(halted);
+        }
         readReleased(dissenters()
                 .mapToLong(each -> each.getAgreedSequence() + 1)
                 .min()
@@ -156,6 +160,27 @@ final class DisputeSurvey {
                 List.copyOf(sides.values()),
                 releasedSequence,
                 List.copyOf(released.tailMap(sequence).values()));
+    }
+
+    private Dispute describeStates(long sequence) {
+        Map<Long, Dispute.Side> sides = new LinkedHashMap<>();
+        for (DisputeReport report : reports) {
+            for (InstanceOutputs instance : report.getInstancesList()) {
+                long digest = instance.getStateDigest();
+                if (digest != 0) {
+                    DecideRequest decision = decision()
+                            .setSequence(sequence)
+                            .setStateDigest(digest)
+                            .build();
+                    String text = "state " + HexFormat.of().toHexDigits(digest);
+                    sides.merge(
+                            digest,
+                            new Dispute.Side(text, List.of(name(report, instance)), decision),
+                            DisputeSurvey::join);
+                }
+            }
+        }
+        return new Dispute(sequence, "", List.copyOf(sides.values()), releasedSequence, List.of());
     }
 
     private static Dispute.Side join(Dispute.Side one, Dispute.Side other) {

@@ -19,6 +19,13 @@ final class DisputeText {
 
     static List<String> sides(Dispute dispute) {
         List<String> lines = new ArrayList<>();
+        if (dispute.isOfStates()) {
+            lines.add("the outputs agree, but the states differ by sequence " + dispute.sequence()
+                    + "; 'dsfm replay --compare' finds the input");
+            dispute.sides()
+                    .forEach(side -> lines.add("  " + side.output() + " on " + String.join(", ", side.instances())));
+            return lines;
+        }
         lines.add("disputed input at sequence " + dispute.sequence() + ": " + orUnknown(dispute.input()));
         for (Dispute.Side side : dispute.sides()) {
             long differsAt = side.decision().getSequence();
@@ -34,7 +41,7 @@ final class DisputeText {
     /** Lists at most {@code limit} results under the heading, or nothing if the disputed output is not released. */
     static List<String> results(Dispute dispute, String heading, int limit) {
         long count = dispute.releasedSequence() - dispute.sequence() + 1;
-        if (count <= 0) {
+        if (count <= 0 || dispute.isOfStates()) {
             return List.of();
         }
         List<String> lines = new ArrayList<>();

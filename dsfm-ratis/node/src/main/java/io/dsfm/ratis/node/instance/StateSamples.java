@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.StateHistory;
 import io.dsfm.ratis.core.StatePoint;
 import io.dsfm.ratis.core.StateVote;
 import java.util.ArrayList;
@@ -10,11 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An instance's recent state digests, and the requests for more.
@@ -59,9 +59,10 @@ public final class StateSamples {
 
     private int watchedEntries;
     private long watchCostNanos;
+    private volatile @Nullable StateHistory history;
     private volatile boolean isAsked;
     private volatile long reachedIndex;
-    private final ObjLongConsumer<StatePoint> listener = this::onTaken;
+
     private CompletableFuture<StatePoint> next = new CompletableFuture<>();
 
     /** Takes a digest after each entry from {@code fromIndex} on, unless digests are slow. */
@@ -90,7 +91,10 @@ public final class StateSamples {
 
     /** Takes the digest of the current state, if one is wanted. */
     void betweenEntries(Replica replica) {
-        replica.states().listen(listener);
+        if (!replica.states().equals(history)) {
+            history = replica.states();
+            replica.states().listen(this::onTaken);
+        }
         if (replica.lastIndex() < reachedIndex) {
             forgetAfter(replica.lastIndex());
         }
@@ -161,6 +165,7 @@ public final class StateSamples {
         digests.keySet().removeIf(point -> point.index() > index);
         periodic.removeIf(point -> point.index() > index);
         requests.values().removeIf(DONE::equals);
+        history = null; // it would keep a replaced state in memory
     }
 
     /** Returns the points of the periodic digests since the last call. */
@@ -182,11 +187,9 @@ public final class StateSamples {
                 : StateVote.MISSING;
     }
 
-    /** Returns the digest after the entry at {@code index}, if it was taken. */
-    public synchronized OptionalLong after(long index) {
-        return digests.entrySet().stream()
-                .filter(each -> each.getKey().index() == index && !each.getKey().isPeriodic())
-                .mapToLong(Map.Entry::getValue)
-                .findAny();
+    /** Returns the digest at the halt for a tie of states in the entry at {@code index}, or 0. */
+    public long atHalt(long index) {
+        StateHistory known = history;
+        return known == null ? 0 : known.atHalt(index);
     }
 }

@@ -78,6 +78,11 @@ public record DisputeReader(Raft log, Execution execution) {
                 .setOrdinal(instance.ordinal())
                 .setName(instance.profile().label())
                 .setTrusted(instance.isTrusted())
+                .setStateDigest(
+                        instance.isTrusted()
+                                ? instance.samples.atHalt(
+                                        execution.feed().decisions().lastIndex())
+                                : 0)
                 .setAgreedSequence(stance.agreedSequence());
         if (dissent != null && stance.dissent() != null) {
             described

@@ -336,7 +336,7 @@ public final class CheckpointAgent {
         Decisions known = feed.decisions();
         Hold verdict = hold;
         if (known.isHalted()) {
-            return "halted: instances disagree and the released output has no majority: sequence="
+            return "halted: instances disagree, and a released output or a state has no majority: sequence="
                     + known.haltedSequence() + REMEDY;
         }
         if (needsReplay) {

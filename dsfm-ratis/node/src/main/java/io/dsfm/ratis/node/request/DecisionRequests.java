@@ -37,6 +37,9 @@ public record DecisionRequests(ReleaseAgent release, DisputeProtocol.DecisionLog
         if (request.getUphold()) {
             return new Input.Decision(DecisionKind.UPHOLD, request.getReleasedSequence(), 0);
         }
+        if (request.hasStateDigest() && request.getSequence() > 0) {
+            return new Input.Decision(DecisionKind.CHOOSE_STATE, request.getSequence(), request.getStateDigest());
+        }
         if (!request.hasChainDigest() || request.getSequence() <= 0) {
             throw new RefusedException(RefusalReason.INVALID, "a choice needs a positive sequence and a digest");
         }
