@@ -98,7 +98,7 @@ public class EchoProvider implements StateMachineProvider {
         }
     }
 
-    private static final class Echo implements StateMachine {
+    static class Echo implements StateMachine {
 
         private final boolean isCrooked;
         private long count;

@@ -73,6 +73,7 @@ final class OutdatedConfigTest {
         assertThat(succeed("member list")).containsPattern("n2 .* leader");
         // The promotion can commit before n3 has its entry.
         assertThat(awaitOutput("status", "n3 .*follower")).containsPattern("n2 .*leader");
+        assertThat(succeed("dispute")).isEqualTo("no dispute");
         assertThat(succeed("bootstrap")).contains("already exists", "leader=n2");
         assertThat(succeed("safe-to-stop --check n3")).contains("n1, n2 are caught up");
         assertThat(succeed("snapshot")).hasLineCount(3).contains("n1 took", "n2 took", "n3 took");

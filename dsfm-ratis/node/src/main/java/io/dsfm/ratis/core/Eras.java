@@ -15,6 +15,12 @@ public final class Eras {
         return term / TERMS;
     }
 
+    /** Whether history may have been lost just before this entry. A choice counts, since ids and calls may be in revoked results. */
+    static boolean beginsWith(InputBatch batch, long previousTerm) {
+        Input.Decision decision = InputBatchCodec.decision(batch.bytes());
+        return of(batch.term()) > of(previousTerm) || (decision != null && decision.kind() == DecisionKind.CHOOSE);
+    }
+
     /** Whether a restore or a forced recovery precedes this term. */
     public static boolean followsLostHistory(long term) {
         return of(term) > 0;

@@ -45,7 +45,7 @@ final class ReplicaCursor implements InputContext {
 
     /** Moves to the next entry. Log time never goes backwards, even if a new leader's clock is behind. */
     void nextEntry(InputBatch batch) {
-        isEraNew |= Eras.of(batch.term()) > Eras.of(term);
+        isEraNew |= Eras.beginsWith(batch, term);
         index = batch.index();
         term = batch.term();
         timestampNanos = Math.max(timestampNanos, batch.timestampNanos());

@@ -84,7 +84,10 @@ final class CallParts {
 
     private CourierAgent.@Nullable Duty duty() {
         int version = serviceVersion;
-        return version == NO_SERVICE ? null : new CourierAgent.Duty(ledTerm, version);
+        return version == NO_SERVICE
+                ? null
+                : new CourierAgent.Duty(
+                        ledTerm, version, execution.feed().decisions().lastChoiceIndex());
     }
 
     /** Call it only once the state is restored. */

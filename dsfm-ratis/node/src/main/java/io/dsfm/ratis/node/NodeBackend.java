@@ -300,7 +300,12 @@ final class NodeBackend implements NodeService {
 
     @Override
     public void subscribe(Subscribe request, StreamSink sink) {
-        reads.subscribe(request, sink);
+        if (group.peers().catchUp.isReturning() && execution.stream().newest() > 0 && !execution.isRestoring()) {
+            // An operator may have revoked its stored results meanwhile.
+            execution.stream().redirect(request, sink, "this node is catching up after its start");
+        } else {
+            reads.subscribe(request, sink);
+        }
     }
 
     @Override

@@ -68,6 +68,7 @@ final class StatusJson {
                 .put("lastDivergence", status.getLastDivergence())
                 .put("lastDivergenceInput", status.getLastDivergenceInput())
                 .put("lastDivergenceOutputs", status.getLastDivergenceOutputs())
+                .put("caretaker", status.getCaretaker())
                 .put("halted", status.getHalted())
                 .put("snapshotTrouble", status.getSnapshotTrouble())
                 .put("uptimeMillis", status.getUptimeMillis())

@@ -114,12 +114,22 @@ final class StatusTable {
         return text.isEmpty() ? NONE : text;
     }
 
+    private static String roleDetail(Status status) {
+        if (status.getCaretaker()) {
+            return ", caretaker";
+        }
+        if (status.getHalted()) {
+            return ", halted";
+        }
+        return status.getLeaderReady() ? ", ready" : "";
+    }
+
     private static void addNode(TextTable table, NodeAddress address, Status status) {
         String role = status.getRole().toLowerCase(Locale.ROOT);
         table.add(
                 status.getNode(),
                 address.address(),
-                status.getLeaderReady() ? role + ", ready" : role,
+                role + roleDetail(status),
                 status.getTerm(),
                 orNone(status.getLeader().getNode()),
                 status.getLastLogIndex() < 0 ? NONE : status.getLastLogIndex(),
@@ -180,6 +190,9 @@ final class StatusTable {
                 continue;
             }
             status.getWarningsList().forEach(warning -> lines.add(red.apply("") + warning));
+            if (status.getCaretaker()) {
+                lines.add(red.apply(" is only a caretaker") + "it has no healthy instance, so it serves no client");
+            }
             if (status.hasReady() && !status.getReady()) {
                 lines.add(red.apply(" is not ready") + status.getReadyReason());
             }

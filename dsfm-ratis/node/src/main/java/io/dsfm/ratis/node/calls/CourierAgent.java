@@ -33,8 +33,9 @@ public final class CourierAgent {
      *
      * @param ledTerm the term in which this node leads; 0 on a follower
      * @param version the service's version
+     * @param choiceIndex the entry of an operator's last choice, after which the service takes a new history id
      */
-    public record Duty(long ledTerm, int version) {}
+    public record Duty(long ledTerm, int version, long choiceIndex) {}
 
     private final NodeConfig config;
     private final GroupLinks links;

@@ -143,7 +143,7 @@ public final class NodeMetrics extends MetricRegistry {
 
     public void ofGroup(Members members, Raft log, CatchUpProtocol catchUp) {
         add("group.members", () -> members.list().all().count());
-        add("raft.leader", () -> log.isLeaderReady() ? 1 : 0);
+        add("raft.leader", () -> log.isLeaderReady() && instances.stream().anyMatch(Instance::isTrusted) ? 1 : 0);
 
         boolean isForced = log.isForced();
         add(Durability.METRIC, () -> isForced ? 1 : 0);

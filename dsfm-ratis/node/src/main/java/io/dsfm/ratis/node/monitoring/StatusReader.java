@@ -88,6 +88,7 @@ public final class StatusReader {
                 .setLastDivergence(execution.alarm().lastDescription())
                 .setRestoring(execution.isRestoring())
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
+                .setCaretaker(log.isLeader() && !execution.isFit() && !execution.isLoading())
                 .setHalted(execution.release().isHalted())
                 .addAllReleaseTimes(execution.release().times());
         divergenceText.describe(status);

@@ -198,6 +198,9 @@ public final class ReleaseAgent {
         if (checkpoints.isContradicted() && !wasContradicted) {
             publisher.onContradicted(Objects.requireNonNull(gate.check().contradicted()));
         }
+        if (checkpoints.needsReplay()) {
+            feed.decisions().choices().forEach(publisher::onChosen);
+        }
         hops.executed.onReached(arbitration.mostExecuted().index(), lastClockNanos);
 
         if (!isSuspended && !checkpoints.needsReplay()) {

@@ -6,6 +6,7 @@ import static io.dsfm.ratis.node.release.ClientSinks.NO_SESSION;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.core.CheckpointAt;
+import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeKind;
 import io.dsfm.ratis.core.OutcomeRun;
@@ -278,6 +279,10 @@ public final class ResultPublisher implements ReleaseEffects {
     /** An instance contradicts this checkpoint. Under a leader of version 1.0, its results may have been streamed already. */
     void onContradicted(CheckpointAt checkpoint) {
         stream.onMismatch(checkpoint.sequence(), checkpoint.chainDigest());
+    }
+
+    void onChosen(Decisions.Choice choice) {
+        stream.onChosen(choice);
     }
 
     long provisional() {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.stored.results;
 
+import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.stream.ResultCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -169,6 +170,24 @@ final class DiskLog {
                 buffer.clear();
             }
             segments.removeFirst().delete();
+        }
+    }
+
+    /** Removes the records after {@code sequence}. */
+    void truncate(long sequence) throws IOException {
+        flush();
+        segments.forEach(segment -> segment.seal(sealer)); // the sealer may be using the open file
+        while (!isEmpty() && segments.getLast().firstSequence() > sequence) {
+            segments.removeLast().delete();
+        }
+        if (!isEmpty()) {
+            Segment cut = segments.removeLast();
+            cut.abandon();
+            segments.add(Segment.resume(cut.file(), sequence));
+            DurableFile.force(cut.file());
+            if (last() != sequence) {
+                clear(); // the file was damaged
+            }
         }
     }
 

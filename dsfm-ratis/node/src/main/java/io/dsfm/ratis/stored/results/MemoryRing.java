@@ -134,6 +134,17 @@ final class MemoryRing {
         return both;
     }
 
+    /** Drops the records after {@code sequence}. */
+    void truncate(long sequence) {
+        if (sequence < first) {
+            restart(sequence);
+        }
+        for (; last > sequence; last--) {
+            bytes -= lengths[slot(last)];
+            blocks[slot(last)] = null;
+        }
+    }
+
     void dropFirst() {
         bytes -= lengths[slot(first)];
         blocks[slot(first)] = null;

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.stored.results;
 
+import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.stream.ResultCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,6 +40,9 @@ public final class ResultStore {
     private boolean hasLastChain;
     /** The log index of the last record found on disk at startup; 0 for none. */
     private long foundIndex;
+
+    /** The last restored state, against which a subscriber is checked even if that result is not retained. */
+    private Input.@Nullable Checkpoint restored;
 
     public enum Appended {
         /** The record was the next one. */
@@ -91,6 +95,7 @@ public final class ResultStore {
      * @return false if this left a gap, so that the stored results were discarded
      */
     public boolean restart(long sequence, long chainDigest) {
+        restored = sequence == 0 ? null : new Input.Checkpoint(sequence, chainDigest);
         boolean isContinued = oldest() <= sequence + 1 && sequence <= last || sequence == last;
         boolean isBehind = sequence < oldest() - 1 && oldest() <= last;
         if (isContinued || isBehind) {
@@ -152,6 +157,21 @@ public final class ResultStore {
         return !wasEmpty;
     }
 
+    /** Durably removes the results after {@code sequence}, which is below {@link #last}. */
+    public void truncate(long sequence) {
+        restored = null;
+        Long chain = chainDigest(sequence);
+        if (chain == null) {
+            discard(sequence);
+            return;
+        }
+        last = sequence;
+        lastChain = chain;
+        hasLastChain = true;
+        memory.truncate(sequence);
+        onDisk(log -> log.truncate(sequence));
+    }
+
     /** Whether {@link #append} needs the record with this sequence. If not, the caller can skip encoding it. */
     public boolean isWanted(long sequence) {
         return sequence >= last;
@@ -208,7 +228,16 @@ public final class ResultStore {
         if (sequence == last && hasLastChain) {
             return lastChain;
         }
-        return sequence < oldest() || sequence > last ? null : field(sequence, ResultCodec::chainDigest);
+        if (sequence >= oldest() && sequence <= last) {
+            return field(sequence, ResultCodec::chainDigest);
+        }
+        return restored != null && restored.sequence() == sequence ? restored.chainDigest() : null;
+    }
+
+    /** Whether another chain digest is known at this sequence. */
+    public boolean contradicts(long sequence, long chainDigest) {
+        Long known = chainDigest(sequence);
+        return known != null && known != chainDigest;
     }
 
     private @Nullable Long field(long sequence, ToLongFunction<byte[]> field) {

@@ -74,10 +74,15 @@ final class Segment {
 
     /** Opens an existing file for appending, and truncates anything after its last valid record. */
     static Segment resume(Path file) throws IOException {
+        return resume(file, Long.MAX_VALUE);
+    }
+
+    /** Like {@link #resume(Path)}, and also truncates the records after {@code throughSequence}. */
+    static Segment resume(Path file, long throughSequence) throws IOException {
         Segment segment = new Segment(file, firstSequence(file), firstSequence(file) - 1);
         segment.channel = FileChannel.open(file, READ, WRITE);
         try {
-            segment.survey(segment.channel);
+            segment.survey(segment.channel, throughSequence);
             segment.channel.truncate(segment.sizeBytes);
             segment.channel.position(segment.sizeBytes);
             return segment;
@@ -130,7 +135,7 @@ final class Segment {
         FileChannel in = reading;
         if (!isSurveyed) {
             long expected = lastSequence;
-            survey(in);
+            survey(in, Long.MAX_VALUE);
             if (lastSequence != expected) {
                 throw new IOException("damaged result file: file=" + file + ", lastSequence=" + lastSequence
                         + ", expected=" + expected);
@@ -148,13 +153,13 @@ final class Segment {
         return ByteBuffer.allocateDirect(CHUNK_BYTES);
     }
 
-    private void survey(FileChannel in) throws IOException {
+    private void survey(FileChannel in, long throughSequence) throws IOException {
         offsets.clear();
         lastSequence = firstSequence - 1;
         sizeBytes = 0;
         scan(in, newChunk(), 0, firstSequence, in.size(), record -> {
             onAppended(lastSequence + 1, record.length);
-            return true;
+            return lastSequence < throughSequence;
         });
         isSurveyed = true;
     }

@@ -28,6 +28,8 @@ public final class CatchUpProtocol {
     private final LeaderLease lease;
     private final Duration tolerance;
     /** Used only under its own lock. */
+    private final long createdNanos = System.nanoTime();
+
     private final CatchUpTracker tracker;
 
     private final long startNanos = System.nanoTime();
@@ -68,6 +70,11 @@ public final class CatchUpProtocol {
         synchronized (tracker) {
             return tracker.isCaughtUp(System.nanoTime());
         }
+    }
+
+    /** Whether this node has just started, and may still learn what happened while it was down. */
+    public boolean isReturning() {
+        return !isCaughtUp() && System.nanoTime() - createdNanos < tolerance().toNanos();
     }
 
     public long lagNanos() {

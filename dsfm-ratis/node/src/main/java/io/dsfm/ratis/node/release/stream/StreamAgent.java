@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.release.stream;
 
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeRun;
 import io.dsfm.ratis.core.Response;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -61,7 +63,7 @@ public final class StreamAgent implements Runnable {
     /** The record of an ordinary result while it is being stored. */
     private final byte[] scratch = new byte[OutcomeCodec.RUN_RECORD_BYTES_MAX];
 
-    private final StreamCheck check = new StreamCheck();
+    private final Revocation revocation;
     private final StateDigests stateDigests = new StateDigests();
     private final Wake wake = new Wake();
     private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
@@ -84,9 +86,13 @@ public final class StreamAgent implements Runnable {
     /** Whether a result was added since the last flush. Confined to the release thread. */
     private boolean isAnyAdded;
 
+    /** The entry of the last choice that was passed on. Confined to the release thread. */
+    private long choiceIndex;
+
     public StreamAgent(NodeConfig.Stream config, Path directory, LongSupplier nanoClock) {
         this.config = config;
         this.directory = directory;
+        this.revocation = new Revocation(directory);
         this.nanoClock = nanoClock;
         this.store = new ResultStore(new StoreLimits(
                 config.memoryResults(), config.memoryBytes(), config.diskResults(), config.diskBytes()));
@@ -168,20 +174,45 @@ public final class StreamAgent implements Runnable {
         command(() -> subscriptions.removeIf(subscription -> subscription.isOf(sink)));
     }
 
-    /**
-     * Handles an instance whose outputs through {@code sequence} differ from the leader's. The streamed results may
-     * have come from another instance, so they are checked separately.
-     */
+    /** This node's results contradict a checkpoint. Only under a leader of version 1.0 can they have been streamed. */
     public void onMismatch(long sequence, long leaderChainDigest) {
         command(() -> {
-            Long streamed = store.chainDigest(sequence);
-            if (streamed == null) {
-                check.onLeaderChainDigest(sequence, leaderChainDigest);
-            } else if (streamed != leaderChainDigest) {
-                check.onWrong();
-                discard(check.sequence(), DIFFERS_FROM_LEADER);
+            takeWaitingResults();
+            // After a choice there is no such leader, and the checkpoint may be a revoked one.
+            if (revocation.index() == 0 && store.contradicts(sequence, leaderChainDigest)) {
+                discard(store.last(), DIFFERS_FROM_LEADER);
             }
         });
+    }
+
+    /** Removes the results that a choice revokes, unless it is known. The release thread calls it before the replay. */
+    public void onChosen(Decisions.Choice choice) {
+        if (choice.index() > choiceIndex) {
+            choiceIndex = choice.index();
+            command(() -> revoke(choice));
+        }
+    }
+
+    private void revoke(Decisions.Choice choice) {
+        if (choice.index() <= revocation.index()) {
+            return;
+        }
+        takeWaitingResults();
+        long sequence = choice.chosen().sequence();
+        if (store.last() >= sequence
+                && !Objects.equals(store.chainDigest(sequence), choice.chosen().chainDigest())) {
+            LOG.warn("removing revoked results from the stream: from={}, through={}", sequence, store.last());
+            store.truncate(sequence - 1);
+            newest = store.last();
+            subscriptions.stream()
+                    .filter(each -> each.hasPassed(sequence))
+                    .forEach(each -> each.end(
+                            StreamEndReason.STREAM_CONTRADICTED,
+                            store,
+                            "an operator has revoked results: fromSequence=" + sequence));
+            subscriptions.removeIf(each -> each.hasPassed(sequence));
+        }
+        revocation.onChosen(choice);
     }
 
     /** Looks up the chain digest at a sequence. The result is null if that result is not retained. */
@@ -291,6 +322,7 @@ public final class StreamAgent implements Runnable {
     @Override
     public void run() {
         try {
+            revocation.load();
             store.open(directory);
             foundSequence = store.last();
             foundIndex.complete(store.foundIndex());
@@ -338,7 +370,10 @@ public final class StreamAgent implements Runnable {
                 return false;
             }
             if (next instanceof StreamQueue.Restart restart) {
-                check.restart(restart.sequence(), restart.chainDigest());
+                revocation.onRestored();
+                if (store.contradicts(restart.sequence(), restart.chainDigest())) {
+                    discard(restart.sequence(), "this node sent results that differ from the restored snapshot");
+                }
                 if (!store.restart(restart.sequence(), restart.chainDigest())) {
                     LOG.info(
                             "restored a state newer than the retained results, discarding them: sequence={}",
@@ -371,7 +406,7 @@ public final class StreamAgent implements Runnable {
         if (outcome.stateDigest() != 0) {
             stateDigests.add(sequence, outcome.stateDigest());
         }
-        if (accept(sequence, response.outputDigest(), outcome.chainDigest())) {
+        if (accept(sequence, outcome.chainDigest())) {
             onStored(sequence, store.append(OutcomeCodec.encode(outcome)));
         }
     }
@@ -379,23 +414,15 @@ public final class StreamAgent implements Runnable {
     private void take(ResultRun run) {
         for (long position = run.firstPosition(); position <= run.lastPosition(); position++) {
             long sequence = run.sequenceAt(position);
-            if (accept(sequence, run.outputDigestAt(position), run.chainDigestAt(position))) {
+            if (accept(sequence, run.chainDigestAt(position))) {
                 onStored(sequence, store.append(scratch, OutcomeCodec.encode(run, position, scratch)));
             }
         }
     }
 
     /** Checks the next result, and returns whether it has to be stored. */
-    private boolean accept(long sequence, long outputDigest, long chainDigest) {
-        StreamCheck.Verdict verdict = check.onResult(sequence, outputDigest, chainDigest);
-        if (verdict == StreamCheck.Verdict.WRONG) {
-            discard(sequence, DIFFERS_FROM_LEADER);
-            return false;
-        }
-        if (verdict == StreamCheck.Verdict.RESTARTS) {
-            discard(sequence - 1, "this node sent results from an instance that diverged");
-        }
-        return store.isWanted(sequence);
+    private boolean accept(long sequence, long chainDigest) {
+        return revocation.admit(sequence, chainDigest) && store.isWanted(sequence);
     }
 
     private void onStored(long sequence, ResultStore.Appended appended) {

@@ -75,6 +75,10 @@ final class Subscription {
         return sink == of;
     }
 
+    boolean hasPassed(long sequence) {
+        return next > sequence;
+    }
+
     void credit(long bytes, long maxBytes) {
         creditBytes = Math.min(creditBytes + bytes, maxBytes);
         isWaiting = false; // the subscriber is reading

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.Decisions;
+import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.network.gateway.StreamSink;
 import io.dsfm.ratis.proto.StreamEnded;
@@ -111,6 +113,65 @@ final class StreamAgentTest {
         } finally {
             stream.stop();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 70, 300})
+    void revokedResultsDoNotReturnAfterARestart(int revokedFrom) throws Exception {
+        StreamAgent stream = startOnDisk();
+        commit(stream, revokedFrom - 1);
+        long validChain = chain;
+        Outcome chosen = Records.next(revokedFrom, "chosen", chain);
+        commit(stream, 300);
+        stream.onChosen(new Decisions.Choice(999, new Input.Checkpoint(revokedFrom, chosen.chainDigest())));
+        assertThat(stream.read(1, 999).get()).hasSize(revokedFrom - 1);
+        stream.stop();
+
+        stream = startOnDisk();
+        commit(stream, revokedFrom + 1); // the node has not seen the choice again yet
+        assertThat(stream.read(1, 999).get()).hasSize(revokedFrom - 1);
+        stream.onRestored(revokedFrom - 1, validChain);
+        stream.onCommitted(chosen);
+        stream.onMismatch(revokedFrom, chain); // a revoked checkpoint
+
+        assertThat(stream.read(1, 999).get()).hasSize(revokedFrom);
+        assertThat(stream.chainDigest(revokedFrom).get()).isEqualTo(chosen.chainDigest());
+        stream.stop();
+    }
+
+    @Test
+    void aSnapshotOfAnotherHistoryReplacesTheResultsAndItsDigestIsKept() throws Exception {
+        StreamAgent stream = startOnDisk();
+        commit(stream, 5);
+
+        stream.onRestored(5, 77);
+        stream.onCommitted(Records.next(6, "", 77));
+
+        assertThat(stream.read(5, 1).get()).isEmpty();
+        assertThat(stream.chainDigest(5).get()).isEqualTo(77);
+        stream.stop();
+    }
+
+    @Test
+    void aLateCheckpointDiscardsOnlyResultsThatContradictIt() throws Exception {
+        StreamAgent stream = startOnDisk();
+        commit(stream, 5);
+
+        stream.onMismatch(5, chain);
+        assertThat(stream.read(1, 9).get()).hasSize(5);
+        stream.onMismatch(4, chain);
+        assertThat(stream.read(5, 9).get()).isEmpty();
+        stream.stop();
+    }
+
+    private StreamAgent startOnDisk() {
+        StreamAgent stream = new StreamAgent(
+                new NodeConfig.Stream(400, 1L << 20, 1_000, 1L << 30, Duration.ofMinutes(1)), directory, () -> 0L);
+        sequence = 0;
+        chain = Digest64.EMPTY;
+        stream.onRestored(sequence, chain);
+        stream.start();
+        return stream;
     }
 
     private void commit(StreamAgent stream, int results) {

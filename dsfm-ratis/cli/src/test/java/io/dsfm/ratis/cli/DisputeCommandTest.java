@@ -1,0 +1,337 @@
+package io.dsfm.ratis.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.ResultStream;
+import io.dsfm.ratis.client.StreamEndedException;
+import io.dsfm.ratis.client.StreamOptions;
+import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.core.Echo;
+import io.dsfm.ratis.node.DsfmNode;
+import io.dsfm.ratis.node.StateMachineCatalog;
+import io.dsfm.ratis.proto.DecideRequest;
+import io.dsfm.ratis.wire.SocketTransport;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.StateMachine;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Disputes from the halt to renewed service, with real nodes in this process. The first node leads at first. */
+@Tag("slow")
+@Timeout(180)
+final class DisputeCommandTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path directory;
+
+    private final List<Integer> ports = FreePorts.find(6);
+    private final Map<Integer, DsfmNode> nodes = new HashMap<>();
+    /** Holds the variant {@code late}, so that another one wins. */
+    private final CompletableFuture<Void> race = new CompletableFuture<>();
+
+    private final Set<Long> idFloors = ConcurrentHashMap.newKeySet();
+    private int size;
+    private String policy = "earliest";
+
+    @AfterEach
+    void stopNodes() {
+        race.complete(null);
+        nodes.values().forEach(DsfmNode::close);
+    }
+
+    @Test
+    void aChoiceAgainstTheLeaderRevokesItsResultsEvenIfItIsDown() throws Exception {
+        startGroup("crooked", "late", "late");
+        releaseAndHalt();
+        assertThat(await("dispute", "n2/late, n3/late"))
+                .contains(
+                        "sequence 2: differ",
+                        "  released: DIFFER",
+                        "by n1/crooked",
+                        "not released: differ",
+                        "after -> after",
+                        "--continue-from n2/late --accept-loss");
+        assertThat(run(2, "dispute --continue-from n2")).contains("revokes: sequences 2 to 3", "nothing was changed");
+        stop(1);
+        await("status", "is only a caretaker");
+        for (int node : nodes.keySet()) {
+            try (NodeClient client = connect(node)) {
+                assertThat(client.status().join().getMetricsMap()).containsEntry("raft.leader", 0.0);
+            }
+        }
+        assertThat(run(2, "dispute --continue-from n1")).contains("no running instance");
+
+        assertThat(run(0, "dispute --continue-from n2 --accept-loss")).contains("revoked=2", "serves again");
+
+        assertServes("differ");
+        assertThat(idFloors).hasSize(1);
+        start(1, "plain");
+        for (int node : nodes.keySet()) {
+            assertThat(replies(node, 4)).containsExactly("before", "differ", "after", "next");
+        }
+    }
+
+    @Test
+    void aResultThatNoInstanceReproducesIsShownAndItsConsumersNoticeTheRevocation() throws Exception {
+        startGroup("crooked, late");
+        run(0, "snapshot");
+        releaseAndHalt();
+        stop(1);
+        start(1, "plain");
+        assertThat(await("dispute", "n1/plain")).contains("  released: DIFFER", "no running instance");
+        try (ResultStream live = stream(1, 3)) {
+            long revokedChain = live.take().chainDigest();
+
+            run(0, "dispute --continue-from n1 --accept-loss");
+
+            assertContradicted(live);
+            try (ResultStream resumed =
+                    ResultStream.open(options(1, 4), SocketTransport.INSTANCE, revokedChain, () -> {})) {
+                assertContradicted(resumed);
+            }
+        }
+        assertServes("differ");
+        stop(1);
+        start(1, "crooked, plain");
+        await("status", "leader, ready");
+        assertThat(replies(1, 4)).containsExactly("before", "differ", "after", "next");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n2/crooked, DIFFER", "n2/late --accept-loss, differ"})
+    void aTieLastsThroughRestartsAndAFailoverUntilEitherSideIsChosen(String choice, String reply) throws Exception {
+        startGroup("crooked, late", "crooked, late", "crooked, late");
+        releaseAndHalt();
+        List.of(1, 2, 3).forEach(this::stop);
+        start(2, "crooked, late");
+        await("dispute --json", "n2/late"); // without a leader
+        start(3, "crooked, late");
+        await("status", "leader, halted");
+        await("dispute", "n2/crooked, n3/crooked");
+        assertThat(run(2, "dispute --continue-from n2")).contains("instances disagree");
+
+        run(0, "dispute --continue-from " + choice);
+
+        assertServes(reply);
+        assertThat(replies(3, 4)).containsExactly("before", reply, "after", "next");
+        assertThat(idFloors.isEmpty()).isEqualTo(reply.equals("DIFFER"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"agree:2 | crooked, plain | n1/plain", "majority | crooked;plain | n2"})
+    void aTieOnAnUnreleasedOutputRevokesNothing(String releasePolicy, String variants, String choice) throws Exception {
+        policy = releasePolicy;
+        startGroup(variants.split(";"));
+        try (GroupClient client = client()) {
+            CompletableFuture<Result> waiting = client.submit("differ".getBytes(UTF_8));
+            assertThat(await("dispute", "not released: DIFFER"))
+                    .contains("not released: differ")
+                    .doesNotContain("REVOKE");
+
+            assertThat(run(0, "dispute --continue-from " + choice)).contains("revoked=0");
+
+            assertThat(waiting.get().reply()).asString(UTF_8).isEqualTo("differ");
+        }
+    }
+
+    @Test
+    void aNodeRefusesADecisionForAnotherDispute() throws Exception {
+        startGroup("crooked, late");
+        DecideRequest.Builder uphold =
+                DecideRequest.newBuilder().setUphold(true).setReleasedSequence(1);
+        try (NodeClient client = connect(1)) {
+            assertThatThrownBy(client.decide(uphold.build())::join).hasMessageContaining("no dispute");
+            releaseAndHalt();
+            assertThatThrownBy(client.decide(uphold.build())::join).hasMessageContaining("results have changed");
+            assertThatThrownBy(client.decide(uphold.setReleasedSequence(3).build())::join)
+                    .hasMessageContaining("dispute has changed");
+        }
+        run(5, "dispute");
+    }
+
+    private void releaseAndHalt() throws Exception {
+        assertThat(submit("differ")).isEqualTo("DIFFER");
+        submit("after");
+        race.complete(null);
+        for (int node : nodes.keySet()) {
+            try (NodeClient client = connect(node)) {
+                while (client.dispute(0).join().getHaltedSequence() == 0) {
+                    Thread.sleep(50);
+                }
+            }
+        }
+    }
+
+    private void assertServes(String disputedReply) throws Exception {
+        assertThat(submit("differ")).as("a retry").isEqualTo(disputedReply);
+        assertThat(submit("next")).isEqualTo("next");
+        await("dispute", "no dispute");
+        assertThat(run(1, "dispute --continue-from n1 --accept-loss")).contains("no dispute");
+    }
+
+    private static void assertContradicted(ResultStream stream) {
+        assertThatThrownBy(() -> stream.take(TIMEOUT))
+                .isInstanceOfSatisfying(
+                        StreamEndedException.class,
+                        end -> assertThat(end.reason()).isEqualTo(StreamEndedException.Reason.CONTRADICTED));
+    }
+
+    /** The text is also the idempotency key. */
+    private String submit(String text) throws Exception {
+        try (GroupClient client = client()) {
+            return new String(
+                    client.submit(text.getBytes(UTF_8), SubmitOptions.DEFAULT.withIdempotencyKey(text))
+                            .get()
+                            .reply(),
+                    UTF_8);
+        }
+    }
+
+    private GroupClient client() {
+        return GroupClient.connect(
+                ClientOptions.builder(nodes.keySet().stream().map(this::address).toList())
+                        .build());
+    }
+
+    private NodeClient connect(int node) {
+        return NodeClient.connect(address(node), "echo", TIMEOUT);
+    }
+
+    private StreamOptions options(int node, long from) {
+        return StreamOptions.builder(List.of(address(node))).from(from).build();
+    }
+
+    private ResultStream stream(int node, long from) {
+        return ResultStream.open(options(node, from));
+    }
+
+    private List<String> replies(int node, int count) throws InterruptedException {
+        List<String> replies = new ArrayList<>();
+        try (ResultStream stream = stream(node, 1)) {
+            while (replies.size() < count) {
+                replies.add(new String(stream.take().reply(), UTF_8));
+            }
+        }
+        return replies;
+    }
+
+    private String await(String line, String text) throws InterruptedException {
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
+        CommandRun run = run(line);
+        while (!run.out().contains(text) && System.nanoTime() - endNanos < 0) {
+            Thread.sleep(200);
+            run = run(line);
+        }
+        assertThat(run.out()).as(run.err()).contains(text);
+        return run.out();
+    }
+
+    private String run(int exitCode, String line) {
+        CommandRun run = run(line);
+        assertThat(run.exitCode()).as("%s: %s", line, run).isEqualTo(exitCode);
+        return run.out() + run.err();
+    }
+
+    private CommandRun run(String line) {
+        return CommandRun.of(Stream.concat(
+                        Stream.of(line.split(" ")),
+                        Stream.of("--deadline=60s", "--config=" + directory.resolve("n1.yaml")))
+                .toArray(String[]::new));
+    }
+
+    private void startGroup(String... variants) throws Exception {
+        size = variants.length;
+        for (int node = 1; node <= size; node++) {
+            start(node, variants[node - 1]);
+        }
+        submit("before");
+        await("transfer n1", "n1 is");
+    }
+
+    private void start(int node, String variants) throws Exception {
+        List<String> members = IntStream.rangeClosed(1, size)
+                .mapToObj(each -> "{node: n%d, raft-address: '127.0.0.1:%d', client-address: '%s'}"
+                        .formatted(each, ports.get(each + 2), address(each)))
+                .toList();
+        Path file = Files.writeString(
+                directory.resolve("n" + node + ".yaml"), """
+                group: echo
+                node: n%d
+                data-directory: data-${node}
+                application: echo
+                variants: [%s]
+                arbiter: {policy: '%s', stall: 1m}
+                timeouts: {election-min: 1s, election-max: 1500ms}
+                members: %s
+                """.formatted(node, variants, policy, members));
+        StateMachineCatalog catalog =
+                new StateMachineCatalog(List.of(new EchoProvider(), new EchoProvider.Crooked(), new Late()));
+        nodes.put(node, DsfmNode.start(NodeConfigReader.read(file), catalog));
+    }
+
+    private void stop(int node) {
+        nodes.remove(node).close();
+    }
+
+    private HostPort address(int node) {
+        return HostPort.parse("127.0.0.1:" + ports.get(node - 1));
+    }
+
+    private final class Late extends EchoProvider {
+
+        @Override
+        public String variant() {
+            return "late";
+        }
+
+        @Override
+        public StateMachine create() {
+            return new Echo(false) {
+                @Override
+                public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+                    if (context.sequence() == 2) {
+                        race.join();
+                    }
+                    super.execute(context, input, outputs);
+                }
+
+                @Override
+                public void onHistoryLost(long idFloor) {
+                    idFloors.add(idFloor);
+                }
+            };
+        }
+    }
+}
