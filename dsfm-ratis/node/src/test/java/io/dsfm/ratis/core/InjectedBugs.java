@@ -101,6 +101,8 @@ public final class InjectedBugs {
         addRestore(all);
         addQueries(all);
         addVersions(all);
+        // The wait for a checkpoint would hide many of these for much longer.
+        all.values().forEach(Rules::withoutCheckpoints);
         addCheckpoints(all);
         return all;
     }

@@ -16,6 +16,7 @@ import io.dsfm.ratis.core.UncommittedTail;
 import io.dsfm.ratis.core.VoteRule;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.statemachine.StateMachine;
+import java.util.List;
 
 /** Makes the parts of the core. Those that are to be found wrong are injected by overriding one method. */
 public class Rules {
@@ -48,6 +49,14 @@ public class Rules {
 
     private FaultProfile faults = FaultProfile.ANY;
     private boolean hasCheckpoints = true;
+
+    /** The rules that must survive a profile. Without checkpoints, results leave sooner, which tries the other rules harder. */
+    static List<Rules> soundIn(FaultProfile faults) {
+        Rules current = new Rules().in(faults);
+        return faults == FaultProfile.VARIANTS
+                ? List.of(current)
+                : List.of(current, new Rules().withoutCheckpoints().in(faults));
+    }
 
     /** Applies the rules of version 1.0: every node chooses its own results, and releases them without a checkpoint. */
     public final Rules withoutCheckpoints() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.dsfm.ratis.core.InjectedBugs;
 import io.dsfm.ratis.core.sim.Rules.FaultProfile;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -45,20 +46,23 @@ final class SimulationTest {
     @Test
     void noPromiseIsBroken() throws InterruptedException {
         if (SEED != null) {
-            Runs.run(SEED, new Rules().in(FAULTS));
+            Rules.soundIn(FAULTS).forEach(rules -> Runs.run(SEED, rules));
             return;
         }
         long startNanos = System.nanoTime();
         long run = 0;
         long limitNanos = startNanos;
-        for (FaultProfile faults : FaultProfile.values()) {
-            limitNanos += NANOS / FaultProfile.values().length;
+        List<Rules> all = Stream.of(FaultProfile.values())
+                .flatMap(faults -> Rules.soundIn(faults).stream())
+                .toList();
+        for (Rules rules : all) {
+            limitNanos += NANOS / all.size();
             long limit = limitNanos;
             run += Runs.until(
-                    new Rules().in(faults),
+                    rules,
                     seed -> SEEDS != null
                             ? seed > SEEDS
-                            : seed > SEEDS_MIN / FaultProfile.values().length && System.nanoTime() - limit > 0);
+                            : seed > SEEDS_MIN / all.size() && System.nanoTime() - limit > 0);
         }
         long nanos = System.nanoTime() - startNanos;
         System.out.println("simulated " + run + " groups, " + run * 60_000_000_000L / nanos + " a minute");
