@@ -135,6 +135,7 @@ final class DisputeCommandTest {
         List.of(1, 2, 3).forEach(this::stop);
         start(2, "crooked, late");
         await("dispute --json", "n2/late"); // without a leader
+        assertThat(await("dispute", "by n2/crooked")).contains("  released: DIFFER");
         start(3, "crooked, late");
         await("status", "leader, halted");
         await("dispute", "n2/crooked, n3/crooked");

@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,7 +44,7 @@ final class DisputeSurvey {
         decisionIndex =
                 all.stream().mapToLong(DisputeReport::getDecisionIndex).max().orElse(0);
         reports = current(all);
-        releasedSequence = reports.stream()
+        releasedSequence = leader().map(List::of).orElse(reports).stream()
                 .mapToLong(DisputeReport::getReleasedSequence)
                 .max()
                 .orElse(0);
@@ -67,7 +68,7 @@ final class DisputeSurvey {
                         .filter(report -> !report.getProblem().isEmpty())
                         .findAny())
                 .map(DisputeReport::getProblem)
-                .orElse("");
+                .orElse("waiting for a leader, without which the nodes may not know of a dispute");
     }
 
     /** Returns null if the nodes report no dispute. */
@@ -95,7 +96,18 @@ final class DisputeSurvey {
     }
 
     private Stream<InstanceOutputs> dissenters() {
-        return instances(reports).filter(each -> each.getDissentSequence() > 0);
+        return instances(reports).filter(this::dissents);
+    }
+
+    private boolean dissents(InstanceOutputs instance) {
+        return instance.getDissentSequence() > 0 && instance.getDissentSequence() <= releasedSequence;
+    }
+
+    private boolean hasComputedReleased(InstanceOutputs instance) {
+        ReleasedResult last = released.get(releasedSequence);
+        return instance.getAgreedSequence() >= releasedSequence
+                || (last != null
+                        && Objects.equals(instance.getChainDigestsMap().get(releasedSequence), last.getChainDigest()));
     }
 
     private void readReleased(long from) throws Exception {
@@ -200,13 +212,13 @@ final class DisputeSurvey {
 
     /** Returns null if the instance has no state to continue from. */
     private @Nullable DecideRequest decisionFor(InstanceOutputs instance, long sequence) {
-        if (instance.getDissentSequence() > 0) {
+        if (dissents(instance)) {
             return choose(instance, firstDifference(instance));
         }
         if (sequence > releasedSequence) {
             return instance.containsChainDigests(sequence) ? choose(instance, sequence) : null;
         }
-        return instance.getTrusted() && instance.getAgreedSequence() >= releasedSequence ? uphold() : null;
+        return instance.getTrusted() && hasComputedReleased(instance) ? uphold() : null;
     }
 
     private DecideRequest choose(InstanceOutputs instance, long sequence) {

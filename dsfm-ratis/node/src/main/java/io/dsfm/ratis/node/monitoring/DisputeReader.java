@@ -48,7 +48,7 @@ public record DisputeReader(Raft log, Execution execution) {
                 .setDecisionIndex(decisions.lastIndex())
                 .setReflectedIndex(stance.decisionIndex())
                 .setHaltedSequence(decisions.haltedSequence())
-                .setReleasedSequence(await(release.checkpoints().lastSequence()));
+                .setReleasedSequence(releasedSequence());
         if (release.checkpoints().needsReplay()) {
             return report.build(); // its instances have outputs of a dispute that is over
         }
@@ -84,7 +84,7 @@ public record DisputeReader(Raft log, Execution execution) {
                                         execution.feed().decisions().lastIndex())
                                 : 0)
                 .setAgreedSequence(stance.agreedSequence());
-        if (dissent != null && stance.dissent() != null) {
+        if (dissent != null && (stance.dissent() != null || hasNoLeader())) {
             described
                     .setDissentSequence(dissent.own().sequence())
                     .putChainDigests(dissent.own().sequence(), dissent.own().chainDigest());
@@ -103,6 +103,21 @@ public record DisputeReader(Raft log, Execution execution) {
             }
         }
         return described.build();
+    }
+
+    /** A restarted node learns only from a leader what is committed. Until then, it reports what may have been released. */
+    private long releasedSequence() {
+        long committed = await(execution.release().checkpoints().lastSequence());
+        if (!hasNoLeader()) {
+            return committed;
+        }
+        return execution.release().dissents().open().stream()
+                .mapToLong(each -> each.result().sequence())
+                .reduce(Math.max(committed, execution.stream().newest()), Math::max);
+    }
+
+    private boolean hasNoLeader() {
+        return log.leaderId() == null;
     }
 
     private static <T> T await(CompletableFuture<T> answer) {
