@@ -27,7 +27,7 @@ groups:
         annotations:
           summary: Node {{ $labels.node }} of group {{ $labels.group }} has stopped releasing results
           runbook_url: docs/operating/runbooks.md#dsfmresultshalted
-          description: Its instances diverged and no output has a majority. Find the faulty variant with `dsfm replay --compare`, and restart the node without it. With two instances, a halt can end automatically unless arbiter.policy is agree:2.
+          description: Instances disagree, and the group waits for an operator. `dsfm dispute` shows the outputs and the commands to continue.
 
       - alert: DsfmInstancesDiffer
         # The second clause catches increments between startup and the first scrape.
