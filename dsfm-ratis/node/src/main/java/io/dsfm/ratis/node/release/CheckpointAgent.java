@@ -171,8 +171,10 @@ public final class CheckpointAgent {
         if (contradicted == null || needsReplay) {
             return;
         }
-        // As the leader, this node did not wait for its other instances, and one of those may be right.
-        needsReplay = chosenSequence > check.checked().sequence() && arbitration.hasSeveralInstances();
+        // A leader does not wait for its other instances, nor any node for one that is being rebuilt. Those may be
+        // right.
+        needsReplay = chosenSequence > check.checked().sequence() && arbitration.hasSeveralInstances()
+                || arbitration.dissents.isAnyFromOwnResult();
         if (!needsReplay) {
             arbitration.onResultsContradict(contradicted);
         }

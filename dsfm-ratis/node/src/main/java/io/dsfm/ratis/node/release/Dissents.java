@@ -137,6 +137,16 @@ public final class Dissents {
         Arrays.fill(offeredSequence, sequence);
     }
 
+    /** Whether an instance contradicts only a result of this node that no checkpoint has confirmed. It may be the right one. */
+    boolean isAnyFromOwnResult() {
+        return open.stream().anyMatch(this::isFromOwnResult);
+    }
+
+    private boolean isFromOwnResult(Dissent dissent) {
+        CheckpointAt result = dissent.result();
+        return result.sequence() > check.checked().sequence() && result.equals(check.resultAt(result.sequence()));
+    }
+
     /** Returns each instance's stance. A dissent counts once its result is committed. */
     List<Stance> stances() {
         return instances.stream().map(this::stance).toList();
@@ -151,7 +161,8 @@ public final class Dissents {
         }
         CheckpointAt result = dissent.result();
         boolean isCommitted = feed.committed().index() >= result.entry().index()
-                && check.lastCommitted().sequence() >= result.sequence();
+                && check.lastCommitted().sequence() >= result.sequence()
+                && !isFromOwnResult(dissent);
         return new Stance(dissent.matchedSequence(), isCommitted ? result : null, !isCommitted);
     }
 }
