@@ -68,7 +68,7 @@ final class GroupNode implements AutoCloseable {
         rpc = new PeerRpc(self, others, run, options.hold(), new Router(), out);
         network = new MaelstromNetwork(self, rpc, options.answer());
         tunnels = new Tunnels(transport, new HostPort(self, CLIENT_PORT), run, rpc);
-        StateMachineCatalog catalog = new StateMachineCatalog(options.providers());
+        StateMachineCatalog catalog = new StateMachineCatalog(options.providers(all.indexOf(self)));
         try {
             node = DsfmNode.launch(
                     config(self, all, directory, options),
@@ -116,15 +116,15 @@ final class GroupNode implements AutoCloseable {
         NodeConfig.Limits limits = NodeConfig.Limits.DEFAULT;
         NodeConfig.Timeouts timeouts = NodeConfig.Timeouts.DEFAULT;
         List<String> members = options.members().isEmpty() ? all : options.members();
-        return new NodeConfig(
+        NodeConfig config = new NodeConfig(
                 GROUP,
                 self,
                 directory,
                 members.stream().map(GroupNode::member).toList(),
-                options.providers().get(0).application(),
+                options.layer().providers().get(0).application(),
                 options.variantsOf(all.indexOf(self)),
                 options.release(),
-                NodeConfig.Arbitration.DEFAULT,
+                options.arbiter(),
                 timeouts.withElection(options.electionMin(), options.electionMax())
                         .withShutdown(SHUTDOWN),
                 new NodeConfig.Limits(
@@ -143,6 +143,7 @@ final class GroupNode implements AutoCloseable {
                         NodeConfig.Snapshots.DEFAULT.kept(),
                         options.segmentBytes()),
                 NodeConfig.SessionLimits.DEFAULT);
+        return config.with(config.network().withPriorities(options.fault().priorities(self, all.indexOf(self) == 0)));
     }
 
     void onPeerMessage(Message message) {

@@ -8,6 +8,7 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -43,6 +44,9 @@ import java.util.Optional;
  * @param members {@code DSFM_MEMBERS}: the members in the node's configuration, separated by commas; empty (default)
  *     for all nodes
  * @param isJoining {@code DSFM_JOIN=true}: start as {@code dsfm node --join} does
+ * @param arbiter {@code DSFM_POLICY}: {@code earliest} (default) or {@code majority}; {@code DSFM_DISPUTE}: {@code halt} (default) or
+ *     {@code trust-earliest}
+ * @param fault the bug to inject; none by default
  */
 record NodeOptions(
         String workload,
@@ -63,7 +67,9 @@ record NodeOptions(
         String client,
         boolean hasReadPhases,
         List<String> members,
-        boolean isJoining) {
+        boolean isJoining,
+        NodeConfig.Arbitration arbiter,
+        VariantFault fault) {
 
     private static final long DAY_MILLIS = 86_400_000;
     private static final Duration SHORT_DEADLINE = Duration.ofMillis(750);
@@ -107,11 +113,41 @@ record NodeOptions(
                 reader.choice("DSFM_CLIENT", "both", "java", "api-port"),
                 reader.flag("DSFM_READ_PHASES"),
                 members.isEmpty() ? List.of() : List.of(members.split(",", -1)),
-                reader.flag("DSFM_JOIN"));
+                reader.flag("DSFM_JOIN"),
+                arbiter(reader, layer == Layer.SPI && variants.equals("both")),
+                fault(reader, layer));
     }
 
-    List<StateMachineProvider> providers() {
+    private static NodeConfig.Arbitration arbiter(Reader reader, boolean hasTwoInstances) {
+        String policy = reader.choice("DSFM_POLICY", "earliest", "majority");
+        if (policy.equals("majority") && hasTwoInstances) {
+            throw new IllegalArgumentException(
+                    "invalid value: DSFM_POLICY=majority, accepted with DSFM_VARIANTS=both: earliest");
+        }
+        boolean halts = reader.choice("DSFM_DISPUTE", "halt", "trust-earliest").equals("halt");
+        return new NodeConfig.Arbitration(
+                policy,
+                halts ? NodeConfig.Dispute.HALT : NodeConfig.Dispute.TRUST_EARLIEST,
+                NodeConfig.Arbitration.DEFAULT.stall());
+    }
+
+    private static VariantFault fault(Reader reader, Layer layer) {
+        String kind = reader.choice("DSFM_FAULT", "none", "reply", "state", "exception");
+        if (layer == Layer.SERVICE && !kind.equals("none")) {
+            throw new IllegalArgumentException(
+                    "invalid value: DSFM_FAULT=" + kind + ", accepted with DSFM_LAYER=service: none");
+        }
+        return new VariantFault(
+                VariantFault.Kind.valueOf(kind.toUpperCase(Locale.ROOT)),
+                reader.choice("DSFM_FAULT_ROLE", "leader", "follower").equals("leader"),
+                reader.choice("DSFM_FAULT_SPEED", "faster", "slower").equals("faster"));
+    }
+
+    /** The providers of the node at this position in {@code node_ids}. */
+    List<StateMachineProvider> providers(int position) {
+        String faulty = position == 0 ? variantsOf(0).get(0) : "";
         return layer.providers().stream()
+                .map(provider -> fault.applyTo(provider, provider.variant().equals(faulty)))
                 .<StateMachineProvider>map(
                         provider -> snapshotDelay.isZero() ? provider : new SlowSnapshots(provider, snapshotDelay))
                 .toList();

@@ -1,0 +1,163 @@
+package io.dsfm.maelstrom.node;
+
+import io.dsfm.maelstrom.node.VariantFault.Kind;
+import io.dsfm.maelstrom.workload.store.ReplyCodec;
+import io.dsfm.maelstrom.workload.store.Result;
+import io.dsfm.maelstrom.workload.store.Status;
+import io.dsfm.maelstrom.workload.store.Step;
+import io.dsfm.maelstrom.workload.store.StepCodec;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Gives a variant of the store a bug, a delay, or both. The bug strikes in recurring ranges of sequences, so a replay repeats it, and
+ * a rebuilt instance is right for a while. The variant is reduced to a plain {@link StateMachine}.
+ */
+record FaultyVariant(StateMachineProvider provider, Kind kind, boolean isSlow) implements StateMachineProvider {
+
+    private static final int PERIOD_INPUTS = 60;
+    private static final int CORRECT_INPUTS = 40;
+    private static final long DELAY_NANOS = 2_000_000;
+    /** JSON that no client writes. */
+    private static final byte[] WRONG_VALUE = {'-', '1'};
+
+    @Override
+    public String application() {
+        return provider.application();
+    }
+
+    @Override
+    public String variant() {
+        return provider.variant();
+    }
+
+    @Override
+    public int specificationVersion() {
+        return provider.specificationVersion();
+    }
+
+    @Override
+    public StateMachine create() {
+        return new Machine(provider.create());
+    }
+
+    private static Step withWrongValue(Step step) {
+        if (step instanceof Step.Put) {
+            return new Step.Put(step.key(), WRONG_VALUE);
+        }
+        return step instanceof Step.Append ? new Step.Append(step.key(), WRONG_VALUE) : step;
+    }
+
+    private static byte[] withWrongValues(byte[] answer) {
+        ReplyCodec.Reply reply = ReplyCodec.decode(answer);
+        return reply.status() != Status.OK
+                ? answer
+                : ReplyCodec.encode(reply.results().stream()
+                        .map(each -> each instanceof Result.Value || each instanceof Result.Absent
+                                ? new Result.Value(WRONG_VALUE)
+                                : each)
+                        .toList());
+    }
+
+    private final class Machine implements StateMachine {
+
+        private final StateMachine machine;
+        private long sequence;
+
+        Machine(StateMachine machine) {
+            this.machine = machine;
+        }
+
+        /** Every other range spares the inputs, or a wrong output would stop the instance before it could answer a query. */
+        @Override
+        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+            sequence = context.sequence();
+            boolean isSpared = kind != Kind.STATE && sequence / PERIOD_INPUTS % 2 == 0;
+            delay();
+            switch (isSpared ? Kind.NONE : activeFault()) {
+                case NONE -> machine.execute(context, input, outputs);
+                case REPLY -> machine.execute(context, input, new Denying(outputs));
+                case STATE -> machine.execute(context, corrupt(input), outputs);
+                case EXCEPTION -> throw injected();
+            }
+        }
+
+        private static ByteBuffer corrupt(ByteBuffer input) {
+            return StepCodec.decodeInput(input.duplicate())
+                    .map(steps -> StepCodec.encode(
+                            steps.stream().map(FaultyVariant::withWrongValue).toList()))
+                    .map(ByteBuffer::wrap)
+                    .orElse(input);
+        }
+
+        @Override
+        public byte[] query(ByteBuffer query) {
+            delay();
+            return switch (activeFault()) {
+                case NONE, STATE -> machine.query(query);
+                case REPLY -> withWrongValues(machine.query(query));
+                case EXCEPTION -> throw injected();
+            };
+        }
+
+        private Kind activeFault() {
+            return sequence % PERIOD_INPUTS < CORRECT_INPUTS ? Kind.NONE : kind;
+        }
+
+        private IllegalStateException injected() {
+            return new IllegalStateException("injected fault: sequence=" + sequence);
+        }
+
+        private void delay() {
+            if (isSlow) {
+                LockSupport.parkNanos(DELAY_NANOS);
+            }
+        }
+
+        @Override
+        public void writeSnapshot(OutputStream out) throws IOException {
+            machine.writeSnapshot(out);
+        }
+
+        @Override
+        public void restoreSnapshot(InputStream in) throws IOException {
+            machine.restoreSnapshot(in);
+        }
+
+        @Override
+        public long digest() {
+            return machine.digest();
+        }
+    }
+
+    /** Replies that the input had no effect. */
+    private record Denying(Outputs outputs) implements Outputs {
+
+        @Override
+        public void reply(byte[] bytes, int offset, int length) {
+            outputs.reply(ReplyCodec.refusal(Status.MISMATCH));
+        }
+
+        @Override
+        public void event(int type, byte[] bytes, int offset, int length) {
+            outputs.event(type, bytes, offset, length);
+        }
+
+        @Override
+        public void scheduleTimer(long timerId, long deadlineNanos) {
+            outputs.scheduleTimer(timerId, deadlineNanos);
+        }
+
+        @Override
+        public void cancelTimer(long timerId) {
+            outputs.cancelTimer(timerId);
+        }
+    }
+}
