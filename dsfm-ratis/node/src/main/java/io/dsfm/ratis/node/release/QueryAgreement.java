@@ -191,7 +191,7 @@ public final class QueryAgreement {
             }
             Map<Voter, QueryVote.Answered> outvoted = count.outvoted();
             outvoted.forEach(this::blame);
-            QueryVote.Answered tied = count.isFinal() && outvoted.isEmpty() ? count.contradicted() : null;
+            QueryVote.Answered tied = count.isComplete() && outvoted.isEmpty() ? count.contradicted() : null;
             if (tied != null) {
                 raise(tied, "the answers to a query differ, and none has a majority");
             }
@@ -204,7 +204,7 @@ public final class QueryAgreement {
                 request.reply.complete(agreed.answer());
             } else if (last instanceof QueryVote.Missed) {
                 retry(Math.max(1, 2 * entriesAhead));
-            } else if (count.isFinal()) {
+            } else if (count.mustRefuse()) {
                 isOver = true;
                 request.reply.completeExceptionally(count.refusal());
             }

@@ -89,9 +89,17 @@ final class QueryCount {
                 .orElse(null);
     }
 
-    /** Whether no further vote can lead to an answer. */
-    boolean isFinal() {
-        return awaited.isEmpty() || releasable.isEmpty() && awaited.stream().noneMatch(Voter::isLocal);
+    boolean isComplete() {
+        return awaited.isEmpty();
+    }
+
+    /** Whether the awaited votes cannot lead to an answer. Call it only if there is none yet. */
+    boolean mustRefuse() {
+        if (releasable.isEmpty()) {
+            return awaited.stream().noneMatch(Voter::isLocal);
+        }
+        long best = answers.values().stream().mapToLong(this::support).max().orElse(0);
+        return isComplete() || best + awaited.size() < needed;
     }
 
     /** Explains why there is no answer. The client retries only if a missing vote may come next time. */
@@ -100,8 +108,9 @@ final class QueryCount {
         for (Map.Entry<Voter, Failed> each : failures.entrySet()) {
             Failed failed = each.getValue();
             boolean isOwnProblem =
-                    answers.isEmpty() || releasable.isEmpty() || failed.reason() == RefusalReason.NOT_LEADER;
-            if (each.getKey().isLocal && isOwnProblem) {
+                    each.getKey().isLocal && (releasable.isEmpty() || failed.reason() == RefusalReason.NOT_LEADER);
+            boolean failsEverywhere = answers.isEmpty() && failed.point() != null;
+            if (isOwnProblem || failsEverywhere) {
                 return failed.cause();
             }
             reasons.add(each.getKey().name + ": " + failed.detail());
