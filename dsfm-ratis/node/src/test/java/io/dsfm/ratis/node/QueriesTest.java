@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
@@ -112,6 +113,10 @@ final class QueriesTest {
         for (Instance instance : instances) {
             instance.execute(replica -> 0).get(30, TimeUnit.SECONDS);
         }
+        release.drain();
+        release.checkpoints()
+                .onAppended(new CheckpointAt(
+                        new EntryId(1, 2), 1, instances.get(0).progress().chainDigest()));
         release.drain();
         assertThat(answer).isNotDone();
 
