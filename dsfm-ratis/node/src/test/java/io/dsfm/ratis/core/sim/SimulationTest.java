@@ -101,14 +101,17 @@ final class SimulationTest {
     void faultyVariantsWinRacesAndCaretakersLead() {
         long choices = 0;
         long caretakers = 0;
+        long halts = 0;
         for (long seed = 1; seed <= 200; seed++) {
             Simulation simulation = new Simulation(seed, new Rules().in(FaultProfile.VARIANTS));
             simulation.run();
             choices += simulation.checker.revokingChoices;
             caretakers += simulation.checker.caretakers;
+            halts += simulation.checker.halts;
         }
         assertThat(choices).isGreaterThan(10);
         assertThat(caretakers).isGreaterThan(5);
+        assertThat(halts).isPositive();
     }
 
     @Test
@@ -147,7 +150,6 @@ final class SimulationTest {
         long results = 0;
         long elections = 0;
         long settled = 0;
-        long halts = 0;
         long answers = 0;
         for (long seed = 1; seed <= 400; seed++) {
             Simulation simulation = new Simulation(seed, new Rules());
@@ -155,13 +157,11 @@ final class SimulationTest {
             results += simulation.checker.results();
             elections += simulation.checker.elections;
             settled += simulation.checker.settled;
-            halts += simulation.checker.halts;
             answers += simulation.checker.answers;
         }
         assertThat(results).isGreaterThan(400 * 20L);
         assertThat(elections).isGreaterThan(400);
         assertThat(settled).isGreaterThan(400 * 5L);
-        assertThat(halts).isPositive();
         assertThat(answers).isGreaterThan(40);
     }
 }
