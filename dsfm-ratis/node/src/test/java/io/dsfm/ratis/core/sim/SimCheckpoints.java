@@ -186,6 +186,10 @@ final class SimCheckpoints {
         return !dissents.isEmpty();
     }
 
+    boolean dissents(int instance) {
+        return dissents.containsKey(instance);
+    }
+
     /** Whether this node could lead only as a caretaker. */
     boolean isContradicting() {
         return needsReplay || hasDissent() && arbiter.trustedCount() == 0;

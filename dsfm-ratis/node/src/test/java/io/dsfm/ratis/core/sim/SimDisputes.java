@@ -34,25 +34,32 @@ final class SimDisputes {
                 .map(node -> node.host.checkpoints)
                 .filter(node -> !node.needsReplay && node.decisionIndex() >= own.decisions.lastIndex())
                 .toList();
-        polled.stream()
+        List<CheckpointAt> disputed = polled.stream()
                 .flatMap(node -> node.stances().stream())
                 .map(Stance::dissent)
                 .filter(Objects::nonNull)
-                .min(Comparator.comparingLong(CheckpointAt::sequence))
-                .ifPresent(disputed -> judge(disputed, polled));
+                .sorted(Comparator.comparingLong(CheckpointAt::sequence))
+                .toList();
+        for (CheckpointAt result : disputed) {
+            if (judge(result, polled) != DisputeCount.Verdict.UPHELD) {
+                return;
+            }
+        }
     }
 
-    private void judge(CheckpointAt disputed, List<SimCheckpoints> polled) {
+    private DisputeCount.Verdict judge(CheckpointAt disputed, List<SimCheckpoints> polled) {
         long sequence = disputed.sequence();
         List<List<Stance>> stances =
                 polled.stream().map(SimCheckpoints::stances).toList();
         DisputeCount count = DisputeCount.of(sequence, stances, leader.scenario.nodes, true);
-        switch (count.verdict(sequence <= leader.host.checkpoints.decisions.settledSequence())) {
+        DisputeCount.Verdict verdict = count.verdict(sequence <= leader.host.checkpoints.decisions.settledSequence());
+        switch (verdict) {
             case UPHELD -> polled.forEach(node -> node.onUpheld(sequence));
             case HALT -> leader.decide(new Input.Decision(DecisionKind.HALT, sequence, disputed.chainDigest()));
             case IRREPRODUCIBLE -> askOperator();
             case OPEN -> {}
         }
+        return verdict;
     }
 
     private void askOperator() {

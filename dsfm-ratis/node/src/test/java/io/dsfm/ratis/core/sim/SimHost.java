@@ -293,7 +293,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         if (!isLoading() && (checkpoints.needsReplay || hasLostAll)) {
             replayAll(hasLostAll);
         }
-        boolean awaitsVerdict = checkpoints.hasDissent() || gate.check().contradicted() != null;
+        boolean awaitsVerdict = checkpoints.dissents(ordinal) || gate.check().contradicted() != null;
         if (arbiter.isTrusted(ordinal) || isLoading() || awaitsVerdict) {
             return;
         }
