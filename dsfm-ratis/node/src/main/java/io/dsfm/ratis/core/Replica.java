@@ -36,7 +36,7 @@ public final class Replica implements AutoCloseable {
     private final Output output;
     private final ReplicaCursor cursor = new ReplicaCursor(this::version);
     private final InputExecutor inputs;
-    private final StateHistory states = new StateHistory(this, cursor.chain);
+    public final StateHistory states = new StateHistory(this, cursor.chain);
     private Settings settings = Settings.INITIAL;
     private StateDigests digests = StateDigests.ALL;
 
@@ -91,10 +91,6 @@ public final class Replica implements AutoCloseable {
 
     public void digests(StateDigests schedule) {
         digests = schedule;
-    }
-
-    public StateHistory states() {
-        return states;
     }
 
     public void observe(ReplicaObserver observer) {

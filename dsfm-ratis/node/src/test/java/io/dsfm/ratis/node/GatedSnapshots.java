@@ -37,6 +37,9 @@ final class GatedSnapshots {
     /** The nodes whose digests are wrong, although their outputs are right. */
     final Set<String> diverged = ConcurrentHashMap.newKeySet();
 
+    /** The nodes that have taken a digest. */
+    final Set<String> digested = ConcurrentHashMap.newKeySet();
+
     volatile boolean isOpen;
     volatile boolean isDigestSlow;
 
@@ -81,6 +84,7 @@ final class GatedSnapshots {
 
         @Override
         public long digest() {
+            digested.add(node);
             for (long end = System.nanoTime() + SLOW_DIGEST_NANOS; isDigestSlow && System.nanoTime() - end < 0; ) {
                 LockSupport.parkNanos(1_000_000);
             }

@@ -167,6 +167,19 @@ final class SnapshotTurnsGroupTest {
     }
 
     @Test
+    void aSlowDigestIsComparedWithoutPausingTheLeader() throws Exception {
+        start(NodeConfig.Release.COMMITTED, "n1", "n2", "n3");
+        String leader = group.awaitLeader();
+        gate.isOpen = true;
+        gate.isDigestSlow = true;
+        group.digestsAt(sequence); // each node measures the cost
+        gate.digested.clear();
+
+        await(take(leader));
+        assertThat(gate.digested).isNotEmpty().doesNotContain(leader);
+    }
+
+    @Test
     void theLeaderFetchesNoDivergedState() throws Exception {
         start(NodeConfig.Release.COMMITTED, "n1", "n2");
         String leader = group.awaitLeader();

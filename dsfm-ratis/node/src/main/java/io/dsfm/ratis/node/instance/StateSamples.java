@@ -91,9 +91,9 @@ public final class StateSamples {
 
     /** Takes the digest of the current state, if one is wanted. */
     void betweenEntries(Replica replica) {
-        if (!replica.states().equals(history)) {
-            history = replica.states();
-            replica.states().listen(this::onTaken);
+        if (!replica.states.equals(history)) {
+            history = replica.states;
+            replica.states.listen(this::onTaken);
         }
         if (replica.lastIndex() < reachedIndex) {
             forgetAfter(replica.lastIndex());
@@ -104,7 +104,7 @@ public final class StateSamples {
         }
         long startNanos = System.nanoTime();
         try {
-            replica.states().take(false);
+            replica.states.take(false);
         } catch (ExecutionException e) {
             // The instance does not vote. The next periodic digest reports the fault.
         }

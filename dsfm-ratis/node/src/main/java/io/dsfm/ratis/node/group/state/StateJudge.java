@@ -17,6 +17,7 @@ import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,6 +59,10 @@ final class StateJudge {
     private final Set<StatePoint> urgent = ConcurrentHashMap.newKeySet();
 
     private @Nullable StatePoint periodic;
+
+    /** Polled if no later digest follows, so that the last one before a pause is never left out. */
+    private @Nullable StatePoint newest;
+
     private @Nullable StatePoll poll;
     private long polledNanos = System.nanoTime() - PAUSE_NANOS;
 
@@ -108,6 +113,7 @@ final class StateJudge {
 
     /** Of several digests, the roundest sequence is the one that other nodes are least likely to have skipped. */
     private void onPeriodic(StatePoint point) {
+        newest = point;
         if (StateCount.of(List.of(states.votes(point)), 1).dissenting() > 0) {
             examine(point);
         } else if (periodic == null || Long.lowestOneBit(point.sequence()) >= Long.lowestOneBit(periodic.sequence())) {
@@ -133,7 +139,8 @@ final class StateJudge {
         if (next != null) {
             urgent.remove(next);
         } else if (isRested) {
-            next = periodic;
+            next = periodic == null ? newest : periodic;
+            newest = Objects.equals(next, newest) ? null : newest;
             periodic = null;
         }
         return next == null || isMoot(next, decisions) ? null : polls.apply(Purpose.READ, next);
