@@ -1,6 +1,5 @@
 package io.dsfm.ratis.core;
 
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,18 +42,10 @@ public class Arbiter {
     private final boolean isAlone;
 
     private final OutcomeRing ring;
+    private final InstanceTracker tracker;
+    // The tracker's arrays.
     private final boolean[] isTrusted;
-    /** By instance: the position of its last outcome. */
     private final long[] offered;
-    /** By instance: {@code highest} when it was admitted. The arbiter does not wait for its outcomes up to there. */
-    private final long[] admittedAt;
-    /**
-     * By instance: whether it was paused or rebuilt and has not caught up yet. Such an instance is stalled only if it
-     * has also made no progress since {@code lastNanos}.
-     */
-    private final boolean[] isCatchingUp;
-
-    private final long[] lastNanos;
 
     private final Truncations truncations;
     private final ResultHistory history = new ResultHistory();
@@ -85,12 +76,9 @@ public class Arbiter {
         this.effects = new ResultMerger(effects);
         isAlone = instances == 1 && ReleasePolicy.instancesNeeded(policy) == 1;
         ring = new OutcomeRing(instances, leadMax);
-        isTrusted = new boolean[instances];
-        Arrays.fill(isTrusted, true);
-        offered = new long[instances];
-        admittedAt = new long[instances];
-        isCatchingUp = new boolean[instances];
-        lastNanos = new long[instances];
+        tracker = new InstanceTracker(instances);
+        isTrusted = tracker.isTrusted;
+        offered = tracker.offered;
         truncations = new Truncations(instances);
         chooser = new OutcomeChooser(policy, isTrusted);
     }
@@ -101,10 +89,7 @@ public class Arbiter {
      * @param truncation the number of the latest truncation, which {@link #truncate} may not have seen
      */
     public void restart(long position, long truncation) {
-        Arrays.fill(isTrusted, true);
-        Arrays.fill(offered, position);
-        Arrays.fill(admittedAt, position);
-        Arrays.fill(isCatchingUp, false);
+        tracker.restart(position);
         truncations.clear(truncation);
         lastResult = null;
         decided = position;
@@ -168,6 +153,7 @@ public class Arbiter {
         }
         boolean hasNothingToCompare = isAlone && offered[instance] == highest && discarded == highest;
         if (hasNothingToCompare && !run.isFallback()) {
+            tracker.onOffered(instance, run.lastPosition(), highest, nowNanos);
             acceptUncontested(run);
             return;
         }
@@ -179,12 +165,10 @@ public class Arbiter {
 
     /** Decides a whole run in one step, since there is nothing to compare it with and nothing is waiting. */
     private void acceptUncontested(OutcomeRun run) {
-        offered[0] = run.lastPosition();
         highest = run.lastPosition();
         decided = highest;
         lastResult = run;
         discarded = highest;
-        isCatchingUp[0] = false;
         history.add(run);
         chooser.countUncontested(run);
         effects.first(run);
@@ -196,11 +180,7 @@ public class Arbiter {
             advance();
             return;
         }
-        offered[instance]++;
-        if (isCatchingUp[instance]) {
-            lastNanos[instance] = nowNanos;
-            isCatchingUp[instance] = position < highest;
-        }
+        tracker.onOffered(instance, position, highest, nowNanos);
         OutcomeSet outcomes = ring.at(position);
         if (position > highest) {
             requireFree(ring.occupantOf(position), instance, position);
@@ -271,7 +251,7 @@ public class Arbiter {
             return FallbackVerdict.UNKNOWN;
         }
         Outcome fallback = ring.at(position).fallback(isTrusted);
-        return fallback != null && fallback.term() == term && isOfferedByAll(position)
+        return fallback != null && fallback.term() == term && tracker.isOfferedByAll(position)
                 ? FallbackVerdict.FAILED
                 : FallbackVerdict.NOT_YET;
     }
@@ -279,15 +259,6 @@ public class Arbiter {
     /** Stops vouching for the results so far, because they contradict the leader's. */
     public void forgetResults() {
         history.restart(decided);
-    }
-
-    private boolean isOfferedByAll(long position) {
-        for (int i = 0; i < offered.length; i++) {
-            if (isTrusted[i] && offered[i] < position) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /** Whether the outcome belongs to a truncated entry that the instance has not rolled back yet. */
@@ -300,7 +271,7 @@ public class Arbiter {
     }
 
     private boolean isStillNeeded(OutcomeSet outcomes) {
-        return outcomes.position > decided || outcomes.isDisputed || isAwaited(outcomes);
+        return outcomes.position > decided || outcomes.isDisputed || tracker.isAwaited(outcomes.position);
     }
 
     private void requireFree(OutcomeSet outcomes, int instance, long position) {
@@ -312,19 +283,10 @@ public class Arbiter {
 
     /** An outcome may arrive too late to be compared only if its position precedes the instance's readmission. */
     private void requireLate(int instance, long position) {
-        if (position > admittedAt[instance]) {
+        if (position > tracker.admittedAt[instance]) {
             throw new IllegalStateException("one instance is too far ahead of another: instance=" + instance
                     + ", position=" + position + ", highest=" + highest + ", accepted: " + ring.span());
         }
-    }
-
-    private boolean isAwaited(OutcomeSet outcomes) {
-        for (int i = 0; i < offered.length; i++) {
-            if (isTrusted[i] && offered[i] < outcomes.position && admittedAt[i] < outcomes.position) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private void compare(OutcomeSet outcomes, int instance, OutcomeRun outcome) {
@@ -337,6 +299,8 @@ public class Arbiter {
         if (other != null && !OutcomeRun.agree(outcome, other, position)) {
             effects.divergence(Divergence.of(first, other.at(position), instance, outcome.at(position)));
             setDisputed(outcomes, true);
+        } else if (first >= 0 && !isTrusted[first] && !outcomes.isUnanimous(isTrusted)) {
+            setDisputed(outcomes, true); // it agrees only with a quarantined instance
         }
         if (outcomes.isDisputed) {
             resolve(outcomes);
@@ -364,7 +328,7 @@ public class Arbiter {
         int right = outcomes.mostShared(isTrusted);
         int trusted = trustedCount();
         boolean isMajority = outcomes.agreeing(right, isTrusted) * 2 > trusted;
-        if (!isMajority && isAwaited(outcomes)) {
+        if (!isMajority && tracker.isAwaited(outcomes.position)) {
             return;
         }
         if (!isMajority) {
@@ -419,7 +383,7 @@ public class Arbiter {
             if (outcomes.isDisputed) {
                 resolve(outcomes);
             }
-            boolean mayDecide = !outcomes.isDisputed && (isChoosing || isOfferedByAll(decided + 1));
+            boolean mayDecide = !outcomes.isDisputed && (isChoosing || tracker.isOfferedByAll(decided + 1));
             int chosen = mayDecide ? chooser.choose(outcomes) : -1;
             if (chosen < 0 || outcomes.byInstance[chosen] == null) {
                 return;
@@ -448,7 +412,7 @@ public class Arbiter {
         if (fallback == null) {
             return true;
         }
-        boolean isUnanimous = isOfferedByAll(outcomes.position);
+        boolean isUnanimous = tracker.isOfferedByAll(outcomes.position);
         FallbackRuling ruling = effects.rule(fallback, isUnanimous);
         if (ruling == FallbackRuling.REJECT) {
             rejected = fallback;
@@ -484,14 +448,7 @@ public class Arbiter {
      */
     public void tick(long nowNanos, long stallNanos) {
         for (int i = 0; i < offered.length; i++) {
-            // A rebuilt instance that is still replaying holds up nothing but a fallback.
-            boolean isReplaying = offered[i] < admittedAt[i];
-            long due = (isReplaying ? Math.max(offered[i], decided) : offered[i]) + 1;
-            OutcomeSet next = ring.at(due);
-            long sinceNanos = isCatchingUp[i] ? Math.max(next.firstNanos, lastNanos[i]) : next.firstNanos;
-            boolean isLate = next.position == due && nowNanos - sinceNanos > stallNanos;
-            boolean holdsUpResults = isTrusted[i] && isLate && (!isReplaying || next.fallback(isTrusted) != null);
-            if (holdsUpResults && trustedCount() > 1) {
+            if (tracker.isStalled(i, ring, decided, nowNanos, stallNanos) && trustedCount() > 1) {
                 quarantine(i, QuarantineReason.STALLED);
             }
         }
@@ -504,8 +461,7 @@ public class Arbiter {
      * @param nowNanos on the clock of {@link #offer}
      */
     public void excuse(int instance, long nowNanos) {
-        isCatchingUp[instance] = true;
-        lastNanos[instance] = nowNanos;
+        tracker.excuse(instance, nowNanos);
     }
 
     /** Quarantines an instance that threw or was found faulty outside the arbiter. */
@@ -519,13 +475,7 @@ public class Arbiter {
     private void quarantine(int instance, QuarantineReason reason) {
         isTrusted[instance] = false;
         effects.quarantine(instance, reason);
-        long newHighest = decided;
-        for (int i = 0; i < offered.length; i++) {
-            if (isTrusted[i]) {
-                newHighest = Math.max(newHighest, offered[i]);
-            }
-        }
-        highest = newHighest;
+        highest = Math.max(decided, tracker.mostOffered());
         dropAfterHighest();
         ring.forEach(outcomes -> {
             if (outcomes.isDisputed) {
@@ -550,10 +500,7 @@ public class Arbiter {
             return false;
         }
         ring.forEach(outcomes -> outcomes.remove(instance));
-        isTrusted[instance] = true;
-        offered[instance] = position;
-        admittedAt[instance] = highest;
-        isCatchingUp[instance] = position < highest;
+        tracker.admit(instance, position, highest);
         return true;
     }
 
@@ -592,10 +539,7 @@ public class Arbiter {
         highest = kept;
         discarded = Math.min(discarded, highest);
         dropAfterHighest();
-        for (int i = 0; i < offered.length; i++) {
-            offered[i] = Math.min(offered[i], highest);
-            admittedAt[i] = Math.min(admittedAt[i], highest);
-        }
+        tracker.truncate(highest);
         decide();
     }
 
@@ -618,11 +562,7 @@ public class Arbiter {
     }
 
     public int trustedCount() {
-        int count = 0;
-        for (boolean trusted : isTrusted) {
-            count += trusted ? 1 : 0;
-        }
-        return count;
+        return tracker.trustedCount();
     }
 
     /** Whether the instance may supply results and counts towards the node's progress. */
@@ -641,13 +581,7 @@ public class Arbiter {
 
     /** Returns the position, inclusive, up to which all trusted instances agree. */
     public long comparedPosition() {
-        long compared = decided;
-        for (int i = 0; i < offered.length; i++) {
-            if (isTrusted[i]) {
-                compared = Math.min(compared, offered[i]);
-            }
-        }
-        return compared;
+        return Math.min(decided, tracker.leastOffered());
     }
 
     public long decidedPosition() {

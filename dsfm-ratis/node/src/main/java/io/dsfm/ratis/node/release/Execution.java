@@ -162,7 +162,7 @@ public final class Execution implements InstanceListener {
     /** Lets the instances race on the entry that is being appended, and returns whether its outcomes were decided in time. */
     public boolean awaitDecided(long index, long timeoutNanos) {
         onAppendEnded();
-        return release.awaitDecided(index, timeoutNanos);
+        return release.appendWait.await(index, timeoutNanos);
     }
 
     public boolean isInstanceThread() {

@@ -30,7 +30,6 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -67,6 +66,7 @@ public final class ReleaseAgent {
     private final BooleanSupplier lease;
     private final LongSupplier nanoClock;
     final HopTimes hops = new HopTimes();
+    final AppendWait appendWait;
     private final Consumer<EntryId> acknowledgements;
     private final DutyThread duty;
     private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
@@ -78,9 +78,6 @@ public final class ReleaseAgent {
     private volatile Released released = new Released(0, 0, Watermark.NONE, 0, 0);
     /** Null until a client asks for the timing of a request. */
     private volatile @Nullable EntryTimes entryTimes;
-
-    /** The thread that waits in {@link #awaitDecided}, or null. */
-    private volatile @Nullable Thread appending;
 
     private volatile int waiting;
     private volatile long comparedPosition;
@@ -119,6 +116,7 @@ public final class ReleaseAgent {
             Consumer<EntryId> acknowledgements,
             Fatal fatal) {
         this.instances = List.copyOf(instances);
+        this.appendWait = new AppendWait(this.instances, this::decidedPosition);
         this.feed = feed;
         this.publisher = publisher;
         this.times = new ReleaseTimer(publisher, rules.level(), hops);
@@ -221,12 +219,12 @@ public final class ReleaseAgent {
         publish();
         publisher.flush();
         times.record();
-        LockSupport.unpark(appending);
+        appendWait.onTurn();
         return isBusy;
     }
 
     private void publish() {
-        checkpoints.publish(voters, isSuspended); // first, since awaitDecided waits for the position
+        checkpoints.publish(voters, isSuspended); // first, since an append waits for the position
         comparedPosition = arbitration.arbiter.comparedPosition();
         if (decidedPosition != arbitration.arbiter.decidedPosition()) {
             decidedPosition = arbitration.arbiter.decidedPosition();
@@ -309,29 +307,6 @@ public final class ReleaseAgent {
     /** A follower has computed the results through this one. */
     public void onComputed(String node, CheckpointAt last) {
         atNextTurn(() -> checkpoints.onComputed(node, last));
-    }
-
-    /** Waits until the outcomes of the entry at {@code index} are decided, and returns false after the timeout. */
-    boolean awaitDecided(long index, long timeoutNanos) {
-        long deadlineNanos = System.nanoTime() + timeoutNanos;
-        appending = Thread.currentThread();
-        for (long leftNanos = timeoutNanos;
-                leftNanos > 0 && !isDecided(index);
-                leftNanos = deadlineNanos - System.nanoTime()) {
-            LockSupport.parkNanos(this, leftNanos);
-        }
-        appending = null;
-        return isDecided(index);
-    }
-
-    private boolean isDecided(long index) {
-        for (int i = 0; i < instances.size(); i++) {
-            Progress progress = instances.get(i).progress();
-            if (progress.index() >= index && progress.position() <= decidedPosition) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /**
