@@ -35,6 +35,17 @@ final class FaultEnumerationTest {
             "late/3/committed/idle/report/leader/follower/1/cut-forward",
             "slow/3/committed/idle/question/follower/follower/1/kill-leader");
 
+    /** The defects have too many runs to sample each, so these stand for them. */
+    private static final List<String> DEFECTS = List.of(
+            "revoke+reply+leader+faster+earliest/3/committed/idle/halt/leader/follower/1/kill-all",
+            "revoke+reply+leader+faster+earliest/3/committed/idle/decision/leader/follower/1/kill-sender",
+            "revoke+state+leader+slower+earliest/3/covered/busy/count/leader/follower/1/isolate-sender",
+            "variant+exception+follower+slower+earliest/3/committed/idle/checkpoint/leader/subject/1/kill-all",
+            "variant+exception+leader+faster+majority/3/committed/busy/inputs/leader/follower/1/kill-sender",
+            "variant+reply+leader+faster+earliest/3/covered/idle/result/leader/writer/1/kill-sender",
+            "variant+reply+leader+faster+majority/3/committed/busy/inputs/leader/follower/1/kill-all",
+            "variant+state+follower+faster+earliest/3/covered/busy/dissent/subject/leader/1/kill-receiver");
+
     @Test
     void guaranteesHoldWhereverAProtocolIsInterrupted(@TempDir Path directory) {
         try (Enumeration enumeration = new Enumeration(directory, Trial::run)) {
@@ -42,7 +53,7 @@ final class FaultEnumerationTest {
                     List.copyOf(EnumSet.complementOf(EnumSet.of(Protocol.CALL))),
                     Case.withoutFault(Protocol.ADD, 1),
                     FaultEnumerationTest::isSampled,
-                    Stream.concat(REGRESSIONS.stream(), VOTES.stream()).toList());
+                    Stream.of(REGRESSIONS, VOTES, DEFECTS).flatMap(List::stream).toList());
         }
     }
 
