@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One sequence has one result on real nodes, although the variant {@code deviant} replies wrongly to {@code differ}. */
@@ -176,6 +177,20 @@ final class OneResultTest {
                     .as("the majority's result")
                     .isEqualTo(RIGHT);
             assertAllContinue(group, client);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"plain, broken, -1", "broken, plain, 1"})
+    void underTheMajorityPolicyAFallbackCountsLikeAnyOutput(String leader, String followers, long expected)
+            throws Exception {
+        try (TestGroup group = new TestGroup(directory, leader, followers, followers)
+                        .with(policy("majority"))
+                        .start();
+                GroupClient client = clientOfN1(group)) {
+            assertThat(count(client.submit(input("stumble")))).isEqualTo(expected);
+            count(client.submit(input("next")));
+            eventually("n1 is rebuilt", () -> execution(group, "n1").stream().newest() == 2);
         }
     }
 

@@ -59,6 +59,8 @@ final class Arbitration implements ArbiterEffects {
     private final @Nullable QuarantineReason[] reasons;
 
     private final int instancesNeeded;
+    /** Not under the majority policy: one voter's success would quarantine the others, and could never get a majority. */
+    private final boolean pollsOnFallback;
 
     private volatile boolean isHalted;
     private volatile boolean isBlocked;
@@ -86,6 +88,7 @@ final class Arbitration implements ArbiterEffects {
         this.contradictions = new OutcomeQueue.Contradicted[instances.size()];
         this.reasons = new QuarantineReason[instances.size()];
         this.instancesNeeded = ReleasePolicy.instancesNeeded(rules.policy());
+        this.pollsOnFallback = !(rules.policy() instanceof ReleasePolicy.Majority);
     }
 
     /** Applies a pending log truncation; returns whether there was one. */
@@ -310,12 +313,14 @@ final class Arbitration implements ArbiterEffects {
 
     @Override
     public void onFallback(Outcome fallback) {
-        fallbacks.onFallback(fallback);
+        if (pollsOnFallback) {
+            fallbacks.onFallback(fallback);
+        }
     }
 
     @Override
     public FallbackRuling rule(Outcome fallback, boolean isUnanimous) {
-        return fallbacks.rule(fallback, isUnanimous);
+        return pollsOnFallback ? fallbacks.rule(fallback, isUnanimous) : FallbackRuling.ACCEPT;
     }
 
     void distrust(int instance, QuarantineReason reason) {
