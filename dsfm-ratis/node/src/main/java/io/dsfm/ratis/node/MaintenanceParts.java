@@ -37,7 +37,13 @@ final class MaintenanceParts {
         SnapshotStore store = storage.store();
         Snapshots snapshots = snapshotParts.snapshots();
         PeerSnapshots peers = new PeerSnapshots(network, storage.log(), group.members(), execution.feed(), store);
-        rebuild = new NodeRebuild(execution, store, snapshots, snapshotParts.loader(), peers);
+        rebuild = new NodeRebuild(
+                execution,
+                store,
+                snapshots,
+                snapshotParts.loader(),
+                peers,
+                group.leadership().rules().arbiter().stall());
         housekeeping = new Housekeeping(
                 execution, rebuild, snapshots, group.leadership(), group.peers().snapshotPolls::executedIndex);
         oldest = new OldestData(store, execution, requests.clock()::now);

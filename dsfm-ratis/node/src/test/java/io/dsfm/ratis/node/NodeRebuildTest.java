@@ -8,6 +8,7 @@ import com.codahale.metrics.Gauge;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.Erasure;
 import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.NodeConfig.Arbitration;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.DecisionKind;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -110,6 +112,24 @@ final class NodeRebuildTest extends ReplayedGroup {
         assertThat(execution("n2").alarm().quarantines()).isZero();
         assertReproduces(records("n2").get(0));
         assertThat(records("n1")).isEmpty();
+    }
+
+    @Test
+    void aNodeThatHangsInAReleasedInputIsRebuiltFromAnother() throws Exception {
+        prepare("plain", "broken", "other");
+        Arbitration usual = Arbitration.DEFAULT;
+        group.with(new Arbitration(usual.policy(), usual.dispute(), Duration.ofMillis(500), usual.digestInterval()));
+        group.start().lead("n1");
+        CountDownLatch stuck = new CountDownLatch(1);
+        LedgerMachine.gate = stuck;
+        try {
+            submit(List.of("wait", "after"));
+            awaitHealthy("n2", 2);
+        } finally {
+            stuck.countDown();
+        }
+        submit(List.of("more"));
+        assertThat(Set.copyOf(group.digestsAt(3))).hasSize(1);
     }
 
     @Test

@@ -57,6 +57,7 @@ public final class CheckpointAgent {
     private volatile Hold hold = Hold.NONE;
     private volatile CheckpointAt decided = CheckpointAt.NONE;
     private volatile long finalSequence;
+    private volatile long committedSequence;
     private volatile boolean needsReplay;
     private volatile boolean isContradicted;
     private volatile Consumer<CheckpointAt> computed = last -> {};
@@ -184,6 +185,7 @@ public final class CheckpointAgent {
     /** Ends a turn. */
     void publish(List<String> voters, boolean isSuspended) {
         finalSequence = gate.finalSequence(ReleaseLevel.COMMITTED);
+        committedSequence = check.lastCommitted().sequence();
         if (!check.decided().equals(decided)) {
             decided = check.decided();
             if (majority != null && ledTerm == 0) {
@@ -277,6 +279,11 @@ public final class CheckpointAgent {
     /** The last result that has a committed checkpoint, and matches it. */
     public long finalSequence() {
         return finalSequence;
+    }
+
+    /** Whether a committed checkpoint covers this result, as of the last turn. This node need not have computed it. */
+    public boolean isReleased(long sequence) {
+        return sequence <= committedSequence;
     }
 
     /** Looks up the sequence of the last committed checkpoint, whether or not this node has computed it. */

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
+import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.Quarantine;
@@ -12,6 +14,8 @@ import io.dsfm.ratis.stored.snapshot.WriteControl;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +35,7 @@ public final class NodeRebuild {
     private static final long NO_STATE = Long.MIN_VALUE;
 
     private static final long STOP_MILLIS = 2_000;
+    private static final long GRACE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
 
     private final Execution execution;
     private final CheckpointAgent checkpoints;
@@ -39,6 +44,7 @@ public final class NodeRebuild {
     private final SnapshotLoader loader;
     private final PeerSnapshots peers;
     private final Evidence evidence;
+    private final long graceNanos;
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final RebuildBackoff rebuilds = new RebuildBackoff();
     private final RebuildBackoff renewals = new RebuildBackoff();
@@ -52,15 +58,25 @@ public final class NodeRebuild {
     private long attemptedIndex;
     /** Whether the last attempt failed on this node's own snapshot, which may be damaged. */
     private boolean hasOwnFailed;
+    /** The released call in which all instances were last seen stalled, or null. */
+    private @Nullable MachineCall stalled;
+
+    private long stalledSinceNanos;
 
     public NodeRebuild(
-            Execution execution, SnapshotStore store, Snapshots snapshots, SnapshotLoader loader, PeerSnapshots peers) {
+            Execution execution,
+            SnapshotStore store,
+            Snapshots snapshots,
+            SnapshotLoader loader,
+            PeerSnapshots peers,
+            Duration stall) {
         this.execution = execution;
         this.checkpoints = execution.release().checkpoints();
         this.store = store;
         this.snapshots = snapshots;
         this.loader = loader;
         this.peers = peers;
+        this.graceNanos = Math.max(GRACE_NANOS_MIN, stall.toNanos());
         this.evidence = new Evidence(execution, store);
     }
 
@@ -138,7 +154,7 @@ public final class NodeRebuild {
             return attemptedIndex;
         }
         if (execution.isFit()) {
-            return NOT_NEEDED;
+            return hungIndex();
         }
         long needed = NO_STATE;
         for (Instance instance : execution.instances()) {
@@ -160,6 +176,32 @@ public final class NodeRebuild {
         // Read last: the release thread opens a dissent before it says which snapshot the instance needs.
         boolean isSettled = execution.release().dissents().open().isEmpty();
         return needed != NO_STATE && isSettled ? needed : NOT_NEEDED;
+    }
+
+    /**
+     * Returns the entry in which all instances hang, or {@link #NOT_NEEDED}. A call may be slow on every node, so it gets a
+     * grace period after its release. It is abandoned only once a snapshot has arrived.
+     */
+    private long hungIndex() {
+        MachineCall call = stalledInReleased();
+        if (call == null || !call.equals(stalled)) {
+            stalled = call;
+            stalledSinceNanos = System.nanoTime();
+            return NOT_NEEDED;
+        }
+        return System.nanoTime() - stalledSinceNanos > graceNanos ? call.index() : NOT_NEEDED;
+    }
+
+    private @Nullable MachineCall stalledInReleased() {
+        Instance instance = execution.mostAdvanced();
+        Fault fault = instance.faults().current();
+        if (fault == null || fault.kind() != Fault.Kind.STALLED || !execution.isStalled()) {
+            return null;
+        }
+        MachineCall call = fault.call();
+        boolean isReleased = call.isSkippable() && checkpoints.isReleased(call.sequence());
+        boolean isOver = instance.progress().index() >= call.index(); // the fault is cleared a moment later
+        return isReleased && !isOver && !execution.release().isDisputed() ? call : null;
     }
 
     private boolean isPointless() {
