@@ -285,7 +285,8 @@ final class NodeParts {
                 this::backupOrigin,
                 storage::durableCommitIndex,
                 group.calls()::mayYetFail,
-                execution.release()::isDisputed,
+                () -> execution.release().isDisputed()
+                        || execution.release().dissents().hasLostAll(),
                 BACKUP_TIMEOUT);
     }
 

@@ -18,6 +18,7 @@ import io.dsfm.ratis.stored.replay.Difference;
 import io.dsfm.ratis.stored.replay.Replay;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The variant {@code drifting} has the right outputs, and a wrong state from the third input on. */
 @Tag("slow")
@@ -105,6 +108,45 @@ final class WrongStateTest {
         eventually("the leader is outvoted", () -> execution("n1").alarm().quarantines() > 0);
         submit(1);
         assertThat(execution("n2").alarm().quarantines()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void anOutvotedNodeDropsTheSnapshotThatNobodyCouldCompare(int laterInputs) throws Exception {
+        start(Dispute.HALT, NEVER, "plain", "drifting", "plain");
+        submit(1);
+        client.close(); // its keep-alives would add entries
+        group.awaitCaughtUp();
+        eventually(
+                "n2 knows of the commit",
+                () -> execution("n2").feed().committed().index()
+                        >= execution("n1").feed().lastIndex());
+        group.stop("n3");
+        group.stop("n1");
+        Path wrong = await(take("n2")).stored().file();
+        group.start("n1");
+        group.start("n3");
+        group.lead("n1");
+        if (laterInputs > 0) {
+            client = group.client();
+            submit(laterInputs);
+        }
+        group.awaitCaughtUp();
+
+        // A node that is still reconnecting misses a comparison.
+        eventually("n2 is outvoted", () -> {
+            take("n1").exceptionally(failure -> null).join();
+            return execution("n2").alarm().quarantines() > 0;
+        });
+
+        eventually(
+                "n2 is rebuilt",
+                () -> execution("n2").instances().get(0).rebuilds() > 0
+                        && execution("n2").isFit());
+        assertSound("n1", await(take("n1")));
+        if (laterInputs > 0) {
+            eventually("the wrong snapshot is deleted", () -> !Files.exists(wrong));
+        }
     }
 
     @Test

@@ -144,6 +144,22 @@ final class JobSteps {
         };
     }
 
+    /**
+     * Whether another node's state at this entry is contradicted. It may have published its snapshot while the others were down.
+     * They can still vote if the group has been idle since.
+     */
+    boolean isContradicted(String node, EntryId entry) throws IOException {
+        StatePoint point = execution.mostAdvanced().progress().point();
+        if (states == null || !point.entry().equals(entry)) {
+            return false;
+        }
+        StatePoll poll = states.compare(point);
+        while (!poll.isComplete() || poll.awaits(node)) {
+            sleep();
+        }
+        return poll.contradicts(node);
+    }
+
     /** Like {@link #call}, for a task that takes an {@link #origin}, while the group's instances are ready to compare it. */
     <T> T capture(Instance instance, Instance.Task<T> task) throws IOException {
         StateProtocol protocol = states;

@@ -137,12 +137,24 @@ public final class NodeRebuild {
     public long ownIndex() {
         try {
             long index = store.newestValidIndex();
+            if (isOutvotedAt(index)) {
+                return NO_STATE;
+            }
             return index == store.latestIndex() || execution.feed().continuesFrom(Math.max(0, index))
                     ? index
                     : NO_STATE;
         } catch (IOException e) {
             return NO_STATE;
         }
+    }
+
+    /** Whether all instances lost at this very entry. A snapshot that nobody could compare then has the losing state. */
+    private boolean isOutvotedAt(long index) {
+        return index > 0
+                && !checkpoints.needsReplay()
+                && execution.instances().stream()
+                        .map(Instance::quarantine)
+                        .allMatch(each -> each.hasDisagreed() && each.unsoundThrough() == index);
     }
 
     /** Returns the entry that a snapshot must include for all instances to be restored from it, or {@link #NOT_NEEDED}. */
@@ -260,7 +272,11 @@ public final class NodeRebuild {
             SnapshotHandle sealed = store.seal(copy);
             loader.reload(() -> isStopped, reload -> {
                 if (!isPointless() && copy.stored().index() >= store.latestIndex()) {
+                    boolean hasLost = execution.release().dissents().hasLostAll();
                     reload.run(copy.file(), () -> snapshots.adopt(copy, sealed));
+                    if (hasLost) {
+                        snapshots.deleteSuspect(copy.stored().index());
+                    }
                     LOG.info(
                             "rebuilt this node from another member: source={}, index={}",
                             source,

@@ -217,14 +217,13 @@ final class SnapshotJob {
         steps.report(() -> "verifying the snapshot of " + source.node());
         try {
             SnapshotHeader header = headerOf(file, source);
-            // Its source has compared the state before publishing it.
             Supplier<JobSteps.Standing> standing =
                     () -> execution.feed().truncations() == truncations && execution.isFit()
                             ? JobSteps.Standing.SOUND
                             : JobSteps.Standing.VOID;
             Draft draft = new Draft(file, header.sequence(), header.position(), source.node(), standing);
             awaitCommitted(draft);
-            String difference = differenceFrom(header, source.entry());
+            String difference = differenceFrom(header, source);
             if (difference != null) {
                 throw rejected(source, difference);
             }
@@ -250,12 +249,16 @@ final class SnapshotJob {
         return header[0];
     }
 
-    private @Nullable String differenceFrom(SnapshotHeader header, EntryId entry) throws IOException {
+    private @Nullable String differenceFrom(SnapshotHeader header, SnapshotSource source) throws IOException {
+        EntryId entry = source.entry();
         long term = entry.equals(store.latestEntry())
                 ? entry.term()
                 : execution.feed().termAt(entry.index());
         if (header.index() != entry.index() || header.term() != entry.term() || term != entry.term()) {
             return "its last entry is not in this node's log";
+        }
+        if (steps.isContradicted(source.node(), entry)) {
+            return "its state differs from that of other nodes";
         }
         Long chainDigest = JobSteps.await(execution.stream().chainDigest(header.sequence()), this::isCancelled);
         return chainDigest == null || chainDigest == header.chainDigest()

@@ -411,6 +411,15 @@ public final class Snapshots {
         }
     }
 
+    /** Deletes the snapshots before {@code index}, which may hold a losing state, so that no backup starts from them. */
+    void deleteSuspect(long index) throws IOException {
+        synchronized (directoryLock) {
+            if (!isClosed) {
+                store.deleteBefore(index);
+            }
+        }
+    }
+
     /** Deletes the snapshots before the one at {@code index}, and the log that this one covers. */
     public void deleteBefore(long index) throws IOException {
         synchronized (directoryLock) {

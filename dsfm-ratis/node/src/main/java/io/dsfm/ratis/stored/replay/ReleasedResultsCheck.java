@@ -37,7 +37,7 @@ final class ReleasedResultsCheck implements EntryListener {
         if (mismatch.isOfState()) {
             throw new MismatchException(
                     mismatch.sequence(),
-                    "its state there differs from the digest that the group agreed on; use a variant that the group ran");
+                    "its state there differs from the digest that the group agreed on; use a variant whose state was agreed or chosen");
         }
         throw new MismatchException(
                 mismatch.sequence(), limits.suspect(mismatch.sequence()).orElse(null));

@@ -71,7 +71,21 @@ public final class StatePoll {
 
     /** Whether the state of one of this node's instances is the majority's, or nobody contradicts it. */
     public boolean supports(int instance) {
-        StateVote own = votesOf(self).get(instance);
+        return supports(votesOf(self).get(instance));
+    }
+
+    /** Whether a node's reply is on its way, and not yet overdue. */
+    public boolean awaits(String node) {
+        return inFlight.contains(node) && !isOverdue();
+    }
+
+    /** Whether a node has voted, but only for states without support. */
+    public boolean contradicts(String node) {
+        List<StateVote> cast = votesOf(node).stream().filter(StateVote::isCast).toList();
+        return !cast.isEmpty() && cast.stream().noneMatch(this::supports);
+    }
+
+    private boolean supports(StateVote own) {
         StateCount count = count();
         return own.isCast()
                 && (count.hasMajority()
