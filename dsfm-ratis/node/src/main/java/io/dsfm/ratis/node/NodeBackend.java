@@ -83,6 +83,7 @@ final class NodeBackend implements NodeService {
     private final VersionChange versions;
     private final StopNotices stopNotices;
     private final StatusReader statusReader;
+    private final DisputeReader disputes;
     private final BackupSender backups;
     private final MemberDirectory directory;
     private final SessionRequests sessions;
@@ -114,6 +115,7 @@ final class NodeBackend implements NodeService {
         this.upgrade = upgrade;
         this.versions = upgrade.versions().change();
         this.statusReader = operations.status();
+        this.disputes = new DisputeReader(log, execution, storage.store());
         this.backups = operations.backups();
         this.snapshots = operations.snapshots();
         this.stopNotices = operations.stopNotices();
@@ -436,7 +438,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<DisputeReport> dispute(long sequence) {
-        return new DisputeReader(log, execution).read(sequence);
+        return disputes.read(sequence);
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
+import io.dsfm.ratis.node.monitoring.DisputeReader;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.stored.replay.Difference;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
@@ -250,6 +251,9 @@ final class NodeRebuildTest extends ReplayedGroup {
             }
             return !execution("n2").feed().continuesFrom(0);
         });
+        assertThat(cannotReplay("n1", 2)).isFalse();
+        assertThat(cannotReplay("n2", 2)).isTrue();
+        assertThat(cannotReplay("n2", 3)).isFalse();
         EntryId revoked = store("n2").latestEntry();
         Input.Checkpoint correct = replayedBy("plain");
 
@@ -261,6 +265,13 @@ final class NodeRebuildTest extends ReplayedGroup {
         submit(List.of("after"));
         awaitHealthy("n1", 3);
         awaitHealthy("n2", 3);
+    }
+
+    private boolean cannotReplay(String node, long sequence) {
+        return new DisputeReader(group.node(node).parts().log(), execution(node), store(node))
+                .read(sequence)
+                .join()
+                .getCannotReplay();
     }
 
     private Input.Checkpoint replayedBy(String variant) throws IOException {

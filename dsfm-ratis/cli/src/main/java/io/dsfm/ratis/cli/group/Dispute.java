@@ -4,15 +4,23 @@ import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.proto.DecideRequest;
 import io.dsfm.ratis.proto.ReleasedResult;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The group's first disputed input, and the sides that its instances take.
  *
+ * @param firstInDoubt the first result that may differ; below {@code sequence} if the nodes cannot narrow a checkpoint down
  * @param input empty if no node that answers has it
  * @param releasedSequence the last released result; below {@code sequence} if the disputed output is not released
  * @param results the released results from {@code sequence} on, as far as the nodes retain them
  */
-record Dispute(long sequence, String input, List<Side> sides, long releasedSequence, List<ReleasedResult> results) {
+record Dispute(
+        long sequence,
+        long firstInDoubt,
+        String input,
+        List<Side> sides,
+        long releasedSequence,
+        List<ReleasedResult> results) {
 
     /**
      * One output, and who computed it.
@@ -33,9 +41,19 @@ record Dispute(long sequence, String input, List<Side> sides, long releasedSeque
         return sides.stream().anyMatch(side -> side.decision.hasStateDigest());
     }
 
+    /** Whether instances of one name are on different sides, which suggests that a replay gives yet another output. */
+    boolean isVariantSplit() {
+        List<String> names = sides.stream()
+                .flatMap(side -> side.instances.stream()
+                        .map(each -> each.split("/", -1)[1])
+                        .distinct())
+                .toList();
+        return Set.copyOf(names).size() < names.size();
+    }
+
     /** Returns how many results the choice of this side revokes. */
     long revokedBy(Side side) {
-        return side.isReleased() ? 0 : Math.max(0, releasedSequence - sequence + 1);
+        return side.isReleased() ? 0 : Math.max(0, releasedSequence - firstInDoubt + 1);
     }
 
     /** Returns the side of a node or an instance. */

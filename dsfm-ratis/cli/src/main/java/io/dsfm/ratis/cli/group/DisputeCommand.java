@@ -116,6 +116,11 @@ public final class DisputeCommand extends GroupCommand {
                 throw CommandException.failed("nothing was changed, because there is no dispute");
             }
             if (dispute != null && leader.isPresent() && !survey.problem().isEmpty()) {
+                if (!survey.canContinueFrom(dispute.sideOf(name))) {
+                    throw CommandException.failed(
+                            "nothing was changed, because no node that computed this output has a snapshot and the log from before it;"
+                                    + " keep the released output, or restore an earlier backup");
+                }
                 record(wait, NodeRequests.member(nodes, leader.get().getNode()), dispute, name);
                 awaitService(wait);
                 return ExitCode.OK;
@@ -161,10 +166,11 @@ public final class DisputeCommand extends GroupCommand {
                 print("the group serves again; remove or fix the faulty variant");
                 return;
             }
-            if (statuses.stream().anyMatch(status -> status.getLeaderReady() && status.getHalted())
+            if (statuses.stream().anyMatch(Status::getHalted)
                     && survey(wait)
                             .leader()
-                            .filter(leader -> leader.getHaltedSequence() > 0)
+                            .filter(leader -> leader.getHaltedSequence() > 0
+                                    || leader.getProblem().contains("no instance reproduces"))
                             .isPresent()) {
                 throw new CommandException(
                         ExitCode.DIVERGENCE,

@@ -91,6 +91,15 @@ final class DisputeSurvey {
         return sequence == NONE ? null : describe(sequence);
     }
 
+    /** Whether the side's state stands, or one of its nodes can compute it again. Every other choice would lose all states. */
+    boolean canContinueFrom(Dispute.Side side) throws Exception {
+        return side.isReleased()
+                || current(nodes.ask(side.decision().getSequence())).stream()
+                        .filter(report -> !report.getCannotReplay())
+                        .anyMatch(report ->
+                                side.instances().stream().anyMatch(name -> name.startsWith(report.getNode() + "/")));
+    }
+
     private static Stream<InstanceOutputs> instances(List<DisputeReport> of) {
         return of.stream().flatMap(report -> report.getInstancesList().stream());
     }
@@ -132,6 +141,14 @@ final class DisputeSurvey {
                 .orElse(dissenter.getDissentSequence());
     }
 
+    /** Without the released results, the first difference may be anywhere after the last checkpoint that matched. */
+    private long firstInDoubt(long sequence) {
+        return dissenters()
+                .filter(each -> !released.containsKey(sequence - 1) || !each.containsChainDigests(sequence - 1))
+                .mapToLong(each -> each.getAgreedSequence() + 1)
+                .reduce(sequence, Math::min);
+    }
+
     /** Returns the first unreleased sequence for which instances have different outputs. */
     private long firstTie() {
         Map<Long, Set<Long>> digests = new TreeMap<>();
@@ -168,6 +185,7 @@ final class DisputeSurvey {
         }
         return new Dispute(
                 sequence,
+                firstInDoubt(sequence),
                 input,
                 List.copyOf(sides.values()),
                 releasedSequence,
@@ -192,7 +210,7 @@ final class DisputeSurvey {
                 }
             }
         }
-        return new Dispute(sequence, "", List.copyOf(sides.values()), releasedSequence, List.of());
+        return new Dispute(sequence, sequence, "", List.copyOf(sides.values()), releasedSequence, List.of());
     }
 
     private static Dispute.Side join(Dispute.Side one, Dispute.Side other) {

@@ -35,17 +35,26 @@ final class DisputeText {
             lines.add("    computed by "
                     + (side.instances().isEmpty() ? "no running instance" : String.join(", ", side.instances())));
         }
+        if (dispute.isVariantSplit()) {
+            lines.add(
+                    "warning: one variant has different outputs. If it is not deterministic, no replay reproduces them:"
+                            + " after a restart, or a choice of an unreleased output, the group stays halted until you fix the variant");
+        }
         return lines;
     }
 
     /** Lists at most {@code limit} results under the heading, or nothing if the disputed output is not released. */
     static List<String> results(Dispute dispute, String heading, int limit) {
-        long count = dispute.releasedSequence() - dispute.sequence() + 1;
+        long count = dispute.releasedSequence() - dispute.firstInDoubt() + 1;
         if (count <= 0 || dispute.isOfStates()) {
             return List.of();
         }
         List<String> lines = new ArrayList<>();
-        lines.add(heading + ": sequences " + dispute.sequence() + " to " + dispute.releasedSequence());
+        lines.add(heading + ": sequences " + dispute.firstInDoubt() + " to " + dispute.releasedSequence());
+        if (dispute.firstInDoubt() < dispute.sequence()) {
+            lines.add("  the first difference may be anywhere from sequence " + dispute.firstInDoubt() + " to "
+                    + dispute.sequence());
+        }
         dispute.results().stream()
                 .limit(limit)
                 .forEach(result -> lines.add("  " + result.getSequence() + "  client " + result.getClientId() + "  "
@@ -86,6 +95,7 @@ final class DisputeText {
                 .put("problem", problem);
         if (dispute != null) {
             json.put("sequence", dispute.sequence())
+                    .put("firstInDoubt", dispute.firstInDoubt())
                     .put("input", dispute.input())
                     .put("releasedSequence", dispute.releasedSequence());
             ArrayNode sides = json.putArray("outputs");

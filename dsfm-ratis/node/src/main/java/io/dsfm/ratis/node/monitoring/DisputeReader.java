@@ -14,9 +14,11 @@ import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.InstanceOutputs;
 import io.dsfm.ratis.proto.ReleasedResult;
 import io.dsfm.ratis.raft.Raft;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.stream.ResultCodec;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.statemachine.TextFormat;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Threading: any thread; nothing blocks. The report is assembled in the common pool.
  */
-public record DisputeReader(Raft log, Execution execution) {
+public record DisputeReader(Raft log, Execution execution, SnapshotStore snapshots) {
 
     private static final int PAGE_RESULTS = 128;
     private static final long TIMEOUT_SECONDS = 5;
@@ -52,6 +54,7 @@ public record DisputeReader(Raft log, Execution execution) {
         if (release.checkpoints().needsReplay()) {
             return report.build(); // its instances have outputs of a dispute that is over
         }
+        report.setCannotReplay(sequence > 0 && !canReplay(sequence));
         report.setProblem(Objects.requireNonNullElse(release.problem(), ""));
         for (Instance instance : execution.instances()) {
             report.addInstances(describe(instance, stance.instances().get(instance.ordinal()), sequence));
@@ -67,6 +70,15 @@ public record DisputeReader(Raft log, Execution execution) {
                     .setOutput(line.output()));
         }
         return report.build();
+    }
+
+    private boolean canReplay(long sequence) {
+        try {
+            long index = snapshots.newestIndexBefore(sequence);
+            return index == snapshots.latestIndex() || execution.feed().continuesFrom(Math.max(0, index));
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private InstanceOutputs describe(Instance instance, Stance stance, long sequence) {

@@ -272,6 +272,17 @@ public final class SnapshotStore {
                 .orElse(-1);
     }
 
+    /** Returns the last index in the newest unrevoked snapshot from before a sequence, or -1. */
+    public long newestIndexBefore(long sequence) throws IOException {
+        for (SnapshotName stored : list()) {
+            SnapshotHeader header = SnapshotFile.headerOf(stored.file(), identity);
+            if (header != null && header.sequence() < sequence && !isRevoked(stored)) {
+                return stored.index();
+            }
+        }
+        return -1;
+    }
+
     /** Returns the newest unrevoked snapshot at or below {@code index} after verifying it, or null if there is none. */
     @Nullable
     public SnapshotName newestThrough(long index) throws IOException {
