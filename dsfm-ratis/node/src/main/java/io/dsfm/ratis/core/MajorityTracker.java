@@ -6,7 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.HashMap;
 
 /**
  * Finds the leader's last result that a majority of the voters have computed, for {@link ReleasePolicy.Majority}.
@@ -25,7 +25,8 @@ public final class MajorityTracker {
         private volatile boolean differs;
     }
 
-    private final Map<String, Follower> followers = new ConcurrentHashMap<>();
+    /** Copied on write. */
+    private volatile Map<String, Follower> followers = Map.of();
     private final ResultCheck own;
 
     public MajorityTracker(ResultCheck own) {
@@ -34,11 +35,12 @@ public final class MajorityTracker {
 
     /** Forgets all reports, because the term or the leader's own results have changed. */
     public void clear() {
-        followers.clear();
+        followers = Map.of();
     }
 
     public void onComputed(String node, CheckpointAt last) {
-        Follower follower = followers.computeIfAbsent(node, unused -> new Follower());
+        Follower follower = followers.get(node);
+if (follower == null) { follower = new Follower(); Map<String, Follower> all = new HashMap<>(followers); all.put(node, follower); followers = all; }
         if (follower.early.size() == EARLY_MAX) {
             follower.early.removeLast();
         }
