@@ -2,11 +2,11 @@ package io.dsfm.ratis.core;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.HashMap;
 
 /**
  * Finds the leader's last result that a majority of the voters have computed, for {@link ReleasePolicy.Majority}.
@@ -27,6 +27,7 @@ public final class MajorityTracker {
 
     /** Copied on write. */
     private volatile Map<String, Follower> followers = Map.of();
+
     private final ResultCheck own;
 
     public MajorityTracker(ResultCheck own) {
@@ -40,7 +41,12 @@ public final class MajorityTracker {
 
     public void onComputed(String node, CheckpointAt last) {
         Follower follower = followers.get(node);
-if (follower == null) { follower = new Follower(); Map<String, Follower> all = new HashMap<>(followers); all.put(node, follower); followers = all; }
+        if (follower == null) {
+            follower = new Follower();
+            Map<String, Follower> all = new HashMap<>(followers);
+            all.put(node, follower);
+            followers = all;
+        }
         if (follower.early.size() == EARLY_MAX) {
             follower.early.removeLast();
         }
