@@ -49,6 +49,14 @@ public record DisputeCount(int agreeing, int dissenting, int missing, boolean is
         return new DisputeCount(agreeing, dissenting, missing, absent > 0 && !mayHaveAuthor);
     }
 
+    /** Whether the output has a majority on each of a majority of the voters. It then need not wait for the others. */
+    public static boolean winsMostVoters(long sequence, List<List<Stance>> reported, int voters) {
+        long won = reported.stream()
+                .filter(node -> of(sequence, List.of(node), 1, true).verdict(false) == Verdict.UPHELD)
+                .count();
+        return 2 * won > voters;
+    }
+
     /** Judges the output, which needs no majority if it {@code isTrusted} by policy or by an operator. */
     public Verdict verdict(boolean isTrusted) {
         if (agreeing == 0) {

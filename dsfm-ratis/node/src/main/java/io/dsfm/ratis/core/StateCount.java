@@ -33,6 +33,15 @@ public record StateCount(long digest, int agreeing, int dissenting, int missing)
         return agreeing > dissenting + missing;
     }
 
+    /** Whether {@link #digest} has a majority on each of a majority of the voters. It then need not wait for the others. */
+    public boolean winsMostVoters(Collection<List<StateVote>> reported, int voters) {
+        long won = reported.stream()
+                .map(node -> of(List.of(node), 1))
+                .filter(node -> node.hasMajority() && node.digest == digest)
+                .count();
+        return 2 * won > voters;
+    }
+
     /** Whether no state can get a majority, whatever the missing instances say. */
     public boolean isTie() {
         return dissenting > 0 && dissenting >= agreeing + missing;

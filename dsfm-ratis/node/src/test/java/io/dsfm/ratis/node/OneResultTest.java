@@ -133,6 +133,22 @@ final class OneResultTest {
     }
 
     @Test
+    void threeVariantsOnEachNodeOutvoteOneWhileANodeIsDown() throws Exception {
+        String variants = "plain+deviant+other";
+        try (TestGroup group = new TestGroup(directory, variants, variants, variants)
+                        .with(policy("agree:2"))
+                        .start();
+                GroupClient client = clientOfN1(group)) {
+            group.stop("n3");
+            assertThat(count(client.submit(input("differ")))).isEqualTo(RIGHT);
+
+            Instance wrong = execution(group, "n2").instances().get(1);
+            eventually("the wrong instance is rebuilt", () -> wrong.rebuilds() > 0 && wrong.isTrusted());
+            assertThat(count(client.submit(input("next")))).isEqualTo(2);
+        }
+    }
+
+    @Test
     void aNodeThatIsStuckInAnUnreleasedCallCanLead() throws Exception {
         CountDownLatch stuck = new CountDownLatch(1);
         Arbitration impatient = new Arbitration(

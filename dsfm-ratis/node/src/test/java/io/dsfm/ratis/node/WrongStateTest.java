@@ -75,6 +75,18 @@ final class WrongStateTest {
     }
 
     @Test
+    void threeVariantsOnEachNodeOutvoteOneWhileANodeIsDown() throws Exception {
+        String variants = "plain+drifting+other";
+        start(Dispute.HALT, NEVER, variants, variants, variants);
+        group.stop("n3");
+        submit(1);
+        group.awaitCaughtUp();
+
+        assertSound("n2", await(take("n2")));
+        eventually("it is quarantined", () -> execution("n2").alarm().quarantines(1) > 0);
+    }
+
+    @Test
     void aSnapshotUnderLoadIsComparedWithTheOtherNodes() throws Exception {
         start(Dispute.HALT, NEVER, "plain", "drifting", "plain");
         submit(1);

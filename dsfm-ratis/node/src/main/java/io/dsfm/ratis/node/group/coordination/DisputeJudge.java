@@ -92,7 +92,10 @@ final class DisputeJudge {
                 votes.stream().map(vote -> vote.stance().instances()).toList();
         boolean mayHaveAuthor =
                 votes.stream().anyMatch(vote -> !vote.notAuthorOf().equals(result.entry()));
-        DisputeCount count = DisputeCount.of(result.sequence(), stances, voters, mayHaveAuthor);
+        boolean skipsAbsent =
+                nowNanos - sinceNanos >= COUNT_NANOS && DisputeCount.winsMostVoters(result.sequence(), stances, voters);
+        DisputeCount count =
+                DisputeCount.of(result.sequence(), stances, skipsAbsent ? stances.size() : voters, mayHaveAuthor);
         String fields = ": sequence=" + result.sequence() + ", agreeing=" + count.agreeing() + ", dissenting="
                 + count.dissenting() + ", missing=" + count.missing();
         return switch (count.verdict(trustsReleased || result.sequence() <= decisions.settledSequence())) {

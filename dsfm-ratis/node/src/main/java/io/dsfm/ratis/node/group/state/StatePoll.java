@@ -94,8 +94,13 @@ public final class StatePoll {
     }
 
     StateCount count() {
-        return StateCount.of(
-                voters.stream().filter(votes::containsKey).map(this::votesOf).toList(), voters.size());
+        boolean hasWaited = awaited.isEmpty() || isOverdue(); // read before the votes
+        List<List<StateVote>> reported =
+                voters.stream().filter(votes::containsKey).map(this::votesOf).toList();
+        StateCount all = StateCount.of(reported, voters.size());
+        return hasWaited && all.winsMostVoters(reported, voters.size())
+                ? StateCount.of(reported, reported.size())
+                : all;
     }
 
     /** Returns the different states, including those of this node if it is no voter. */
