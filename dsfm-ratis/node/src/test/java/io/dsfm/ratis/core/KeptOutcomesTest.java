@@ -78,9 +78,8 @@ final class KeptOutcomesTest implements EachResult {
         assertThat(isCollected(oldest)).isTrue();
     }
 
-    /** A node that forgot the dispute instead would not release anything any more. */
     @Test
-    void aDisputeThatIsLongPastEndsWithTheInstanceThatWasWrong() {
+    void anInstanceThatContradictsAResultLongPastSuppliesNoMore() {
         Arbiter large = new Arbiter(2, 100_000, ReleasePolicy.EARLIEST, DisputePolicy.HALT, this);
         int given = 20_000;
         for (int position = 1; position <= given; position++) {
@@ -90,9 +89,9 @@ final class KeptOutcomesTest implements EachResult {
         for (int position = 2; position <= given; position++) {
             large.offer(1, executed(position), 0);
         }
-        assertThat(halts).containsExactly(1L);
+        assertThat(large.isTrusted(1)).isFalse();
+        assertThat(halts).as("only the group halts for a result").isEmpty();
 
-        large.onUntrusted(1, QuarantineReason.THREW);
         large.offer(0, executed(given + 1), 0);
 
         assertThat(large.decidedPosition()).isEqualTo(given + 1);

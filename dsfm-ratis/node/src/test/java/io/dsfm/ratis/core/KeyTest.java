@@ -77,6 +77,7 @@ final class KeyTest {
         gate.offer(driver.tryOpen(1), ReleaseLevel.LOCAL);
         Outcome first = submit(driver, 1, 1, KEY, ADD);
         gate.offer(first, ReleaseLevel.LOCAL);
+        gate.onCheckpointAppended(CheckpointAt.of(first, first.position()));
         gate.onCommitted(first.logIndex());
         Outcome retry = submit(driver, 1, 2, KEY, ADD);
         events.clear();
