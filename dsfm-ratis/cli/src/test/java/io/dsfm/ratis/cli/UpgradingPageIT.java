@@ -53,7 +53,8 @@ final class UpgradingPageIT {
                         "cp '" + jar + "' '" + restart + "' .",
                         "for n in n1 n2 n3; do ./dsfm node --config $n.yaml >$n.log 2>&1 & echo $! >$n.pid; done",
                         "./dsfm submit --config n1.yaml --deadline 1m add 100 >/dev/null",
-                        "touch started")
+                        // The page's first command replaces n1.yaml, which is missing for a moment.
+                        "cp n1.yaml client.yaml && touch started")
                 .map(line -> new Command(line, List.of()))
                 .toList();
     }
@@ -166,7 +167,7 @@ final class UpgradingPageIT {
             while (!Files.exists(folder.resolve("started"))) {
                 LockSupport.parkNanos(50_000_000);
             }
-            NodeConfig config = NodeConfigReader.read(folder.resolve("n1.yaml"));
+            NodeConfig config = NodeConfigReader.read(folder.resolve("client.yaml"));
             List<Result> results = new ArrayList<>();
             try (GroupClient client = GroupClient.connect(new ClientOptions(
                     config.members().stream()
