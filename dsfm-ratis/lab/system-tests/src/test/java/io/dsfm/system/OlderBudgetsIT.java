@@ -70,8 +70,8 @@ final class OlderBudgetsIT {
         assertThat(fails(DIFFERENCE, "", "restore b -c second.yaml"))
                 .contains("does not reproduce", "sequence 3", RAISED);
         assertThat(fails(DIFFERENCE, "", "restore b -c second.yaml --until 3"))
-                .contains("no checkpoint", RAISED, "--until 2", "-Ddsfm.accept-failures-through=3");
-        assertThat(fails(DIFFERENCE, "", "replay -c first.yaml --to 3")).contains(RAISED, "--to 2");
+                .contains("does not reproduce", RAISED, "--until 2");
+        assertThat(fails(DIFFERENCE, "", "replay -c first.yaml --to 3")).contains(RAISED, "checkpoint at sequence 3");
         assertThat(fails(DIFFERENCE, "", "history accounts 1 -c first.yaml --from 3 --until 3"))
                 .contains(RAISED, "--until 2");
         assertThat(fails(70, RAISED + " -Xmx80m", "restore b -c second.yaml")).contains("sequence=5", "more heap");
