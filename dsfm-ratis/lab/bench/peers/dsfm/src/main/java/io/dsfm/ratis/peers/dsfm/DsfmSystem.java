@@ -65,6 +65,10 @@ public final class DsfmSystem implements SystemUnderTest {
             setups.addAll(withLargeState(level));
             setups.add(Setup.network(title(level, 1), comparedAt(level), plain(level)));
         }
+        Map<String, String> majority =
+                Setup.merge(counters(Release.COMMITTED, 1), Map.of(MORE_SETTINGS, "arbiter: {policy: majority}"));
+        setups.add(Setup.load(title(Release.COMMITTED, 1) + ", majority", durability(Release.COMMITTED), majority)
+                .in(Extent.ON_REQUEST));
         return setups;
     }
 
