@@ -16,7 +16,13 @@ public enum DecisionKind {
     /** States differ behind equal outputs, and none has a majority. Like {@link #HALT}; each instance takes a digest here. */
     HALT_STATE(4),
     /** The results stand. An instance that had another digest at the {@link #HALT_STATE} dissents, and is rebuilt. */
-    CHOOSE_STATE(5);
+    CHOOSE_STATE(5),
+    /** The call has exceeded a limit, and gets a {@link SkipKind#FAIL}. */
+    FAIL_CALL(6),
+    /** An operator has skipped the call, with a {@link SkipKind#SKIP_WITH_KEY}. */
+    SKIP_CALL(7),
+    /** Has no effect. It replaces a decision whose leader has lost its term while it was appending it. */
+    VOID(8);
 
     final byte code;
 
@@ -31,6 +37,10 @@ public enum DecisionKind {
             }
         }
         return null;
+    }
+
+    public boolean isAboutCall() {
+        return this == FAIL_CALL || this == SKIP_CALL;
     }
 
     public boolean isHalt() {

@@ -34,6 +34,8 @@ public record Decisions(long lastIndex, long haltedSequence, long settledSequenc
             case HALT, HALT_STATE -> new Decisions(index, decision.sequence(), settledSequence, choices);
             case UPHOLD, CHOOSE_STATE ->
                 new Decisions(index, 0, Math.max(settledSequence, decision.sequence()), choices);
+            // A halt must remain the last decision until it ends.
+            case FAIL_CALL, SKIP_CALL, VOID -> isHalted() ? this : new Decisions(index, 0, settledSequence, choices);
             case CHOOSE -> {
                 List<Choice> all = new ArrayList<>(choices);
                 all.add(new Choice(index, new Input.Checkpoint(decision.sequence(), decision.digest())));
@@ -46,6 +48,16 @@ public record Decisions(long lastIndex, long haltedSequence, long settledSequenc
     public Decisions after(long index, byte[] entry) {
         Input.Decision decision = InputBatchCodec.decision(entry);
         return decision == null ? this : with(index, decision);
+    }
+
+    /**
+     * Whether a leader may fail or skip a call. This alone makes such a decision safe: a leader's log has the checkpoint of
+     * every released result.
+     *
+     * @param last the last checkpoint in the leader's log, committed or not
+     */
+    public boolean admits(Skips.Skip skip, Input.Checkpoint last) {
+        return !isHalted() && skip.sequence() > Math.max(last.sequence(), settledSequence);
     }
 
     public boolean isHalted() {

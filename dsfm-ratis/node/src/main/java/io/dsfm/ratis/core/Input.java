@@ -135,8 +135,25 @@ public sealed interface Input
      */
     record StateCheckpoint(long sequence, long digest) implements Input {}
 
-    /** A decision about a dispute, in an entry of its own. It joins the {@link Decisions} once it is committed. */
-    record Decision(DecisionKind kind, long sequence, long digest) implements Input {}
+    /**
+     * A decision about a dispute or a call, in an entry of its own. It joins the {@link Decisions} once it is committed.
+     *
+     * @param digest the digest that a decision about a dispute names, or 0
+     * @param skip the effect of a decision about a call, or null
+     */
+    record Decision(DecisionKind kind, long sequence, long digest, Skips.@Nullable Skip skip) implements Input {
+
+        /** Creates a decision about a dispute. */
+        public Decision(DecisionKind kind, long sequence, long digest) {
+            this(kind, sequence, digest, null);
+        }
+
+        public static Decision of(Skips.Skip skip) {
+            return skip.kind() == SkipKind.FAIL
+                    ? new Decision(DecisionKind.FAIL_CALL, skip.sequence(), 0, skip)
+                    : new Decision(DecisionKind.SKIP_CALL, skip.sequence(), 0, skip.as(SkipKind.SKIP_WITH_KEY));
+        }
+    }
 
     /**
      * Switches the group to another specification version of the application. Has no effect if the group already runs

@@ -59,7 +59,9 @@ public final class InputBatchCodec {
     static final byte FAIL_INPUT = 16;
     static final byte KEY_TEXT = 17;
     static final byte DECISION = 18;
-    private static final int DECISION_BYTES = TWO_LONGS_BYTES + 1;
+
+    /** Its own kind (1), then a sequence, a digest, and a call's term, index and position (8 each). Unused fields are 0. */
+    private static final int DECISION_BYTES = 2 + 5 * Long.BYTES;
     /** The kind and the length. */
     private static final int KEY_TEXT_HEADER_BYTES = 2;
 
@@ -126,6 +128,11 @@ public final class InputBatchCodec {
         }
         InputReader reader = new InputReader(0, entry);
         return reader.next() ? (Input.Decision) reader.input() : null;
+    }
+
+    /** Overwrites the decision of an entry that has one with a {@link DecisionKind#VOID}. */
+    public static void voidDecision(byte[] entry) {
+        write(ByteBuffer.wrap(entry).position(HEADER_BYTES), new Input.Decision(DecisionKind.VOID, 0, 0));
     }
 
     /** Reads an entry's time without validating the entry. */
@@ -219,6 +226,10 @@ public final class InputBatchCodec {
                     .put(decision.kind().code)
                     .putLong(decision.sequence())
                     .putLong(decision.digest());
+            Skips.Skip skip = decision.skip();
+            out.putLong(skip == null ? 0 : skip.term())
+                    .putLong(skip == null ? 0 : skip.index())
+                    .putLong(skip == null ? 0 : skip.position());
         } else if (input instanceof Input.Activate activate && activate.jar() != DeployedJars.CONFIGURED) {
             out.put(ACTIVATE_JAR).putInt(activate.from()).putInt(activate.to()).putLong(activate.jar());
         } else if (input instanceof Input.Activate activate) {

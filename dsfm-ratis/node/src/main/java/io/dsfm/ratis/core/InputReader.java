@@ -223,7 +223,15 @@ final class InputReader {
         if (kind == null) {
             throw damaged("unknown kind of decision " + code);
         }
-        return new Input.Decision(kind, in.getLong(), in.getLong());
+        long sequence = in.getLong();
+        long digest = in.getLong();
+        Skips.Skip skip = new Skips.Skip(
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                sequence,
+                kind == DecisionKind.FAIL_CALL ? SkipKind.FAIL : SkipKind.SKIP_WITH_KEY);
+        return new Input.Decision(kind, sequence, digest, kind.isAboutCall() ? skip : null);
     }
 
     private Input keepAlive(long client, long session) {

@@ -155,6 +155,14 @@ public class ReleaseGate {
     }
 
     /**
+     * The group has failed or skipped a call whose result was offered. No checkpoint confirms a result until {@link #restart},
+     * since the digests may match even so. Call it before any checkpoint that follows the decision.
+     */
+    public void onOverruled() {
+        check.onOverruled();
+    }
+
+    /**
      * Releases results without a checkpoint, as a leader of version 1.0 does, which may never write one.
      *
      * @param throughTerm that leader's term, or 0 to require checkpoints again
@@ -301,7 +309,7 @@ public class ReleaseGate {
 
     /** Whether this node may release speculatively: it is the leader and holds the lease. */
     boolean mayReleaseSpeculatively() {
-        return isLeader && hasLease;
+        return isLeader && hasLease && !check.isOverruled();
     }
 
     boolean isLeader() {

@@ -28,6 +28,9 @@ public final class ResultCheck {
     private @Nullable CheckpointAt contradicted;
     private long restoredIndex;
 
+    /** Whether the decided results include a call that the group has since failed or skipped. */
+    private boolean isOverruled;
+
     ResultCheck() {}
 
     /** Continues from a snapshot, which may be older than the results so far. */
@@ -36,6 +39,7 @@ public final class ResultCheck {
         decided = restored;
         checked = restored;
         contradicted = null;
+        isOverruled = false;
         restoredIndex = restored.entry().index();
         pending.removeIf(this::isInSnapshot);
         if (isInSnapshot(lastCommitted)) {
@@ -76,6 +80,10 @@ public final class ResultCheck {
         lastCommitted = chosen;
     }
 
+    void onOverruled() {
+        isOverruled = true;
+    }
+
     void onTruncated(long toIndex) {
         while (!unchecked.isEmpty() && unchecked.getLast().logIndex() > toIndex) {
             unchecked.removeLast();
@@ -85,7 +93,7 @@ public final class ResultCheck {
     }
 
     private void compare() {
-        while (contradicted == null && !pending.isEmpty() && pending.element().sequence() <= decided.sequence()) {
+        while (isSound() && !pending.isEmpty() && pending.element().sequence() <= decided.sequence()) {
             CheckpointAt next = pending.remove();
             CheckpointAt own = resultAt(next.sequence());
             if (own != null && own.chainDigest() != next.chainDigest()) {
@@ -148,7 +156,7 @@ public final class ResultCheck {
 
     /** Returns the first committed checkpoint after the decided results, or null. */
     public @Nullable CheckpointAt next() {
-        return contradicted == null ? pending.peek() : null;
+        return isSound() ? pending.peek() : null;
     }
 
     /** Returns the committed checkpoint that the decided results contradict, or null. */
@@ -158,6 +166,15 @@ public final class ResultCheck {
 
     /** Whether this node has computed the results of all committed checkpoints. Only then may a leader add one. */
     public boolean hasComputedAll() {
-        return contradicted == null && pending.isEmpty();
+        return isSound() && pending.isEmpty();
+    }
+
+    private boolean isSound() {
+        return contradicted == null && !isOverruled;
+    }
+
+    /** Whether the state must be restored, because it reflects a call that the group has failed or skipped. */
+    public boolean isOverruled() {
+        return isOverruled;
     }
 }

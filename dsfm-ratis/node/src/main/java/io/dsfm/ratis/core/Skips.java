@@ -11,12 +11,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inputs and timers that must not be executed, because an operator or a {@link LimitVote} has decided so. The log
- * cannot say so, because a stuck group may have no leader. Instead, every reader of the log {@linkplain #apply adds} the
- * skips to the entries that it reads.
- *
- * <p>An operator's skip has two phases. A node first <i>holds</i> the input: it promises never to accept an outcome for
- * it. Once all voters hold it, the skip becomes <i>final</i>.
+ * The inputs and timers that the group has decided not to execute. Such a {@linkplain Input.Decision decision} follows its
+ * call in the log, and 1.0 took it outside the log. So every reader of the log {@linkplain #apply adds} the skips to the
+ * entries that it reads.
  *
  * <p>Threading: immutable.
  */
@@ -24,34 +21,27 @@ public final class Skips {
 
     public static final Skips NONE = new Skips(List.of());
 
-    private static final String HOLD = "hold";
     private static final Pattern LINE =
             Pattern.compile("([a-z-]+) term=(\\d{1,18}) index=(\\d{1,18}) position=(\\d{1,18}) sequence=(\\d{1,18})");
 
-    /**
-     * One input. A term and a position identify it in every log, whereas a truncation may give its sequence to another.
-     *
-     * @param kind null while the input is only held
-     */
-    public record Skip(
-            long term,
-            long index,
-            long position,
-            long sequence,
-            @Nullable SkipKind kind) {
+    /** One call. A term and a position identify it in every log, whereas a truncation may give its sequence to another. */
+    public record Skip(long term, long index, long position, long sequence, SkipKind kind) {
 
-        public boolean isFinal() {
-            return kind != null;
+        public static Skip of(MachineCall call, SkipKind kind) {
+            return new Skip(call.term(), call.index(), call.position(), call.sequence(), kind);
         }
 
-        public Skip as(SkipKind decided) {
-            return new Skip(term, index, position, sequence, decided);
+        public Skip as(SkipKind other) {
+            return new Skip(term, index, position, sequence, other);
+        }
+
+        public boolean isOf(MachineCall call) {
+            return call.isSkippable() && equals(of(call, kind));
         }
 
         @Override
         public String toString() {
-            return (kind == null ? HOLD : kind.word) + " term=" + term + " index=" + index + " position=" + position
-                    + " sequence=" + sequence;
+            return kind.word + " term=" + term + " index=" + index + " position=" + position + " sequence=" + sequence;
         }
     }
 
@@ -85,7 +75,7 @@ public final class Skips {
                 Long.parseLong(fields.group(3)),
                 Long.parseLong(fields.group(4)),
                 Long.parseLong(fields.group(5)),
-                fields.group(1).equals(HOLD) ? null : parseKind(fields.group(1)));
+                parseKind(fields.group(1)));
     }
 
     private static SkipKind parseKind(String word) {
@@ -95,63 +85,50 @@ public final class Skips {
                 .orElseThrow(() -> new IllegalArgumentException("an unknown kind of skip: '" + word + "'"));
     }
 
-    /** Returns the skips and holds, oldest first. */
+    /** Returns the skips, oldest first. */
     public List<Skip> all() {
         return all;
     }
 
-    /** Returns the highest position that is skipped or held, or 0. */
+    /** Returns the highest position that is skipped, or 0. */
     public long lastPosition() {
         return lastPosition;
     }
 
-    public @Nullable Skip find(long term, long position) {
-        return byId.get(new Id(term, position));
-    }
-
-    /** Returns null unless the input's skip is final. */
+    /** Returns null unless the call is skipped. */
     public @Nullable SkipKind kindOf(long term, long position) {
-        Skip known = find(term, position);
+        Skip known = byId.get(new Id(term, position));
         return known == null ? null : known.kind;
     }
 
-    public boolean isFinal(long term, long position) {
-        return kindOf(term, position) != null;
+    /** Whether the call of {@code skip} is skipped in any way. */
+    public boolean covers(Skip skip) {
+        return kindOf(skip.term, skip.position) != null;
     }
 
-    /** Adds a skip, or makes a hold final. */
+    /** Adds a skip, unless its call has one. */
     public Skips with(Skip added) {
-        if (isFinal(added.term, added.position)) {
+        if (covers(added)) {
             return this;
         }
-        List<Skip> next = new ArrayList<>(withoutHold(added).all);
+        List<Skip> next = new ArrayList<>(all);
         next.add(added);
         return new Skips(next);
     }
 
-    /** Adds the final skips of {@code others}. */
-    public Skips withFinalOf(Skips others) {
+    public Skips withAll(Skips others) {
         Skips merged = this;
         for (Skip skip : others.all) {
-            if (skip.isFinal()) {
-                merged = merged.with(skip);
-            }
+            merged = merged.with(skip);
         }
         return merged;
-    }
-
-    /** Removes the hold on an input. A final skip stays. */
-    public Skips withoutHold(Skip input) {
-        return new Skips(all.stream()
-                .filter(skip -> skip.isFinal() || skip.term != input.term || skip.position != input.position)
-                .toList());
     }
 
     /** Returns the first position of a run whose outcome must not become a result, or 0. */
     public long firstForbidden(OutcomeRun run) {
         long through = Math.min(run.lastPosition(), lastPosition);
         for (long position = run.firstPosition(); position <= through; position++) {
-            Skip skip = find(run.term(), position);
+            Skip skip = byId.get(new Id(run.term(), position));
             if (skip != null && !isOutcomeOf(skip, run)) {
                 return position;
             }
@@ -163,7 +140,7 @@ public final class Skips {
         return skip.kind == SkipKind.FAIL ? run.isFallback() : run.kind() == OutcomeKind.SKIPPED;
     }
 
-    /** Returns the entry with an {@link Input.Skip} for each of its final skips. */
+    /** Returns the entry with an {@link Input.Skip} for each of its skips. */
     public InputBatch apply(InputBatch batch) {
         byte[] bytes = apply(batch.term(), batch.index(), batch.bytes());
         return bytes == batch.bytes() ? batch : InputBatchCodec.decode(batch.term(), batch.index(), bytes);
@@ -174,7 +151,7 @@ public final class Skips {
         byte[] bytes = entry;
         for (int i = 0; i < all.size() && index <= lastIndex; i++) {
             Skip skip = all.get(i);
-            if (skip.kind != null && skip.term == term && skip.index == index) {
+            if (skip.term == term && skip.index == index) {
                 bytes = InputBatchCodec.prepend(new Input.Skip(skip.position, skip.kind), bytes);
             }
         }

@@ -1,59 +1,73 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.node.group.coordination.LimitProtocol;
+import io.dsfm.ratis.node.group.coordination.CallProtocol;
+import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
+import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.instance.LastCalls;
 import io.dsfm.ratis.node.instance.StallWatch;
+import io.dsfm.ratis.node.release.CallStandings;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.node.release.LimitAgent;
-import io.dsfm.ratis.node.release.ResultTraces;
-import io.dsfm.ratis.node.release.SkipAgent;
+import io.dsfm.ratis.node.release.SkipStore;
+import io.dsfm.ratis.node.request.SkipRequests;
 import io.dsfm.ratis.peer.PeerNetwork;
-import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.raft.LogReader;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles and drives the components that keep a call from stopping the group. They watch each instance's calls, vote on
- * those that exceed a limit, and tell the other nodes which calls they must not execute.
+ * Assembles and drives the components that keep a call from stopping the group. They watch each instance's calls, ask the
+ * leader to fail those that exceed a limit, and tell the other nodes which calls they must not execute.
  *
  * <p>Threading: {@link #tick} on the tick thread; the rest on any thread.
  */
 final class CallWatch {
 
-    private final SkipAgent skips;
+    private final SkipStore skips;
     private final PoisonProtocol poison;
-    private final LimitProtocol votes;
+    private final CallProtocol decisions;
+    private final SkipRequests requests;
     private final Execution execution;
     private final LastCalls lastCalls;
     private final List<StallWatch> stallWatches;
-    private final LimitAgent limits;
-    private final BooleanSupplier isCaughtUp;
+    private final LongSupplier leaderTerm;
     private final Supplier<List<String>> others;
+    private volatile Supplier<@Nullable String> whyNoDecisions = () -> null;
 
-    CallWatch(StoredState stored, PeerNetwork network, SnapshotStore store, Execution execution, PeerParts peers) {
-        this.execution = execution;
+    CallWatch(
+            StoredState stored,
+            PeerNetwork network,
+            LogReader log,
+            Leadership leadership,
+            PeerParts peers,
+            DisputeProtocol.DecisionLog decisionLog) {
+        execution = leadership.execution();
         lastCalls = stored.lastCalls();
-        isCaughtUp = peers.catchUp::isCaughtUp;
+        leaderTerm = peers.sender::leaderTerm;
         others = peers.changes::othersAndNewcomer;
         stallWatches = execution.instances().stream()
                 .map(instance ->
                         new StallWatch(instance, stored.config().arbiter().stall()))
                 .toList();
-        ResultTraces traces = new ResultTraces(execution, lastCalls, store::latestIndex, stored.recovery()::watermark);
-        skips = new SkipAgent(execution, stored.raft().path(), stored.skips(), traces, stored.slowCalls());
+        skips = new SkipStore(execution.feed(), log, stored.raft().path(), stored.skips());
         poison = new PoisonProtocol(
                 network,
                 execution,
                 skips,
                 stored.join()::isParticipating,
                 () -> stored.members().list().isObserver(stored.config().node()));
-        votes = new LimitProtocol(
-                peers.sender, stored.members(), network, execution.feed(), stored.join()::isParticipating);
-        limits = new LimitAgent(stallWatches, stored.slowCalls(), traces, skips, votes);
+        CallStandings standings = new CallStandings(
+                execution,
+                stallWatches,
+                stored.earlierVotes(),
+                lastCalls.earlierFinished(),
+                stored.recovery()::watermark);
+        decisions = new CallProtocol(leadership, network, standings, decisionLog);
+        requests = new SkipRequests(standings, decisions::propose, () -> whyNoDecisions.get());
         banFatalQueries();
     }
 
@@ -71,11 +85,26 @@ final class CallWatch {
             stallWatches.forEach(watch -> watch.tick(System.nanoTime()));
         }
         poison.tick(others.get());
-        if (execution.feed().isOpen() && isCaughtUp.getAsBoolean()) {
-            lastCalls.onCaughtUp(execution.feed().lastIndex());
+        if (execution.feed().isOpen()) {
+            requests.tick();
+            decisions.tick(leaderTerm.getAsLong());
         }
-        votes.tick();
-        limits.tick();
+    }
+
+    /** Sets what tells whether all members can read a decision. Call it before the first tick. */
+    void connect(Supplier<@Nullable String> unsupported) {
+        whyNoDecisions = unsupported;
+    }
+
+    /** Returns why the group cannot decide about the call in which this node is stuck, or null. */
+    @Nullable
+    String whyUndecided() {
+        String unsupported = execution.stuckCall() == null ? null : whyNoDecisions.get();
+        return unsupported == null ? null : "the call waits for the end of the upgrade, because " + unsupported;
+    }
+
+    SkipRequests skipRequests() {
+        return requests;
     }
 
     /** Whether this node runs a service, and is working towards the entry at this index. */
@@ -86,13 +115,13 @@ final class CallWatch {
                 && execution.executedOfLog() < Math.min(index, execution.feed().lastIndex());
     }
 
-    SkipAgent skips() {
+    SkipStore skips() {
         return skips;
     }
 
-    /** Answers another node's question about a slow call. */
+    /** Answers another node's question or proposal about a call. */
     CompletableFuture<byte[]> onQuestion(byte[] body) {
-        return LimitProtocol.onRequest(body, limits);
+        return decisions.onRequest(body);
     }
 
     /** Takes another node's notice of the calls that must not be executed. */
@@ -106,7 +135,7 @@ final class CallWatch {
     }
 
     void onLinkUp(String node) {
-        votes.onLinkUp(node);
+
         poison.send(node);
     }
 
@@ -120,8 +149,7 @@ final class CallWatch {
         poison.tick(others.get());
     }
 
-    void close() throws InterruptedException {
-        limits.close();
+    void close() {
         skips.close();
     }
 }

@@ -48,7 +48,7 @@ record ExecutionParts(Execution execution, ReleaseRules rules, LeaderLease lease
                 new DigestSchedule(builds.instances(), System::nanoTime, new SlowDigestWarning(config));
         EntryFeed feed = new EntryFeed(builds.instances() + 1, storage.log().reader()); // + 1: the release agent
         List<Instance> instances = InstanceFactory.create(
-                config, builds, storage.store(), feed, stored.slowCalls(), stored.lastCalls(), digests, fatal);
+                config, builds, storage.store(), feed, stored.earlierVotes(), stored.lastCalls(), digests, fatal);
         DivergenceAlarm alarm = new DivergenceAlarm(
                 config.node(),
                 instances.size(),

@@ -78,7 +78,7 @@ final class GroupParts {
         Execution execution = executing.execution();
         RatisReplica log = storage.log();
         peers = new PeerParts(stored, network, log, executing, snapshots, callbacks);
-        calls = new CallWatch(stored, network, storage.store(), execution, peers);
+
         leadership = new Leadership(
                 log,
                 stored.members(),
@@ -93,6 +93,7 @@ final class GroupParts {
                 leadership,
                 () -> peers.changes.isInProgress() || peers.changes.areVotersChanging());
         disputes = new DisputeProtocol(leadership, network, peers.catchUp.tolerance());
+        calls = new CallWatch(stored, network, log.reader(), leadership, peers, disputes::decide);
         StateProtocol states = new StateProtocol(leadership, network, disputes::decide);
         snapshots.compareWith(states);
         events = new PeerEvents(

@@ -13,7 +13,7 @@ import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.VersionedReplicas;
-import io.dsfm.ratis.stored.directory.SlowCallStore;
+import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.Wake;
@@ -47,7 +47,7 @@ final class InstanceFactory {
             InstalledBuilds builds,
             SnapshotStore store,
             EntryFeed feed,
-            SlowCallStore slowCalls,
+            EarlierVotes earlierVotes,
             LastCalls lastCalls,
             DigestSchedule digests,
             Fatal fatal)
@@ -63,7 +63,7 @@ final class InstanceFactory {
                         part.profile(),
                         part.replicas(),
                         feed,
-                        slowCalls,
+                        earlierVotes,
                         lastCalls,
                         wake,
                         fatal));

@@ -449,7 +449,7 @@ final class NodeBackend implements NodeService {
     @Override
     public CompletableFuture<String> skip(SkipRequest request) {
         return group.join().isParticipating()
-                ? group.calls().skips().onRequest(request)
+                ? group.calls().skipRequests().onRequest(request)
                 : CompletableFuture.failedFuture(new RefusedException(
                         RefusalReason.FAILED, "this node has no data, so it does not know what it has released"));
     }

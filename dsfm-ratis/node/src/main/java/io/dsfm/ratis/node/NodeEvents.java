@@ -135,6 +135,8 @@ final class NodeEvents implements RaftListener, Execution.Listener {
         if (!execution.feed().isOpen()) { // opening wakes every instance
             execution.open();
         }
+        inputPath.onAppending(term, inputs);
+        group.calls().skips().onAppended(term, index, inputs);
         boolean isIncomplete = inputPath.isIncomplete(inputs);
         execution.onAppended(InputBatchCodec.decode(term, index, isIncomplete ? inputs.clone() : inputs));
         if (isIncomplete) {
@@ -151,6 +153,7 @@ final class NodeEvents implements RaftListener, Execution.Listener {
     public void onCommitted(long term, long index, byte[] inputs) throws IOException {
         EntryId id = new EntryId(term, index);
         spans.onApplied(index, InputBatchCodec.versionMarker(ByteBuffer.wrap(inputs)));
+        group.calls().skips().onCommitted(inputs);
         execution.release().checkpoints().onCommitted(id, inputs);
         execution.onCommitted(id);
         execution.flushes().onCommitted(term);

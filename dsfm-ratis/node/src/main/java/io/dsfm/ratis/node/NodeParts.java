@@ -141,7 +141,8 @@ final class NodeParts {
                 config.api(),
                 ports::isApiOpen,
                 methods.guard(),
-                shard::warning);
+                shard::warning,
+                group.calls()::whyUndecided);
         Readiness readiness = new Readiness(
                 lifecycle, storage.log(), execution, snapshots, stored.recovery(), group.catchUp(), health);
         CallReport callReport = new CallReport(config.group(), calls::pairs, surroundings.epochNanos());
@@ -339,7 +340,7 @@ final class NodeParts {
             maintenance.stop();
             upgrade.deployment().stop();
             snapshotParts.snapshots().close();
-            group.calls().close();
+
             upgrade.shadows().stop();
             requests.inputPath().stop();
             group.stopTicking();
@@ -349,6 +350,7 @@ final class NodeParts {
             } else {
                 storage.log().abort();
             }
+            group.calls().close();
             group.close();
             execution.stop();
             execution.stream().stop();

@@ -2,11 +2,11 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.node.group.coordination.CallMessages;
 import io.dsfm.ratis.node.group.coordination.DisputeMessages;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
 import io.dsfm.ratis.node.group.coordination.FallbackMessages;
 import io.dsfm.ratis.node.group.coordination.HeapProtocol;
-import io.dsfm.ratis.node.group.coordination.LimitProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.group.coordination.QueryMessages;
 import io.dsfm.ratis.node.group.coordination.Ticker;
@@ -238,7 +238,7 @@ final class PeerEvents implements PeerListener {
         if (JarProtocol.isRequest(body)) {
             return callbacks.onJarRequest().apply(body);
         }
-        if (LimitProtocol.isRequest(body)) {
+        if (CallMessages.isRequest(body)) {
             return calls.onQuestion(body);
         }
         if (PoisonProtocol.isRequest(body)) {

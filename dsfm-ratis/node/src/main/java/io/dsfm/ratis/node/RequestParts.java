@@ -90,6 +90,7 @@ final class RequestParts {
         inputPath.pauseTimersWhile(() -> group.peers().heapNotices.mustTimersWait()
                 || execution.release().problem() != null);
         group.disputes().connect(this::decide);
+        group.calls().connect(features::whyNoDecisions);
         compatibility = new LogCompatibility(
                 join::excludesLegacyNodes,
                 () -> group.members().others(config.node()),

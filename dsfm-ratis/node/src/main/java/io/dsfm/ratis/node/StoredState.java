@@ -20,9 +20,8 @@ import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.stored.directory.SkipFile;
-import io.dsfm.ratis.stored.directory.SlowCallStore;
-import io.dsfm.ratis.support.disk.BootId;
 import io.dsfm.ratis.support.disk.DiskFault;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,7 +45,7 @@ record StoredState(
         JoinCoordinator join,
         VoteBackupFile votes,
         Skips skips,
-        SlowCallStore slowCalls,
+        EarlierVotes earlierVotes,
         LastCalls lastCalls,
         boolean isNonVoter,
         Watermark missing) {
@@ -82,8 +81,8 @@ record StoredState(
                     config, directory, joinState, isJoining, recovery, network::refusal, firstRequestId);
             VoteBackupFile votes = VoteBackupFile.start(directory, raft.segments());
             Skips skips = SkipFile.read(raft.path());
-            SlowCallStore slowCalls = SlowCallStore.open(raft.path());
-            LastCalls lastCalls = LastCalls.open(directory, config.instances().size(), BootId.read());
+            EarlierVotes earlierVotes = EarlierVotes.read(raft.path());
+            LastCalls lastCalls = LastCalls.open(directory, config.instances().size());
             boolean isNonVoter = isJoining || joinState.admittedAt() != null;
             return new StoredState(
                     config,
@@ -93,7 +92,7 @@ record StoredState(
                     join,
                     votes,
                     skips,
-                    slowCalls,
+                    earlierVotes,
                     lastCalls,
                     isNonVoter,
                     missing);

@@ -27,7 +27,7 @@ public enum FeatureLevel {
     KEY_TEXT(6),
     /** Calls between groups, and shards. */
     CALLS(7),
-    /** A checkpoint before each release, and decisions about disputes. */
+    /** A checkpoint before each release, and decisions about disputes and calls. */
     DISPUTES(8);
 
     /** The feature level of this build. */
@@ -70,9 +70,5 @@ public enum FeatureLevel {
 
     public boolean supportsCallers() {
         return isAtLeast(JARS_AND_CALLERS);
-    }
-
-    public boolean supportsLimitVotes() {
-        return isAtLeast(LIMIT_VOTES);
     }
 }

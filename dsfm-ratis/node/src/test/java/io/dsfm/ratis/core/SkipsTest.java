@@ -40,8 +40,8 @@ final class SkipsTest {
     }
 
     @Test
-    void neitherAHoldNorTheSkipOfATruncatedEntryChangesAnything() {
-        Skips skips = Skips.NONE.with(new Skip(1, 2, 3, 2, SkipKind.SKIP)).with(new Skip(2, 2, 3, 2, null));
+    void theSkipOfATruncatedEntryChangesNothing() {
+        Skips skips = Skips.NONE.with(new Skip(1, 2, 3, 2, SkipKind.SKIP));
 
         driver.execute(skips.apply(threeAdditions(2)));
 
@@ -66,10 +66,9 @@ final class SkipsTest {
     }
 
     @Test
-    void aFinalSkipSurvivesALateHoldOrCancellationAndItsText() {
-        Skip held = new Skip(1, 2, 3, 2, null);
+    void aCallKeepsItsFirstSkipAlsoAsText() {
         Skip skipped = new Skip(1, 2, 3, 2, SkipKind.SKIP);
-        Skips skips = Skips.NONE.with(held).with(skipped).with(held).withoutHold(held);
+        Skips skips = Skips.NONE.with(skipped).with(skipped.as(SkipKind.FAIL));
 
         assertThat(skips.all()).containsExactly(skipped);
         assertThat(skips).hasToString("skip term=1 index=2 position=3 sequence=2\n");

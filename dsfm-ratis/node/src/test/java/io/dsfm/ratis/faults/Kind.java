@@ -3,8 +3,8 @@ package io.dsfm.ratis.faults;
 import io.dsfm.ratis.core.DecisionKind;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.node.group.coordination.CallMessages;
 import io.dsfm.ratis.node.group.coordination.DisputeMessages;
-import io.dsfm.ratis.node.group.coordination.LimitProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.group.election.PriorityMessage;
 import io.dsfm.ratis.node.upgrade.JarProtocol;
@@ -162,7 +162,7 @@ enum Kind {
         if (JarProtocol.isRequest(body)) {
             return JAR_FETCH;
         }
-        if (LimitProtocol.isRequest(body)) {
+        if (CallMessages.isRequest(body)) {
             return QUESTION;
         }
         if (PoisonProtocol.isRequest(body)) {

@@ -28,7 +28,7 @@ import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.release.ResultPublisher;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
-import io.dsfm.ratis.stored.directory.SlowCallStore;
+import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.Wake;
@@ -106,8 +106,8 @@ abstract class ExecutionFixture {
                 InstanceProfile.of(PLAIN.variant()),
                 replicas,
                 feed,
-                SlowCallStore.open(directory),
-                LastCalls.open(directory, 1, new byte[0]),
+                EarlierVotes.read(directory),
+                LastCalls.open(directory, 1),
                 new Wake(),
                 fatal);
         instances.add(instance);

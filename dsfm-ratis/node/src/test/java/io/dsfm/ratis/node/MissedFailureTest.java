@@ -4,7 +4,7 @@ import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.node.release.SkipAgent;
+import io.dsfm.ratis.node.release.SkipStore;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
@@ -43,7 +43,7 @@ final class MissedFailureTest {
                 client.submit(GREEDY).get(60, TimeUnit.SECONDS);
             }
 
-            SkipAgent skips = skipsOf(group, "n3");
+            SkipStore skips = skipsOf(group, "n3");
             synchronized (skips) { // stands for an fsync of the skip file that takes longer than the entry
                 // A new link starts with this notice, but the test's partition leaves the links up.
                 var unused = skips.adopt(skipsOf(group, "n1").stored());
@@ -56,7 +56,7 @@ final class MissedFailureTest {
         }
     }
 
-    private static SkipAgent skipsOf(TestGroup group, String node) {
+    private static SkipStore skipsOf(TestGroup group, String node) {
         return group.node(node).parts().group().calls().skips();
     }
 

@@ -35,7 +35,7 @@ import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SessionOpened;
 import io.dsfm.ratis.raft.LogReader;
-import io.dsfm.ratis.stored.directory.SlowCallStore;
+import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.support.thread.Wake;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
@@ -197,8 +197,8 @@ final class QueriesTest {
                     InstanceProfile.of(provider.variant()),
                     new Replicas(provider),
                     feed,
-                    SlowCallStore.open(directory),
-                    LastCalls.open(directory, 2, new byte[0]),
+                    EarlierVotes.read(directory),
+                    LastCalls.open(directory, 2),
                     new Wake(),
                     (what, cause) -> {
                         throw new AssertionError(what, cause);

@@ -136,7 +136,7 @@ final class StuckCallTest {
                 .parts()
                 .group()
                 .calls()
-                .skips()
+                .skipRequests()
                 .onRequest(SkipRequest.newBuilder()
                         .setStep(step)
                         .setInput(SkippedInput.newBuilder()

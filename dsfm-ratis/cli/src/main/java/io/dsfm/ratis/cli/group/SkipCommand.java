@@ -25,22 +25,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code dsfm skip}: skips one input on all nodes. The command coordinates a two-phase commit, since the group may have
- * no leader. All of its state is on the nodes, so a repetition continues where it stopped.
+ * {@code dsfm skip}: skips one input on all nodes. The leader records the skip in the log, so a repetition is harmless.
  */
 @Command(
         name = "skip",
         description = {
             "Skips an input or timer on which the state machine hangs, throws or crashes, on all nodes. A service normally fails such a call automatically.",
             "Every stuck instance is restored from its latest snapshot and replays the log without the input. The input's caller gets an error, as do retries with its idempotency key, and its sequence passes to the next input. Stop the caller first if it would send the input again without a key.",
-            "The group needs no leader, but every voter must answer. Nothing changes if a node that answers may have released a result for the input. Repeat the command if it is interrupted."
+            "A majority of the voters must answer. Nothing changes if a result for the input may have been released. Repeat the command if it is interrupted."
         })
 public final class SkipCommand extends GroupCommand {
 
@@ -73,28 +71,21 @@ public final class SkipCommand extends GroupCommand {
         if (isFinal(statuses, input)) {
             ask(nodes, SkipStep.CHECK_INPUT, input); // for the permission
             print("the input was already skipped: " + describe(input));
-            return ExitCode.OK.code(); // the nodes tell each other
+            return ExitCode.OK.code();
         }
-        requireVoters(statuses);
-        // Phase 1: every node promises to accept no outcome. The check first spares a hold that would be cancelled.
-        List<String> objections = objections(nodes, SkipStep.CHECK_INPUT, input);
-        if (objections.isEmpty()) {
-            objections = objections(nodes, SkipStep.HOLD_INPUT, input);
-        }
+        requireQuorum(statuses);
+        List<String> objections = objections(nodes, input);
         if (!objections.isEmpty()) {
-            objections(nodes, SkipStep.CANCEL_HOLD, input);
             throw CommandException.failed(
                     "nothing was skipped, because the input may have a result: " + String.join("; ", objections));
         }
-        // Phase 2: the skip becomes final.
-        boolean areUpgraded = statuses.stream().allMatch(Status::getSkipsWithKey);
-        objections(nodes, areUpgraded ? SkipStep.SKIP_INPUT_WITH_KEY : SkipStep.SKIP_INPUT, input);
-        print("skipped the input: " + describe(input) + "; the stuck instances are being restored");
-        Set<String> absent = absent(statuses, member -> true);
-        if (!absent.isEmpty()) {
-            print("these members did not answer, and would stream a result if they can execute the input: nodes="
-                    + absent + "; start them with their old jar, or with an empty data directory");
+        List<NodeAnswer<String>> replies = ask(nodes, SkipStep.SKIP_INPUT_WITH_KEY, input);
+        if (replies.stream().noneMatch(NodeAnswer::isOk)) {
+            throw failure(
+                    "the skip is not confirmed; repeat the command, with the version of DSFM that the nodes run: ",
+                    replies.get(0));
         }
+        print("skipped the input: " + describe(input) + "; the stuck instances are being restored");
         return ExitCode.OK.code();
     }
 
@@ -149,41 +140,43 @@ public final class SkipCommand extends GroupCommand {
                 .anyMatch(status -> status.getSkippedInputsList().contains(skipped));
     }
 
-    private static Set<String> absent(List<Status> statuses, Predicate<MemberStatus> counts) {
-        Set<String> absent = statuses.stream()
-                .flatMap(status -> status.getMembersList().stream())
-                .filter(counts)
-                .map(MemberStatus::getNode)
-                .collect(Collectors.toCollection(LinkedHashSet::new));
-        statuses.forEach(status -> absent.remove(status.getNode()));
-        return absent;
-    }
-
-    /** Any node's view of the voters counts, because a change of members may be in progress. */
-    private static void requireVoters(List<Status> statuses) throws CommandException {
-        Set<String> missing = absent(statuses, MemberStatus::getVotes);
-        if (!missing.isEmpty()) {
-            throw CommandException.unreachable(
-                    "nothing was changed, because a voter that does not answer may have released a result: nodes="
-                            + missing + "; start it, and repeat the command");
+    /** Any node's view of the voters will do, because a change of members may be in progress. */
+    private static void requireQuorum(List<Status> statuses) throws CommandException {
+        Set<String> present = statuses.stream().map(Status::getNode).collect(Collectors.toSet());
+        List<String> missing = List.of();
+        for (Status status : statuses) {
+            List<String> voters = status.getMembersList().stream()
+                    .filter(MemberStatus::getVotes)
+                    .map(MemberStatus::getNode)
+                    .toList();
+            missing = voters.stream().filter(voter -> !present.contains(voter)).toList();
+            if (2 * missing.size() < voters.size()) {
+                return;
+            }
         }
+        throw CommandException.unreachable(
+                "nothing was changed, because a skip needs a quorum, and these voters do not answer: nodes=" + missing
+                        + "; start them, and repeat the command");
     }
 
-    /** Carries out a step on all nodes, and fails unless each has answered. */
-    private List<String> objections(List<NodeAddress> nodes, SkipStep step, SkippedInput input) throws Exception {
+    /** Fails unless each node has answered. */
+    private List<String> objections(List<NodeAddress> nodes, SkippedInput input) throws Exception {
         List<String> objections = new ArrayList<>();
-        for (NodeAnswer<String> answer : ask(nodes, step, input)) {
+        for (NodeAnswer<String> answer : ask(nodes, SkipStep.CHECK_INPUT, input)) {
             if (answer.value() == null) {
-                String outcome = step == SkipStep.CHECK_INPUT
-                        ? "nothing was changed, because a node cannot take part, or runs an older version of DSFM: "
-                        : "the command is not complete, so repeat it: ";
-                throw new CommandException(answer.exitCode(), outcome + answer.address() + ": " + answer.reason());
+                throw failure(
+                        "nothing was changed, because a node cannot take part, or runs an older version of DSFM: ",
+                        answer);
             }
             if (!answer.value().isEmpty()) {
                 objections.add(answer.address().node() + ": " + answer.value());
             }
         }
         return objections;
+    }
+
+    private static CommandException failure(String outcome, NodeAnswer<String> answer) {
+        return new CommandException(answer.exitCode(), outcome + answer.address() + ": " + answer.reason());
     }
 
     private List<NodeAnswer<String>> ask(List<NodeAddress> nodes, SkipStep step, SkippedInput input) throws Exception {

@@ -5,7 +5,7 @@ import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.SkipKind;
 import io.dsfm.ratis.core.UncommittedTail;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
-import io.dsfm.ratis.stored.directory.SlowCallStore;
+import io.dsfm.ratis.stored.directory.EarlierVotes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds an instance back at an input or timer until the group has decided about it: before a call that has crashed the
- * node, after an attempt that was aborted, and after a slow call whose outcome the node withholds. Until then, neither a
- * result, a query, a snapshot nor an acknowledgement can reflect the call.
+ * node, and after an attempt that was aborted.
  *
  * <p>Threading: the instance's thread. Any thread may call {@link #waiting}.
  */
@@ -27,7 +26,7 @@ final class CallGate {
     private static final Logger LOG = LoggerFactory.getLogger(Instance.class);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    /** Enough for a vote. If that does not fail an aborted call, only an attempt with wider limits can settle it. */
+    /** Enough for a decision. If the group does not fail an aborted call, an attempt with wider limits follows. */
     private static final long ABORTED_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** Enough for {@code dsfm skip}. The cause of a crash may also pass, so the call is then tried again. */
     private static final long CRASHED_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -40,8 +39,8 @@ final class CallGate {
         ABORTED,
         /** The call was aborted despite the wider limits of a replay. */
         ABORTED_IN_REPLAY,
-        /** The call has an outcome, which the node withholds until the vote. */
-        FINISHED
+        /** Version 1.0 may have failed or skipped the call. */
+        BLOCKED
     }
 
     record Wait(MachineCall call, Reason reason) {}
@@ -55,7 +54,7 @@ final class CallGate {
 
     private final Instance instance;
     private final EntryFeed feed;
-    private final SlowCallStore slowCalls;
+    private final EarlierVotes earlierVotes;
     private final LastCalls lastCalls;
     /** The crashes of the previous process whose call this instance has yet to reach. */
     private final List<LastCalls.Crash> crashes;
@@ -63,10 +62,10 @@ final class CallGate {
     private final long lastCrashPosition;
     private volatile @Nullable Wait waiting;
 
-    CallGate(Instance instance, EntryFeed feed, SlowCallStore slowCalls, LastCalls lastCalls) {
+    CallGate(Instance instance, EntryFeed feed, EarlierVotes earlierVotes, LastCalls lastCalls) {
         this.instance = instance;
         this.feed = feed;
-        this.slowCalls = slowCalls;
+        this.earlierVotes = earlierVotes;
         this.lastCalls = lastCalls;
         this.slot = lastCalls.slot(instance.ordinal());
         this.crashes = new ArrayList<>(lastCalls.crashes());
@@ -84,7 +83,7 @@ final class CallGate {
 
     /** Whether a call can pass without a closer look. This is all that an ordinary call pays. */
     boolean isOpenAt(long position) {
-        return position > slowCalls.lastPosition()
+        return position > earlierVotes.blocked().lastPosition()
                 && position > feed.skips().lastPosition()
                 && position > lastCrashPosition;
     }
@@ -101,6 +100,10 @@ final class CallGate {
                     instance,
                     TimeUnit.NANOSECONDS.toSeconds(CRASHED_NANOS));
             await(new Wait(call, Reason.CRASHED), CRASHED_NANOS);
+        }
+        if (skipOf(call) == null && earlierVotes.isBlocked(call)) {
+            instance.faults().set(new Fault(Fault.Kind.STALLED, call, Fault.stackOf(Thread.currentThread())));
+            await(new Wait(call, Reason.BLOCKED), Long.MAX_VALUE);
         }
         return skipOf(call) == SkipKind.FAIL;
     }
@@ -127,7 +130,7 @@ final class CallGate {
         if (skipOf(call) == SkipKind.FAIL) {
             return true;
         }
-        if (wasReplay || isQuarantined() || isFinishedByAnother(call)) {
+        if (wasReplay || isQuarantined() || instance.isOvertakenAt(call.position())) {
             throw new ExecutionException(
                     "this instance cannot finish a call that may have a result: sequence=" + call.sequence() + ", "
                             + cause.getMessage(),
@@ -136,16 +139,8 @@ final class CallGate {
         return false;
     }
 
-    private boolean isFinishedByAnother(MachineCall call) {
-        MachineCall finished = lastCalls.finished();
-        return finished.term() == call.term() && finished.position() >= call.position();
-    }
-
-    /** Returns once the call's outcome may become a result. */
+    /** Gives up a call that the group has failed or skipped while it ran. */
     void afterCall(MachineCall call) {
-        if (slowCalls.isWithheld(call)) {
-            await(new Wait(call, Reason.FINISHED), Long.MAX_VALUE);
-        }
         if (skipOf(call) != null) {
             throw new GivenUp();
         }
@@ -158,14 +153,18 @@ final class CallGate {
         waiting = wait;
         try {
             long startNanos = System.nanoTime();
-            while (skipOf(call) != SkipKind.FAIL) {
-                if (skipOf(call) != null || isTruncated(call) || instance.isEnded()) {
+            while (true) {
+                boolean isKept = isKept(call); // first, because a checkpoint also follows a skip
+                if (skipOf(call) == SkipKind.FAIL) {
+                    return;
+                }
+                if (skipOf(call) != null
+                        || isTruncated(call)
+                        || instance.isEnded()
+                        || instance.state() == InstanceState.RESTORING) {
                     throw new GivenUp();
                 }
-                // An operator's hold suspends the timeout, until the skip is final or cancelled.
-                boolean isHeld = feed.skips().find(call.term(), call.position()) != null;
-                boolean isOverdue = System.nanoTime() - startNanos > timeoutNanos && !isHeld;
-                if (slowCalls.stageOf(call) == SlowCallStore.Stage.KEPT || isOverdue || isQuarantinedIn(wait)) {
+                if (isKept || System.nanoTime() - startNanos > timeoutNanos || isQuarantinedIn(wait)) {
                     return;
                 }
                 LockSupport.parkNanos(this, POLL_NANOS);
@@ -173,6 +172,13 @@ final class CallGate {
         } finally {
             waiting = null;
         }
+    }
+
+    /** Whether the call has an outcome elsewhere, so that the group will not fail it. */
+    private boolean isKept(MachineCall call) {
+        return earlierVotes.isKept(call)
+                || instance.isOvertakenAt(call.position())
+                || feed.lastCheckpoint(call.index()).sequence() >= call.sequence();
     }
 
     private boolean isQuarantinedIn(Wait wait) {

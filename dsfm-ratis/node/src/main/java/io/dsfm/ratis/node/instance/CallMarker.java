@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Shows which call of the state machine one thread is in, and lets another thread take the instance away from it. The
  * marked thread pays a few stores and loads per call, but no fence, clock or allocation.
  *
- * <p>Threading: other threads may call {@link #sample}, {@link #isIn} and {@link #fence}. One of them may call
+ * <p>Threading: other threads may call {@link #sample} and {@link #isIn}. One of them may call
  * {@link #tryAbandon} and {@link #abort}.
  */
 final class CallMarker implements MachineCall.Listener {
@@ -120,9 +120,7 @@ final class CallMarker implements MachineCall.Listener {
     public void onExit() {
         if (kind == MachineCall.Kind.INPUT || kind == MachineCall.Kind.TIMER) {
             requireOwned();
-            // In this order: a thread that closes the gate, and then calls fence(), sees the record or stops this
-            // thread.
-            gate.slot.onFinished();
+
             if (!isFailing && !gate.isOpenAt(replica().position() + 1)) {
                 gate.afterCall(replica().call(kind));
             }
@@ -205,7 +203,7 @@ final class CallMarker implements MachineCall.Listener {
     }
 
     /** Stops the thread at a safepoint, which stands in for the fence that it omits at the end of each call. */
-    void fence() {
+    private void fence() {
         StackTraceElement[] unused = thread.getStackTrace();
     }
 }

@@ -14,7 +14,7 @@ import io.dsfm.ratis.node.instance.OutcomeQueue.Failed;
 import io.dsfm.ratis.node.instance.OutcomeQueue.Rebuilt;
 import io.dsfm.ratis.node.instance.OutcomeQueue.RolledBack;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
-import io.dsfm.ratis.stored.directory.SlowCallStore;
+import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.TaskQueue;
 import io.dsfm.ratis.support.thread.Wake;
@@ -88,7 +88,7 @@ public final class Instance implements Runnable {
      *
      * @param ordinal its position in the node's configuration and among the feed's readers, from 0
      * @param store creates and restores its state
-     * @param slowCalls the calls whose outcome the node withholds
+     * @param earlierVotes what version 1.0 has promised about calls
      * @param lastCalls records its calls
      * @param wake how its thread waits when idle
      * @param fatal is notified of failures that must stop the node
@@ -99,7 +99,7 @@ public final class Instance implements Runnable {
             InstanceProfile profile,
             ReplicaStore store,
             EntryFeed feed,
-            SlowCallStore slowCalls,
+            EarlierVotes earlierVotes,
             LastCalls lastCalls,
             Wake wake,
             Fatal fatal) {
@@ -115,7 +115,7 @@ public final class Instance implements Runnable {
         this.rebuilder = new Rebuilder(store, feed, quarantine, replacement);
         this.replica = store.create();
         this.progress = Progress.of(replica);
-        this.gate = new CallGate(this, feed, slowCalls, lastCalls);
+        this.gate = new CallGate(this, feed, earlierVotes, lastCalls);
         this.thread = new InstanceThread("instance-" + ordinal + "-" + provider.variant(), this, gate, abandoned);
         store.onLost(this::signal);
     }
@@ -197,11 +197,6 @@ public final class Instance implements Runnable {
     /** Describes the query that the current task is about to run. Call it on the instance's thread. */
     public void onQuery(RunningQuery query) {
         calls().onQuery(query);
-    }
-
-    /** Makes what the instance has recorded in {@link LastCalls} visible, and lets it see what this thread has written. */
-    public void fence() {
-        calls().fence();
     }
 
     /**
@@ -557,6 +552,11 @@ public final class Instance implements Runnable {
     /** Whether the node cannot produce results without this instance. */
     boolean isNeeded() {
         return leadLimit.isNeeded(ordinal);
+    }
+
+    /** Whether another trusted instance has an outcome at this position. */
+    boolean isOvertakenAt(long position) {
+        return leadLimit != null && leadLimit.isReachedByOther(ordinal, position);
     }
 
     public boolean isCurrentThread() {

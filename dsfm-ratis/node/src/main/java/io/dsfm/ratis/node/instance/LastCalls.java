@@ -9,18 +9,15 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which call each instance is in, and the last one that it has finished, in a memory-mapped file. After a crash of
- * the process, the node thus knows in which call it died, and whether a call may have had a result. A crash of the machine
- * may leave older values, so the file includes the kernel's boot id.
+ * Records which call each instance is in, in a memory-mapped file. After a crash of the process, the node thus knows in
+ * which call it died. The layout is that of version 1.0, which also recorded the last finished call.
  *
- * <p>Threading: each instance writes its own {@link Slot}, which costs a few memory stores per call. Another thread reads
- * after it has stopped that thread at a safepoint.
+ * <p>Threading: each instance writes its own {@link Slot}, which costs a few memory stores per call.
  */
 public final class LastCalls {
 
@@ -29,8 +26,8 @@ public final class LastCalls {
     private static final int SLOT_BYTES = 128;
 
     // The header.
-    private static final int BOOT_BYTES = 64;
-    private static final int COMPLETE_AFTER = BOOT_BYTES;
+
+    private static final int COMPLETE_AFTER = 64;
     private static final int PID = COMPLETE_AFTER + 8;
     private static final int START_MILLIS = PID + 8;
 
@@ -46,8 +43,8 @@ public final class LastCalls {
     private static final int CRASHED_BEFORE = 72;
     private static final int IS_SUSPECT = 104;
 
-    /** In place of the index after which the record is complete, from a reboot until the node has the leader's log. */
-    private static final long NOT_CAUGHT_UP = Long.MAX_VALUE;
+    /** Tells version 1.0, after a downgrade, that its record of finished calls has a gap. */
+    private static final long INCOMPLETE = Long.MAX_VALUE;
 
     // A slot's states.
     private static final long IDLE = 0;
@@ -92,17 +89,6 @@ public final class LastCalls {
             bytes.putLong(STATE, QUERY);
         }
 
-        /** The call that was entered last has an output. A replay of an earlier call changes nothing. */
-        void onFinished() {
-            long term = bytes.getLong(CURRENT);
-            long position = bytes.getLong(CURRENT + POSITION);
-            long lastTerm = bytes.getLong(FINISHED);
-            boolean isFurther = term > lastTerm || (term == lastTerm && position > bytes.getLong(FINISHED + POSITION));
-            if (isFurther) {
-                put(FINISHED, term, bytes.getLong(CURRENT + INDEX), position, bytes.getLong(CURRENT + SEQUENCE));
-            }
-        }
-
         void onIdle() {
             bytes.putLong(STATE, IDLE);
         }
@@ -112,7 +98,6 @@ public final class LastCalls {
             bytes.putLong(IS_SUSPECT, 1);
         }
 
-        /** Writes the term first, so that a crash in between overstates how far the instance came. */
         private void put(int at, long term, long index, long position, long sequence) {
             bytes.putLong(at, term);
             bytes.putLong(at + INDEX, index);
@@ -160,12 +145,8 @@ public final class LastCalls {
         }
     }
 
-    /**
-     * Opens or creates the file. It keeps the slots of instances that are no longer configured.
-     *
-     * @param bootId empty if the system has none
-     */
-    public static LastCalls open(Path directory, int instances, byte[] bootId) throws IOException {
+    /** Opens or creates the file. It keeps the slots of instances that are no longer configured. */
+    public static LastCalls open(Path directory, int instances) throws IOException {
         try (FileChannel channel = FileChannel.open(
                 directory.resolve(FILE),
                 StandardOpenOption.CREATE,
@@ -179,17 +160,13 @@ public final class LastCalls {
             }
             MappedByteBuffer file = channel.map(FileChannel.MapMode.READ_WRITE, 0, sizeBytes);
             LastCalls calls = new LastCalls(file, instances);
-            calls.takeOver(bootId);
+            calls.takeOver();
             return calls;
         }
     }
 
-    private void takeOver(byte[] bootId) {
-        byte[] boot = Arrays.copyOf(bootId, BOOT_BYTES);
-        if (bootId.length == 0 || !file.slice(0, BOOT_BYTES).equals(ByteBuffer.wrap(boot))) {
-            file.putLong(COMPLETE_AFTER, NOT_CAUGHT_UP);
-            file.put(0, boot);
-        }
+    private void takeOver() {
+        file.putLong(COMPLETE_AFTER, INCOMPLETE);
         boolean hasReport = new CrashReport(file.getLong(PID), file.getLong(START_MILLIS)).exists();
         for (Slot slot : slots) {
             Crash crash = slot.takeCrash(hasReport);
@@ -215,23 +192,11 @@ public final class LastCalls {
         return crashes;
     }
 
-    /** Returns the furthest call that any instance is known to have finished. Its kind is not recorded. */
-    public MachineCall finished() {
+    /** Returns the furthest call that any instance finished under version 1.0. Its kind is not recorded. */
+    public MachineCall earlierFinished() {
         return slots.stream()
                 .map(slot -> slot.call(MachineCall.Kind.CALL, FINISHED))
                 .max(IN_LOG_ORDER)
                 .orElseThrow();
-    }
-
-    /** Whether no instance has ever finished this call, even before a crash of the machine or the loss of a disk. */
-    public boolean isSurelyUnfinished(MachineCall call) {
-        return call.index() > file.getLong(COMPLETE_AFTER) && IN_LOG_ORDER.compare(finished(), call) < 0;
-    }
-
-    /** The node has the leader's log up to this index. No later entry can date from before this record began. */
-    public void onCaughtUp(long lastIndex) {
-        if (file.getLong(COMPLETE_AFTER) == NOT_CAUGHT_UP) {
-            file.putLong(COMPLETE_AFTER, lastIndex);
-        }
     }
 }

@@ -44,6 +44,14 @@ public record LeadLimit(
         for (int i = 0; i < instances.size(); i++) {
             others += i != ordinal && instances.get(i).isTrusted() ? 1 : 0;
         }
+
         return others < needed;
+    }
+
+    boolean isReachedByOther(int ordinal, long position) {
+        return instances.stream()
+                .anyMatch(other -> other.ordinal() != ordinal
+                        && other.isTrusted()
+                        && other.progress().position() >= position);
     }
 }

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.LimitVote.Standing;
 import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.SkipKind;
 import java.io.IOError;
@@ -9,22 +8,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that an instance has {@link Trouble} with a service's input or timer. It decides nothing.
- *
- * <pre>
- * RUNNING    the call has taken a fifth of the time limit, so its outcome now needs a vote
- * OVER       it has taken the whole limit, was aborted, or has stopped the instance
- * FAR_OVER   it has taken three times the limit, was aborted in a replay, has stopped the instance twice, or has crashed
- *            the node
- * FINISHED   it has an outcome, which the node withholds
- * </pre>
+ * Detects that an instance has {@link Trouble} with a service's input or timer. It decides nothing. A call is over its
+ * limits if it has taken the time limit, was aborted, has stopped the instance, or has crashed the node.
  *
  * <p>Threading: the thread of the {@link StallWatch}. Any thread may call {@link #trouble}.
  */
 final class LimitWatch {
-
-    private static final int SLOW_DIVISOR = 5;
-    private static final int FAR_FACTOR = 3;
 
     /** The limit of a request that has just failed, and of a method that keeps failing. Otherwise, each queued retry would stop the group for a whole limit. */
     private static final long REDUCED_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -32,7 +21,7 @@ final class LimitWatch {
     private static final int FAILURES_TO_REDUCE = 2;
 
     private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(5);
-    /** Enough for a vote. If that does not fail a call that has stopped the instance, the instance tries once more. */
+    /** Enough for a decision. If the group does not fail a call that has stopped the instance, the instance tries once more. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private record Failure(String method, long inputDigest, long nanos) {}
@@ -41,7 +30,7 @@ final class LimitWatch {
     private static final class Watched {
         private final MachineCall call;
         private final long sinceNanos;
-        private Standing standing = Standing.RUNNING;
+        private boolean isOver;
         /** Null until it is needed, since it takes a stack trace. */
         private @Nullable String method;
 
@@ -52,12 +41,6 @@ final class LimitWatch {
         private Watched(MachineCall call, long sinceNanos) {
             this.call = call;
             this.sinceNanos = sinceNanos;
-        }
-
-        private void reach(Standing reached) {
-            if (reached.compareTo(standing) > 0) {
-                standing = reached;
-            }
         }
     }
 
@@ -88,28 +71,20 @@ final class LimitWatch {
         CallGate.Wait wait = gate.waiting();
         Fault fault = instance.faults().current();
         if (wait != null) {
-            watch(wait.call(), nowNanos).reach(standingOf(wait.reason()));
+            watch(wait.call(), nowNanos).isOver = true;
         } else if (sample != null && sample.call().isSkippable() && runningNanos >= REDUCED_NANOS) {
             onRunning(sample, runningNanos, nowNanos);
         } else if (fault != null && hasStoppedInstance(fault) && limitNanos() > 0) {
             onStopped(fault, nowNanos);
         }
-        publish(runningNanos, nowNanos);
+        publish(nowNanos);
     }
 
     /** The service is aborting the call, but may be unable to end it. */
     void onAborting(MachineCall call, long nowNanos) {
         if (call.isSkippable() && gate.skipOf(call) == null) {
-            watch(call, nowNanos).reach(Standing.OVER);
+            watch(call, nowNanos).isOver = true;
         }
-    }
-
-    private static Standing standingOf(CallGate.Reason reason) {
-        return switch (reason) {
-            case ABORTED -> Standing.OVER;
-            case ABORTED_IN_REPLAY, CRASHED -> Standing.FAR_OVER;
-            case FINISHED -> Standing.FINISHED;
-        };
     }
 
     private Watched watch(MachineCall call, long sinceNanos) {
@@ -128,11 +103,7 @@ final class LimitWatch {
             running.inputDigest = sample.marker().replica().inputDigest();
             running.method = Fault.methodOnStack(Fault.stackOf(sample.marker().thread));
         }
-        if (runningNanos / FAR_FACTOR >= limitNanos()) {
-            running.reach(Standing.FAR_OVER);
-        } else if (runningNanos >= limitNanosOf(running)) {
-            running.reach(Standing.OVER);
-        }
+        running.isOver |= runningNanos >= limitNanosOf(running);
     }
 
     private static boolean hasStoppedInstance(Fault fault) {
@@ -167,9 +138,9 @@ final class LimitWatch {
             stopped.stops++;
         }
         if (stopped.stops > 1) {
-            stopped.reach(Standing.FAR_OVER);
+            stopped.isOver = true;
         } else if (fault.kind() == Fault.Kind.THREW) {
-            stopped.reach(Standing.OVER);
+            stopped.isOver = true;
             boolean isDue = nowNanos - stopped.sinceNanos >= RETRY_NANOS;
             if (isDue && instance.state() == InstanceState.STOPPED && instance.isNeeded()) {
                 instance.allowAnySnapshot(); // the rebuild is a replay, and so has wider limits
@@ -198,14 +169,10 @@ final class LimitWatch {
         }
     }
 
-    private void publish(long runningNanos, long nowNanos) {
-        if (watched == null) {
-            trouble = null;
-            return;
-        }
-        boolean isSlow = watched.standing != Standing.RUNNING || runningNanos >= limitNanos() / SLOW_DIVISOR;
-        boolean hasWaited = nowNanos - watched.sinceNanos >= limitNanosOf(watched);
-        trouble = isSlow ? new Trouble(watched.call, watched.standing, hasWaited) : null;
+    private void publish(long nowNanos) {
+        trouble = watched != null && watched.isOver
+                ? new Trouble(watched.call, nowNanos - watched.sinceNanos >= limitNanosOf(watched))
+                : null;
     }
 
     /** Returns 0 unless the instance runs a service. */
@@ -215,6 +182,9 @@ final class LimitWatch {
 
     /** Returns the reduced limit if the same request has failed recently, or its method has done so repeatedly. */
     private long limitNanosOf(Watched call) {
+        if (call.call.kind() == MachineCall.Kind.TIMER) {
+            return limitNanos(); // a timer has no caller who could try again
+        }
         long recent = failures.stream()
                 .filter(failure -> failure.method.equals(call.method))
                 .count();

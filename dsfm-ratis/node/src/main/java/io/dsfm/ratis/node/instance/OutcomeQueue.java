@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queue from an instance to the release thread. It holds {@link OutcomeRun}s in position order, and the markers
- * {@link RolledBack}, {@link Replayed}, {@link Rebuilt}, {@link Contradicted} and {@link Failed}.
+ * {@link RolledBack}, {@link Replayed}, {@link FailedByGroup}, {@link Rebuilt}, {@link Contradicted} and {@link Failed}.
  *
  * <p>A run of ordinary results is queued with its first result and then grows in place. The release thread takes what
  * exists so far, so a slow input does not delay the results before it.
@@ -29,6 +29,9 @@ public final class OutcomeQueue {
 
     /** The instance produced a fallback while it was being rebuilt. */
     public record Replayed(Outcome fallback) {}
+
+    /** The next outcome is the failure that the group has decided on, and not an ordinary fallback. */
+    public record FailedByGroup(long position) {}
 
     /** The instance was rebuilt, and continues as after {@link RolledBack}. */
     public record Rebuilt(long epoch, long position, long chainDigest) {}

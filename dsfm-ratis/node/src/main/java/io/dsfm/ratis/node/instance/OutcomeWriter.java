@@ -64,6 +64,9 @@ final class OutcomeWriter {
             append(new OutcomeQueue.Replayed(fallback));
             return;
         }
+        if (replica.isFallbackRecorded()) {
+            append(new OutcomeQueue.FailedByGroup(fallback.position()));
+        }
         Progress before = instance.progress();
         queue.fallbacks().add(fallback.position(), new EntryId(before.term(), before.index()));
         if (!isReplay) {

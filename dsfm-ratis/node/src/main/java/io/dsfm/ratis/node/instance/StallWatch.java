@@ -1,6 +1,5 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.LimitVote.Standing;
 import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.support.thread.Runaways;
 import java.time.Duration;
@@ -56,7 +55,7 @@ public final class StallWatch {
         return instance;
     }
 
-    /** Returns the service's input or timer that the instance is slow to finish or cannot finish, or null. */
+    /** Returns the service's input or timer that the instance cannot finish within its limits, or null. */
     public @Nullable Trouble trouble() {
         return limits.trouble();
     }
@@ -159,7 +158,7 @@ public final class StallWatch {
 
     private boolean isOverLimit(MachineCall call) {
         Trouble trouble = limits.trouble();
-        return trouble != null && trouble.call().equals(call) && trouble.standing() != Standing.RUNNING;
+        return trouble != null && trouble.call().equals(call);
     }
 
     /** Aborts the call, which keeps the instance's state. Abandons it if that is impossible, or has no effect. */

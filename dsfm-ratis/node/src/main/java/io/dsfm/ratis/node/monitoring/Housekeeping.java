@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.monitoring;
 
+import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.node.group.election.Leadership;
-import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.release.CheckpointAgent;
@@ -19,7 +19,7 @@ import org.slf4j.event.Level;
 
 /**
  * Periodic maintenance: rebuilds a quarantined instance once there is a snapshot from after its failure, and
- * transfers leadership if no instance is trusted, or if all are stalled in an input that a follower has finished.
+ * transfers leadership if no instance is trusted, or if all are stuck in an input that a follower has finished.
  *
  * <p>Threading: one thread; nothing blocks.
  */
@@ -60,19 +60,17 @@ public final class Housekeeping implements Runnable {
             }
         }
         nodeRebuild.tick();
+        MachineCall stuck = execution.stuckCall();
         if (execution.release().checkpoints().needsReplay() || execution.isLoading()) {
             // The others may be replaying too. But their snapshots need a leader that writes checkpoints.
             transferLeadership(node -> nodeRebuild.needsPeer() && executedIndex.applyAsLong(node) > 0);
+        } else if (stuck != null && !execution.release().dissents().hasLostAll()) {
+            // If no follower can finish the call either, the group needs this leader to decide about it.
+            transferLeadership(node -> executedIndex.applyAsLong(node) >= stuck.index());
         } else if (!execution.isFit()) {
             // A node without a healthy instance reports index 0, and a caretaker gains nothing from another.
             boolean isCaretaker = execution.release().dissents().hasLostAll();
             transferLeadership(node -> !isCaretaker || executedIndex.applyAsLong(node) > 0);
-        } else if (execution.isStalled()) {
-            Fault fault = execution.mostAdvanced().faults().current();
-            if (fault != null && fault.call().isSkippable()) {
-                transferLeadership(
-                        node -> executedIndex.applyAsLong(node) >= fault.call().index());
-            }
         }
     }
 

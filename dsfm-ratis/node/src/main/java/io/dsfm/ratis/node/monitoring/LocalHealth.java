@@ -31,6 +31,7 @@ public final class LocalHealth {
     final @Nullable Api api;
     private final BooleanSupplier isApiOpen;
     private final MethodGuard methods;
+    private final Supplier<@Nullable String> whyUndecided;
     /** Why the shard is not open. The node is ready meanwhile, since an orchestrator may wait for it before it starts the others. */
     final Supplier<@Nullable String> shardWarning;
 
@@ -48,7 +49,9 @@ public final class LocalHealth {
             @Nullable Api api,
             BooleanSupplier isApiOpen,
             MethodGuard methods,
-            Supplier<@Nullable String> shardWarning) {
+            Supplier<@Nullable String> shardWarning,
+            Supplier<@Nullable String> whyUndecided) {
+        this.whyUndecided = whyUndecided;
         this.execution = execution;
         this.directory = directory;
         this.tls = tls;
@@ -80,8 +83,10 @@ public final class LocalHealth {
             return held;
         }
         if (!execution.isFit() || execution.isStalled()) {
+            String undecided = whyUndecided.get();
             return "no healthy instance: "
-                    + execution.instances().stream().map(LocalHealth::describe).collect(Collectors.joining(", "));
+                    + execution.instances().stream().map(LocalHealth::describe).collect(Collectors.joining(", "))
+                    + (undecided == null ? "" : "; " + undecided);
         }
 
         if (isDiskFull) {

@@ -16,6 +16,8 @@ import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.core.ResultCheck;
 import io.dsfm.ratis.core.ResultRun;
+import io.dsfm.ratis.core.SkipFilter;
+import io.dsfm.ratis.core.UncommittedTail;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.OutcomeQueue;
@@ -27,6 +29,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,12 +48,14 @@ final class Arbitration implements ArbiterEffects {
     final LocalStates states;
     private final List<Instance> instances;
     private final EntryFeed feed;
+    private final LongUnaryOperator termAt;
     private final DivergenceAlarm alarm;
     private final ReleaseGate gate;
+    private final SkipFilter skips;
     private final PendingQueries pendingQueries;
     private final ReleaseLevel level;
     private final long stallNanos;
-    /** By instance: whether its current rebuild has failed on an input that has an ordinary result. */
+    /** By instance: whether its current rebuild has failed on an input that has an ordinary result, or may have missed a skip. */
     private final boolean[] isRebuildWrong;
 
     /** By instance: a contradiction that waits for the ruling on a fallback, which may explain it. */
@@ -75,6 +80,7 @@ final class Arbitration implements ArbiterEffects {
             Executor releaseCycle) {
         this.instances = instances;
         this.feed = feed;
+        this.termAt = index -> feed.isOpen() ? feed.termAt(index) : UncommittedTail.NO_TERM;
         this.alarm = alarm;
         this.gate = gate;
         this.pendingQueries = pendingQueries;
@@ -82,6 +88,7 @@ final class Arbitration implements ArbiterEffects {
         this.stallNanos = rules.arbiter().stall().toNanos();
         this.arbiter = new Arbiter(instances.size(), rules.leadMax(), rules.policy(), rules.dispute(), this);
         this.fallbacks = new FallbackAgent(arbiter, releaseCycle);
+        this.skips = new SkipFilter(instances.size(), arbiter, gate);
         this.isRebuildWrong = new boolean[instances.size()];
         this.dissents = new Dissents(instances, feed, arbiter, gate.check());
         this.states = new LocalStates(instances, this, alarm, releaseCycle);
@@ -102,6 +109,18 @@ final class Arbitration implements ArbiterEffects {
         dissents.onTruncated(truncation.rollbackIndex());
         pendingQueries.failAll();
         return true;
+    }
+
+    /** Draws the consequences of new skips. */
+    void takeSkips() {
+        if (skips.onSkips(feed.skips(), termAt)) {
+            for (Instance instance : instances) {
+                // The outcomes of a rebuild are not seen here, so it may have executed the call.
+                InstanceState state = instance.state();
+                isRebuildWrong[instance.ordinal()] |=
+                        state == InstanceState.REBUILDING || state == InstanceState.OFFERED;
+            }
+        }
     }
 
     /** Arbitrates the queued outcomes and detects stalls; returns whether there were any outcomes. */
@@ -205,7 +224,13 @@ final class Arbitration implements ArbiterEffects {
             if (next == null) {
                 return taken > 0;
             }
-            if (next instanceof OutcomeQueue.RolledBack rolledBack) {
+            takeSkips();
+            if (gate.check().isOverruled()) {
+                continue; // all instances are about to be restored
+            }
+            if (next instanceof OutcomeQueue.FailedByGroup failed) {
+                skips.onFailedByGroup(instance.ordinal(), failed.position());
+            } else if (next instanceof OutcomeQueue.RolledBack rolledBack) {
                 takeTruncation(); // unless it has been processed already
                 arbiter.onReverted(instance.ordinal(), rolledBack.epoch());
             } else if (next instanceof OutcomeQueue.Rebuilt rebuilt) {
@@ -222,7 +247,7 @@ final class Arbitration implements ArbiterEffects {
                 taken += run.size() - 1;
                 // An instance restored from a snapshot repeats earlier outcomes.
                 long from = Math.max(run.firstPosition(), arbiter.offeredPosition(instance.ordinal()) + 1);
-                long forbidden = feed.skips().firstForbidden(run);
+                long forbidden = skips.firstForbidden(instance.ordinal(), run);
                 long through = forbidden == 0 ? run.lastPosition() : forbidden - 1;
                 if (from <= through) {
                     arbiter.offer(instance.ordinal(), run.slice(from, through), nowNanos);
@@ -330,6 +355,8 @@ final class Arbitration implements ArbiterEffects {
     /** Resumes after a restored snapshot. */
     void restart(Progress restored) {
         Arrays.fill(contradictions, null);
+        Arrays.fill(isRebuildWrong, false);
+        skips.restart(restored.index(), feed.skips());
         dissents.restart(restored.sequence());
         instances.forEach(instance -> instance.outcomes().clear()); // superseded by the snapshot
         arbiter.restart(restored.position(), feed.restartReader(instances.size()));

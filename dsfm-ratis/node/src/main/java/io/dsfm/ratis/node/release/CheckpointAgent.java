@@ -127,11 +127,14 @@ public final class CheckpointAgent {
 
     /** Precedes the arbitration of a turn, and follows its truncation. */
     void takeCommitted(long commitIndex) {
+        arbitration.takeSkips();
         for (CheckpointAt own = appended.poll(); own != null; own = appended.poll()) {
             gate.onCheckpointAppended(own);
         }
         while (!committed.isEmpty() && committed.element().checkpoint.entry().index() <= commitIndex) {
             Committed next = committed.remove();
+            arbitration.takeSkips(); // a skip takes effect before its entry is queued
+
             if (next.decisions.lastIndex() > decisions.lastIndex()) {
                 onDecision(next.checkpoint.entry(), next.decisions);
             } else if (!feed.decisions().isRevoked(next.checkpoint.entry().index(), next.checkpoint.sequence())) {
@@ -158,6 +161,7 @@ public final class CheckpointAgent {
 
     /** Follows the arbitration of a turn. */
     void follow() {
+        needsReplay |= check.isOverruled();
         CheckpointAt next = needsReplay ? null : check.next();
         while (next != null
                 && arbitration.arbiter.tryFollow(
@@ -272,7 +276,7 @@ public final class CheckpointAgent {
     }
 
     /** A node that started from a snapshot reflects the decisions in it, although it has not seen them. */
-    private long decisionIndex() {
+    long decisionIndex() {
         return Math.max(decisions.lastIndex(), restoredIndex);
     }
 

@@ -2,12 +2,14 @@ package io.dsfm.ratis.node.release;
 
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.WatchedInput;
+import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceListener;
 import io.dsfm.ratis.node.instance.InstanceState;
@@ -440,6 +442,19 @@ public final class Execution implements InstanceListener {
                 && instances.stream()
                         .allMatch(instance ->
                                 !instance.isTrusted() || instance.faults().current() != null);
+    }
+
+    /** Returns the input or timer in which the node hangs, has thrown or has crashed, or null if an instance can continue. */
+    public @Nullable MachineCall stuckCall() {
+        if (isFit() && !isStalled()) {
+            return null;
+        }
+        return instances.stream()
+                .map(instance -> instance.faults().current())
+                .filter(fault -> fault != null && fault.call().isSkippable())
+                .map(Fault::call)
+                .max(Comparator.comparingLong(MachineCall::position))
+                .orElse(null);
     }
 
     /** The highest index that a trusted instance has executed, excluding truncated entries. */

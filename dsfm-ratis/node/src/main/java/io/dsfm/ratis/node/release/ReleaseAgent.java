@@ -452,9 +452,9 @@ public final class ReleaseAgent {
         return ask(() -> List.of(arbitration.arbiter.scores()));
     }
 
-    /** The last position that is decided, or that a trusted instance has offered. */
-    CompletableFuture<Long> highestPosition() {
-        return ask(arbitration.arbiter::highestPosition);
+    /** Runs a function between two turns, on the last decision's index and the last position that is decided or offered. */
+    <T> CompletableFuture<T> withPosition(BiFunction<Long, Long, T> function) {
+        return ask(() -> function.apply(checkpoints.decisionIndex(), arbitration.arbiter.highestPosition()));
     }
 
     public QueryBans queryBans() {

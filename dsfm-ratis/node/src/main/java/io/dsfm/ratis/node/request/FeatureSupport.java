@@ -109,7 +109,7 @@ final class FeatureSupport {
 
     private String feature() {
         if (level == FeatureLevel.DISPUTES) {
-            return "decisions about disputes";
+            return "decisions about disputes and calls";
         }
         if (level == FeatureLevel.CALLS) {
             return "calls between groups";

@@ -165,10 +165,7 @@ public record ArchiveSource(
     /** An archived entry cannot change, so it must be executed as well as committed: until then, an operator may skip an input. */
     private void writeLog(long afterIndex, Status now, BackupWriter writer) throws IOException {
         Skips known = skips.get();
-        long throughIndex = known.all().stream()
-                .filter(skip -> !skip.isFinal() && log.termAt(skip.index()) == skip.term())
-                .mapToLong(skip -> skip.index() - 1)
-                .reduce(Math.min(now.getCommitIndex(), now.getAppliedIndex()), Math::min);
+        long throughIndex = Math.min(now.getCommitIndex(), now.getAppliedIndex());
         for (long index = afterIndex + 1, bytes = 0; index <= throughIndex && bytes < CHUNK_BYTES; index++) {
             InputBatch entry = log.read(index);
             if (entry != null) {

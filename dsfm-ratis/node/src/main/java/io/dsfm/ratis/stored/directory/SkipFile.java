@@ -4,17 +4,33 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.Skips;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The file with a node's {@link Skips}, in Ratis's directory for the group. */
 public final class SkipFile {
 
     private static final String NAME = "skipped-inputs";
+    private static final String HOLD = "hold ";
 
     private SkipFile() {}
 
     /** Reads the file, which exists only after a skip. */
     public static Skips read(Path group) throws IOException, DamagedDataException {
-        return Skips.parse(CheckedText.read(group.resolve(NAME), "copy this file from another node of the group"));
+        return Skips.parse(lines(group).filter(line -> !line.startsWith(HOLD)).collect(Collectors.joining("\n")));
+    }
+
+    /** Reads the inputs that 1.0 was about to skip. */
+    static Skips readHolds(Path group) throws IOException, DamagedDataException {
+        return Skips.parse(lines(group)
+                .filter(line -> line.startsWith(HOLD))
+                .map(line -> line.replace(HOLD, "skip "))
+                .collect(Collectors.joining("\n")));
+    }
+
+    private static Stream<String> lines(Path group) throws IOException, DamagedDataException {
+        return CheckedText.read(group.resolve(NAME), "copy this file from another node of the group")
+                .lines();
     }
 
     public static void write(Path group, Skips skips) throws IOException {

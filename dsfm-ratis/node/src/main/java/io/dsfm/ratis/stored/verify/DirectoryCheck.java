@@ -11,10 +11,10 @@ import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.directory.DataIdentity;
+import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.stored.directory.RestoredDirectory;
 import io.dsfm.ratis.stored.directory.SkipFile;
-import io.dsfm.ratis.stored.directory.SlowCallStore;
 import io.dsfm.ratis.stored.results.NewestResult;
 import io.dsfm.ratis.stored.results.StoredResults;
 import io.dsfm.ratis.support.disk.FileTree;
@@ -148,7 +148,7 @@ public final class DirectoryCheck {
         checkResults();
         try {
             SkipFile.read(group.path());
-            SlowCallStore.open(group.path());
+            EarlierVotes.read(group.path());
         } catch (DamagedDataException e) {
             damage.add(new Finding(e.file() + " (" + e.found() + ")", e.remedy()));
         }

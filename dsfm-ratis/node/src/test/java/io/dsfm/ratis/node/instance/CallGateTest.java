@@ -4,17 +4,19 @@ import static io.dsfm.ratis.network.gateway.FakeGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.SkipKind;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.ModelLog;
-import io.dsfm.ratis.stored.directory.SlowCallStore;
-import io.dsfm.ratis.stored.directory.SlowCallStore.Stage;
+import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +39,7 @@ final class CallGateTest {
     private final ModelLog log = new ModelLog();
     private final EntryFeed feed = new EntryFeed(2, log);
     private Instance instance;
-    private SlowCallStore slowCalls;
+    private EarlierVotes earlierVotes;
     private LastCalls lastCalls;
     private CallGate gate;
 
@@ -53,11 +55,11 @@ final class CallGateTest {
 
     /** Starts a process on the files of the previous one. */
     private void start(Duration callTimeLimit) throws Exception {
-        slowCalls = SlowCallStore.open(directory);
-        lastCalls = LastCalls.open(directory, 2, new byte[0]);
+        earlierVotes = EarlierVotes.read(directory);
+        lastCalls = LastCalls.open(directory, 2);
         Path idle = Files.createDirectories(directory.resolve("idle"));
         instance = new IdleInstance(idle, "plain", callTimeLimit).instance();
-        gate = new CallGate(instance, feed, slowCalls, lastCalls);
+        gate = new CallGate(instance, feed, earlierVotes, lastCalls);
     }
 
     private static void enter(LastCalls.Slot slot) {
@@ -76,7 +78,8 @@ final class CallGateTest {
     }
 
     private void skip(SkipKind kind) {
-        feed.skips(Skips.NONE.with(new Skips.Skip(CALL.term(), CALL.index(), CALL.position(), CALL.sequence(), kind)));
+        feed.addSkips(
+                Skips.NONE.with(new Skips.Skip(CALL.term(), CALL.index(), CALL.position(), CALL.sequence(), kind)));
     }
 
     /** Runs a step on a thread of its own, and returns once it waits at the gate. */
@@ -87,12 +90,10 @@ final class CallGateTest {
         return outcome;
     }
 
-    private CompletableFuture<Boolean> waitingWithAnOutcome() {
-        slowCalls.advance(CALL, Stage.WITHHELD);
-        return waitingIn(CallGate.Reason.FINISHED, () -> {
-            gate.afterCall(CALL);
-            return true;
-        });
+    private void appendCheckpoint(long sequence) {
+        long index = CALL.index() + sequence;
+        log.entries.put(
+                index, InputBatch.of(CALL.term(), index, 0, List.of(new Input.Checkpoint(sequence, 7)), new byte[0]));
     }
 
     private CompletableFuture<Boolean> waitingAfterAnAbortInAReplay() {
@@ -100,16 +101,14 @@ final class CallGateTest {
     }
 
     @Test
-    void isClosedUpToTheLastCallThatIsWithheldSkippedOrHasCrashed() throws Exception {
+    void isClosedUpToTheLastCallThatIsSkipped() {
         assertThat(gate.isOpenAt(1)).isTrue();
-
-        slowCalls.advance(CALL, Stage.WITHHELD);
-        assertOpensAfterTheCall();
-        slowCalls.remove(CALL);
-
         skip(SkipKind.SKIP);
         assertOpensAfterTheCall();
-        feed.skips(Skips.NONE);
+    }
+
+    @Test
+    void isClosedUpToTheLastCallThatHasCrashed() throws Exception {
 
         crashInTheCall(SERVICE_LIMIT);
         assertOpensAfterTheCall();
@@ -153,26 +152,30 @@ final class CallGateTest {
     }
 
     @Test
-    void aWithheldOutcomePassesOnceTheCallIsKept() {
-        CompletableFuture<Boolean> hasPassed = waitingWithAnOutcome();
-
-        slowCalls.advance(CALL, Stage.KEPT);
-
-        assertThat(hasPassed.join()).isTrue();
-    }
-
-    @Test
-    void aWithheldOutcomeIsGivenUpIfTheGroupFailsTheCall() {
-        CompletableFuture<Boolean> hasPassed = waitingWithAnOutcome();
-
+    void anOutcomeIsGivenUpIfTheGroupHasFailedTheCallMeanwhile() {
         skip(SkipKind.FAIL);
 
-        assertThatThrownBy(hasPassed::join).hasCauseInstanceOf(CallGate.GivenUp.class);
+        assertThatThrownBy(() -> gate.afterCall(CALL)).isInstanceOf(CallGate.GivenUp.class);
     }
 
     @Test
-    void aWithheldOutcomeIsGivenUpIfItsEntryIsTruncated() {
-        CompletableFuture<Boolean> hasPassed = waitingWithAnOutcome();
+    void aCallThatAnEarlierVersionHasVotedToFailWaitsForTheLog() {
+        gate = new CallGate(
+                instance,
+                feed,
+                new EarlierVotes(Skips.NONE, Skips.NONE.with(Skips.Skip.of(CALL, SkipKind.FAIL))),
+                lastCalls);
+        appendCheckpoint(CALL.sequence() - 1);
+        CompletableFuture<Boolean> isFailed = waitingIn(CallGate.Reason.BLOCKED, () -> gate.beforeCall(CALL));
+
+        appendCheckpoint(CALL.sequence());
+
+        assertThat(isFailed.join()).isFalse();
+    }
+
+    @Test
+    void aWaitingCallIsGivenUpIfItsEntryIsTruncated() {
+        CompletableFuture<Boolean> hasPassed = waitingAfterAnAbortInAReplay();
 
         log.others.put(CALL.index(), CALL.term() + 1);
 
@@ -180,8 +183,8 @@ final class CallGateTest {
     }
 
     @Test
-    void aWithheldOutcomeDoesNotBlockAShutdown() {
-        CompletableFuture<Boolean> hasPassed = waitingWithAnOutcome();
+    void aWaitingCallDoesNotBlockAShutdown() {
+        CompletableFuture<Boolean> hasPassed = waitingAfterAnAbortInAReplay();
 
         instance.abort();
 
@@ -191,9 +194,9 @@ final class CallGateTest {
     @Test
     void aCallIsNotToBlameIfTheProcessEndsWhileItWaits() throws Exception {
         enter(gate.slot);
-        CompletableFuture<Boolean> unused = waitingWithAnOutcome();
+        CompletableFuture<Boolean> unused = waitingAfterAnAbortInAReplay();
 
-        assertThat(LastCalls.open(directory, 2, new byte[0]).crashes()).isEmpty();
+        assertThat(LastCalls.open(directory, 2).crashes()).isEmpty();
     }
 
     @Test
@@ -208,7 +211,7 @@ final class CallGateTest {
 
     @Test
     void anAbortedCallThatIsKeptIsAttemptedAgain() {
-        slowCalls.advance(CALL, Stage.KEPT);
+        appendCheckpoint(CALL.sequence());
 
         assertThat(gate.afterAbort(CALL, abort, false)).isFalse();
     }
@@ -217,18 +220,8 @@ final class CallGateTest {
     void aKeptCallThatIsAbortedInAReplayStopsTheInstance() {
         CompletableFuture<Boolean> isFailed = waitingAfterAnAbortInAReplay();
 
-        slowCalls.advance(CALL, Stage.KEPT);
+        appendCheckpoint(CALL.sequence());
 
         assertThatThrownBy(isFailed::join).hasMessageContaining("cannot finish a call that may have a result");
-    }
-
-    @Test
-    void anAbortedCallThatAnotherInstanceHasFinishedStopsTheInstance() {
-        enter(lastCalls.slot(1));
-        lastCalls.slot(1).onFinished();
-        slowCalls.advance(CALL, Stage.KEPT);
-
-        assertThatThrownBy(() -> gate.afterAbort(CALL, abort, false))
-                .hasMessageContaining("cannot finish a call that may have a result");
     }
 }

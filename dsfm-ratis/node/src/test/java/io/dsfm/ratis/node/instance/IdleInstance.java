@@ -4,7 +4,7 @@ import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.ModelLog;
-import io.dsfm.ratis.stored.directory.SlowCallStore;
+import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.support.thread.Wake;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
@@ -42,8 +42,8 @@ public final class IdleInstance {
                 InstanceProfile.of(variant),
                 store,
                 feed,
-                SlowCallStore.open(directory),
-                LastCalls.open(directory, 1, new byte[0]),
+                EarlierVotes.read(directory),
+                LastCalls.open(directory, 1),
                 new Wake(),
                 (what, cause) -> {
                     throw new AssertionError(what, cause);

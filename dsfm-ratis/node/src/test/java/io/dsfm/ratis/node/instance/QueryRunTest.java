@@ -98,13 +98,11 @@ final class QueryRunTest {
                 LockSupport.parkNanos(1_000_000);
             }
 
-            assertThat(LastCalls.open(directory, 1, new byte[0]).crashes())
-                    .singleElement()
-                    .satisfies(crash -> {
-                        assertThat(crash.call().kind()).isEqualTo(MachineCall.Kind.QUERY);
-                        assertThat(crash.call().position()).isEqualTo(DIGEST);
-                        assertThat(crash.isSuspect()).isTrue();
-                    });
+            assertThat(LastCalls.open(directory, 1).crashes()).singleElement().satisfies(crash -> {
+                assertThat(crash.call().kind()).isEqualTo(MachineCall.Kind.QUERY);
+                assertThat(crash.call().position()).isEqualTo(DIGEST);
+                assertThat(crash.isSuspect()).isTrue();
+            });
         } finally {
             answer.complete(new byte[0]);
             pool.stop();

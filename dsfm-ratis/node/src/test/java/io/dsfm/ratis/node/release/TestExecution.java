@@ -18,7 +18,7 @@ import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.FlushDelay;
 import io.dsfm.ratis.node.instance.feed.ModelLog;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
-import io.dsfm.ratis.stored.directory.SlowCallStore;
+import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.Wake;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -37,19 +37,19 @@ public final class TestExecution implements AutoCloseable {
     public final Instance instance;
     public final Execution execution;
 
-    final SlowCallStore slowCalls;
+    final EarlierVotes earlierVotes;
     final LastCalls lastCalls;
 
     private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
 
     /** Starts the threads, with an empty log. */
     public TestExecution(Path directory, StateMachineProvider provider, ReplicaStore replicas) throws Exception {
-        slowCalls = SlowCallStore.open(directory);
-        lastCalls = LastCalls.open(directory, 1, new byte[0]);
+        earlierVotes = EarlierVotes.read(directory);
+        lastCalls = LastCalls.open(directory, 1);
         lastCalls.onCaughtUp(0);
         Fatal fatal = (what, cause) -> fatalErrors.add(what);
         InstanceProfile profile = InstanceProfile.of(provider.variant());
-        instance = new Instance(0, provider, profile, replicas, feed, slowCalls, lastCalls, new Wake(), fatal);
+        instance = new Instance(0, provider, profile, replicas, feed, earlierVotes, lastCalls, new Wake(), fatal);
         List<Instance> instances = List.of(instance);
         DivergenceAlarm alarm = new DivergenceAlarm("n1", 1, ordinal -> provider.variant());
         StreamAgent stream = new StreamAgent(NodeConfig.Stream.DEFAULT, directory.resolve("stream"), System::nanoTime);

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 final class UsedFeaturesTest {
 
     private static final long NOW_SECONDS = 1_900_000_000L;
-    private static final Skips.Skip HELD = new Skips.Skip(1, 1, 1, 1, null);
 
     private long term = 7;
     private Skips skips = Skips.NONE;
@@ -39,8 +38,8 @@ final class UsedFeaturesTest {
     }
 
     @Test
-    void neitherDoesAHeldInputOrARestoreByAnEarlierVersion() {
-        skips = skips.with(HELD);
+    void neitherDoesARestoreByAnEarlierVersion() {
+
         term = NOW_SECONDS;
 
         assertThat(used.requirement()).isEqualTo(FeatureRequirement.NONE);
@@ -63,7 +62,7 @@ final class UsedFeaturesTest {
         assertThat(used.requirement()).isEqualTo(FeatureRequirement.COMPACT_KEYS);
         hasCallers = true;
         assertThat(used.requirement()).isEqualTo(FeatureRequirement.JARS_OR_CALLERS);
-        skips = skips.with(HELD.as(SkipKind.SKIP));
+        skips = skips.with(new Skips.Skip(1, 1, 1, 1, SkipKind.SKIP));
         assertThat(used.requirement()).isEqualTo(FeatureRequirement.SKIP);
         term = Eras.nextTerm(term, NOW_SECONDS);
         assertThat(used.requirement()).isEqualTo(FeatureRequirement.LOST_HISTORY);

@@ -25,10 +25,12 @@ final class SkipFileTest {
         Path file = Files.writeString(group.resolve("skipped-inputs"), STORED);
 
         Skips skips = SkipFile.read(group);
+        EarlierVotes votes = EarlierVotes.read(group);
         SkipFile.write(group, skips);
 
-        assertThat(skips.all()).containsExactly(new Skip(1, 5, 3, 2, SkipKind.SKIP), new Skip(2, 9, 6, 4, null));
-        assertThat(file).hasContent(STORED);
+        assertThat(skips.all()).containsExactly(new Skip(1, 5, 3, 2, SkipKind.SKIP));
+        assertThat(votes.blocked().all()).containsExactly(new Skip(2, 9, 6, 4, SkipKind.SKIP));
+        assertThat(file).content().startsWith("skip term=1 index=5 position=3 sequence=2\nchecksum=");
         Files.writeString(file, STORED.replace("hold", "skip"));
         assertThatThrownBy(() -> SkipFile.read(group)).isInstanceOf(DamagedDataException.class);
     }

@@ -6,7 +6,7 @@ import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.QueryBans;
 import io.dsfm.ratis.node.release.QueryBans.Ban;
-import io.dsfm.ratis.node.release.SkipAgent;
+import io.dsfm.ratis.node.release.SkipStore;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
 import java.nio.ByteBuffer;
@@ -29,7 +29,7 @@ public final class PoisonProtocol {
     private static final int REPEAT_TICKS = 250;
 
     private final PeerNetwork network;
-    private final SkipAgent skips;
+    private final SkipStore skips;
     private final QueryBans bans;
     private final BooleanSupplier hasJoined;
     /** A query that is too long for an observer delays no other node. */
@@ -44,7 +44,7 @@ public final class PoisonProtocol {
     public PoisonProtocol(
             PeerNetwork network,
             Execution execution,
-            SkipAgent skips,
+            SkipStore skips,
             BooleanSupplier hasJoined,
             BooleanSupplier isObserver) {
         this.isObserver = isObserver;
@@ -72,9 +72,7 @@ public final class PoisonProtocol {
     /** The layout is the kind, the number of bans, two digests per ban, and the skips as text. */
     public void send(String node) {
         List<Ban> own = isObserver.getAsBoolean() ? List.of() : ownBans;
-        List<Skips.Skip> finalSkips =
-                skips.stored().all().stream().filter(Skips.Skip::isFinal).toList();
-        byte[] text = new Skips(finalSkips).toString().getBytes(US_ASCII);
+        byte[] text = skips.stored().toString().getBytes(US_ASCII);
         if (own.isEmpty() && text.length == 0) {
             return;
         }

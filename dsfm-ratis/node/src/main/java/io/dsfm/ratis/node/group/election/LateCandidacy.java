@@ -2,23 +2,19 @@ package io.dsfm.ratis.node.group.election;
 
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.node.instance.Fault;
+import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.RaftStatus;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a node that cannot execute its whole log campaign after all, if no other node wins. Its log may be the longest, and
+ * Lets a node that cannot execute its whole log campaign after all. Its log may be the longest, and
  * only a leader can pass that on, or record a decision. There are two such nodes:
  *
  * <ul>
- *   <li>One that is stuck in a call after the last checkpoint. It has computed every released result.
- *   <li>One that contradicts a checkpoint. It becomes a <i>caretaker</i>, which serves nothing.
+ *   <li>One that is stuck in a call after the last checkpoint. It campaigns as soon as it has compared that checkpoint.
+ *   <li>One that contradicts a checkpoint. If no other node wins, it becomes a <i>caretaker</i>, which serves nothing.
  * </ul>
  *
  * <p>Safety does not depend on this class: no leader adds a result before it has computed those of all checkpoints.
@@ -54,42 +50,31 @@ final class LateCandidacy {
 
     void onTick(boolean hasLeader, Duration electionTimeout) {
         long nowNanos = System.nanoTime();
-        if (hasLeader || !(isContradicting() || execution.isStalled())) {
+        MachineCall stuck = execution.feed().isOpen() ? execution.stuckCall() : null;
+        if (hasLeader || (stuck == null && !isContradicting())) {
             untroubledNanos = nowNanos;
         }
-        if (nowNanos - untroubledNanos <= ELECTION_TIMEOUTS * electionTimeout.toNanos()) {
+        boolean isOverdue = nowNanos - untroubledNanos > ELECTION_TIMEOUTS * electionTimeout.toNanos();
+        if (isContradicting()) {
+            allowed = isOverdue ? log.lastEntry() : null;
+        } else if (stuck == null) {
             allowed = null;
-        } else if (isContradicting()) {
-            allowed = log.lastEntry();
         } else {
-            allowIfUnreleased(log.lastEntry());
+            allowIfUnreleased(stuck, log.lastEntry(), isOverdue);
         }
     }
 
-    private void allowIfUnreleased(EntryId lastLog) {
-        Fault fault = execution.mostAdvanced().faults().current();
-        if (fault != null && fault.call().isSkippable() && !isAllowed(lastLog)) {
+    /** The instance has compared the checkpoints of the entries before the call's. The rest may need a commit, and so a leader. */
+    private void allowIfUnreleased(MachineCall stuck, EntryId lastLog, boolean isOverdue) {
+        Input.Checkpoint last = execution.feed().lastCheckpoint(stuck.index());
+        if (last.sequence() >= stuck.sequence()) {
+            allowed = null;
+        } else {
             execution
                     .release()
                     .checkpoints()
-                    .hasComputed(lastCheckpoint(fault.call().index(), lastLog.index()))
-                    .thenAccept(hasComputed -> allowed = hasComputed ? lastLog : null);
-        }
-    }
-
-    /** The instance has already compared the checkpoints of the entries before {@code fromIndex}. */
-    private Input.Checkpoint lastCheckpoint(long fromIndex, long lastIndex) {
-        try {
-            for (long index = lastIndex; index >= fromIndex; index--) {
-                InputBatch batch = execution.feed().read(index - 1, index);
-                Input.Checkpoint found = batch == null ? null : InputBatchCodec.checkpoint(batch.bytes());
-                if (found != null && found.sequence() > 0) {
-                    return found;
-                }
-            }
-            return Input.Checkpoint.NONE;
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the log: " + e.getMessage(), e);
+                    .hasComputed(last)
+                    .thenAccept(hasComputed -> allowed = hasComputed || isOverdue ? lastLog : null);
         }
     }
 }

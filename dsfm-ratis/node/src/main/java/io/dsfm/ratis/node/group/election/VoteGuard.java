@@ -71,17 +71,15 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
     @Override
     public long appliedIndex() {
         division.onVoteAsked();
-        EntryId lastLog = log.lastEntry();
-        if (late.isAllowed(lastLog)) {
-            return recovery.candidacyIndex(lastLog.index(), lastLog);
-        }
         long deadlineNanos = System.nanoTime() + EXECUTION_WAIT_NANOS;
         while (!hasExecutedItsLog()
+                && !late.isAllowed(log.lastEntry())
                 && System.nanoTime() - deadlineNanos < 0
                 && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(this, EXECUTION_CHECK_NANOS);
         }
-        return candidacyIndex();
+        EntryId lastLog = log.lastEntry();
+        return late.isAllowed(lastLog) ? recovery.candidacyIndex(lastLog.index(), lastLog) : candidacyIndex();
     }
 
     private boolean hasExecutedItsLog() {

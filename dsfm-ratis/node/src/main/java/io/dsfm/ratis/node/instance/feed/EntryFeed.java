@@ -4,10 +4,12 @@ import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.UncommittedTail;
 import io.dsfm.ratis.raft.LogReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -367,13 +369,37 @@ public final class EntryFeed {
         decisions = decisions.with(index, decision);
     }
 
-    /** The inputs that are held or skipped. Every entry that the feed returns includes its skips. */
+    /** The inputs that are skipped. Every entry that the feed returns includes its skips. */
     public Skips skips() {
         return skips;
     }
 
-    public void skips(Skips changed) {
-        skips = changed;
+    public synchronized void addSkips(Skips added) {
+        skips = skips.withAll(added);
+    }
+
+    /** Returns the last checkpoint, committed or not, in the entries from {@code fromIndex} on that the log still has. */
+    public Input.Checkpoint lastCheckpoint(long fromIndex) {
+        try {
+            for (long index = log.lastIndex(); index >= Math.max(fromIndex, log.startIndex()); index--) {
+                InputBatch batch = firstBatch(index - 1, index);
+                Input.Checkpoint found = batch == null ? null : InputBatchCodec.checkpoint(batch.bytes());
+                if (found != null && found.sequence() > 0) {
+                    return found;
+                }
+            }
+            return Input.Checkpoint.NONE;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the log: " + e.getMessage(), e);
+        }
+    }
+
+    /** Whether the log has this call, and neither a checkpoint nor a known decision for it. */
+    public boolean admits(Skips.Skip skip) {
+        // The term is read last, since a purge could have hidden a checkpoint.
+        return !skips.covers(skip)
+                && decisions.admits(skip, lastCheckpoint(skip.index()))
+                && termAt(skip.index()) == skip.term();
     }
 
     /** Returns the pins of the readers that use {@link #read}. */

@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.raft.LogWriter;
 import java.util.List;
 import java.util.Queue;
@@ -39,6 +40,9 @@ final class CheckpointWriter {
     private volatile long decisionIndex;
     /** The entry with a checkpoint that is being appended, or null. */
     private volatile byte @Nullable [] appending;
+
+    /** The last entry with a decision, or null. */
+    private volatile byte @Nullable [] deciding;
 
     private boolean hasCalls;
     private int backoff;
@@ -123,16 +127,33 @@ final class CheckpointWriter {
         return request.appended;
     }
 
-    /** Returns the next decision to append, or null. Refuses those that another decision has overtaken. */
+    /** Returns the next decision to append, or null. Refuses those that another decision or a checkpoint has overtaken. */
     @Nullable
     Request poll(boolean isLeaderReady) {
         Request next = requests.poll();
-        while (next != null
-                && (!isLeaderReady || next.afterIndex < Math.max(decisionIndex, execution.decisionIndex()))) {
+        while (next != null && !(isLeaderReady && isAdmitted(next))) {
             next.appended.complete(new LogWriter.Appended(LogWriter.Fate.REFUSED, 0));
             next = requests.poll();
         }
         return next;
+    }
+
+    private boolean isAdmitted(Request request) {
+        Skips.Skip skip = request.decision.skip();
+        return request.afterIndex >= Math.max(decisionIndex, execution.decisionIndex())
+                && (skip == null || execution.admits(skip));
+    }
+
+    /** Precedes the append of an entry with a decision that {@link #poll} has returned. */
+    void beginDecision(byte[] entry) {
+        deciding = entry;
+    }
+
+    /** Voids the decision that is being appended if this node has been deposed and elected again since it admitted it. */
+    void requireTerm(long entryTerm, byte[] entry) {
+        if (entry == deciding && entryTerm != term) {
+            InputBatchCodec.voidDecision(entry);
+        }
     }
 
     /** No checkpoint follows a decision until the release pipeline has seen it, because it may revoke them. */

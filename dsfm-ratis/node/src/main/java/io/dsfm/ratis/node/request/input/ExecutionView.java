@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.ReleasePolicy;
+import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.release.CheckpointAgent;
 import io.dsfm.ratis.node.release.Execution;
@@ -41,6 +42,11 @@ public interface ExecutionView {
 
     /** The entry of the last committed decision, or 0. */
     long decisionIndex();
+
+    /** Whether the log lets a leader fail or skip this call. */
+    default boolean admits(Skips.Skip skip) {
+        return false;
+    }
 
     /** Whether this thread can wait for an entry's checkpoint without delaying it. */
     boolean canAwaitDecided();
@@ -92,6 +98,11 @@ public interface ExecutionView {
             @Override
             public long decisionIndex() {
                 return execution.feed().decisions().lastIndex();
+            }
+
+            @Override
+            public boolean admits(Skips.Skip skip) {
+                return execution.feed().admits(skip);
             }
 
             @Override

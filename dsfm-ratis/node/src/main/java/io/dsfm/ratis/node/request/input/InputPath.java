@@ -195,6 +195,11 @@ public final class InputPath {
         return appended;
     }
 
+    /** Precedes any use of an entry that is being appended in this term, and may overwrite its decision. */
+    public void onAppending(long term, byte[] entry) {
+        checkpoints.requireTerm(term, entry);
+    }
+
     /** Whether this is the very array that is being appended, and {@link #complete} must follow. */
     public boolean isIncomplete(byte[] entry) {
         return checkpoints.isAppending(entry);
@@ -373,6 +378,8 @@ public final class InputPath {
         long startNanos = nanoClock.getAsLong();
         if (hasCheckpoint) {
             checkpoints.begin(entry, inputs > 0);
+        } else if (own.get(0) instanceof Input.Decision) {
+            checkpoints.beginDecision(entry);
         }
         CompletableFuture<LogWriter.Appended> result = log.append(entry, wasUrgent);
         checkpoints.end();
@@ -388,7 +395,9 @@ public final class InputPath {
         }
         // Registered last, because a failure undoes onLogged.
         result.thenAccept(appended -> onAppended(entry, own, senders, appended, isLogged));
-        return result;
+        boolean isVoid =
+                own.get(0) instanceof Input.Decision decision && !decision.equals(InputBatchCodec.decision(entry));
+        return isVoid ? CompletableFuture.completedFuture(new LogWriter.Appended(LogWriter.Fate.REFUSED, 0)) : result;
     }
 
     private static int inputs(List<Input> own, @Nullable WaitingEntry clients) {

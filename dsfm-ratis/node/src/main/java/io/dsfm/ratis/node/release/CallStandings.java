@@ -1,0 +1,122 @@
+package io.dsfm.ratis.node.release;
+
+import io.dsfm.ratis.core.CallAnswer;
+import io.dsfm.ratis.core.CallAnswer.Standing;
+import io.dsfm.ratis.core.CallAnswer.Trace;
+import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.SkipKind;
+import io.dsfm.ratis.core.Skips.Skip;
+import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.node.instance.Fault;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.InstanceState;
+import io.dsfm.ratis.node.instance.Quarantine;
+import io.dsfm.ratis.node.instance.StallWatch;
+import io.dsfm.ratis.node.instance.Trouble;
+import io.dsfm.ratis.stored.directory.EarlierVotes;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells how far this node has come with a call, for a {@link io.dsfm.ratis.core.CallPoll}.
+ *
+ * <p>Threading: any thread.
+ *
+ * @param earlierFinished the last call that version 1.0 finished on this node
+ * @param watermark the last released result that this node knows of
+ */
+public record CallStandings(
+        Execution execution,
+        List<StallWatch> watches,
+        EarlierVotes earlierVotes,
+        MachineCall earlierFinished,
+        Supplier<Watermark> watermark) {
+
+    /** Returns the failure of a service's unreleased call that no instance of this node can finish, if there is one. */
+    public Optional<Skip> proposal() {
+        return watches.stream()
+                .filter(watch -> isService(watch.instance()))
+                .map(StallWatch::trouble)
+                .filter(Objects::nonNull)
+                .map(trouble -> Skip.of(trouble.call(), SkipKind.FAIL))
+                .filter(call -> !execution.release().checkpoints().isReleased(call.sequence()))
+                .filter(call -> ofInstances(call) == Standing.STUCK)
+                .findFirst();
+    }
+
+    public CompletableFuture<CallAnswer> answer(Skip call) {
+        if (!execution.feed().isOpen() || execution.isLoading() || execution.isRestoring()) {
+            return CompletableFuture.completedFuture(
+                    new CallAnswer(Long.MAX_VALUE, Standing.RUNNING, false, trace(call)));
+        }
+        return execution
+                .release()
+                .withPosition((decisionIndex, position) ->
+                        new CallAnswer(decisionIndex, standing(call, position), hasWaited(call), trace(call)));
+    }
+
+    private Standing standing(Skip call, long offeredPosition) {
+        if (execution.release().checkpoints().needsReplay() || execution.feed().termAt(call.index()) != call.term()) {
+            return Standing.RUNNING;
+        }
+        boolean canLead = execution.isFit() || execution.stuckCall() != null;
+        return canLead && offeredPosition >= call.position() ? Standing.FINISHED : ofInstances(call);
+    }
+
+    /** A node is only as stuck as its most promising instance. */
+    private Standing ofInstances(Skip call) {
+        boolean isStuck = false;
+        boolean willBeRebuilt = false;
+        for (StallWatch watch : watches) {
+            MachineCall obstacle = obstacleOf(watch);
+            InstanceState state = watch.instance().state();
+            if (obstacle != null) {
+                isStuck |= call.isOf(obstacle);
+            } else if (state == InstanceState.STOPPED) {
+                willBeRebuilt |= watch.instance().quarantine().unsoundThrough() == Quarantine.SOUND;
+            } else if (state != InstanceState.QUARANTINED) {
+                return Standing.RUNNING;
+            }
+        }
+        if (isStuck) {
+            return Standing.STUCK;
+        }
+        return willBeRebuilt ? Standing.RUNNING : Standing.UNABLE;
+    }
+
+    /** A low-level state machine has no limits, so any fault counts. */
+    private static @Nullable MachineCall obstacleOf(StallWatch watch) {
+        Trouble trouble = watch.trouble();
+        if (trouble != null) {
+            return trouble.call();
+        }
+        Fault fault = watch.instance().faults().current();
+        return fault != null && fault.call().isSkippable() && !isService(watch.instance()) ? fault.call() : null;
+    }
+
+    private static boolean isService(Instance instance) {
+        return !instance.provider().callTimeLimit().isZero();
+    }
+
+    private boolean hasWaited(Skip call) {
+        return watches.stream()
+                .map(StallWatch::trouble)
+                .anyMatch(trouble -> trouble != null && call.isOf(trouble.call()) && trouble.hasWaited());
+    }
+
+    private Trace trace(Skip call) {
+        Watermark released = watermark.get();
+        boolean isReleased = execution.stream().newest() >= call.sequence()
+                || (released.index() >= call.index() && released.sequence() >= call.sequence());
+        boolean wasFinished = earlierFinished.term() >= call.term() && earlierFinished.position() >= call.position();
+        if (isReleased || wasFinished || earlierVotes.kept().covers(call)) {
+            return Trace.RESULT;
+        }
+        boolean wasNext = earlierFinished.term() == call.term() && earlierFinished.sequence() + 1 >= call.sequence();
+        return wasNext || earlierVotes.blocked().covers(call) ? Trace.REACHED : Trace.NONE;
+    }
+}

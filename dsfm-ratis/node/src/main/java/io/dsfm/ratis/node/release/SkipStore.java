@@ -1,0 +1,168 @@
+package io.dsfm.ratis.node.release;
+
+import io.dsfm.ratis.core.DecisionKind;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.SkipKind;
+import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.Skips.Skip;
+import io.dsfm.ratis.node.instance.feed.EntryFeed;
+import io.dsfm.ratis.proto.SkippedInput;
+import io.dsfm.ratis.raft.LogReader;
+import io.dsfm.ratis.stored.directory.SkipFile;
+import io.dsfm.ratis.support.thread.Daemons;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Puts the committed decisions about calls into effect, and copies them to the {@link SkipFile}. A reader meets a call before
+ * its decision, and so needs the copy.
+ *
+ * <p>Threading: any thread. Ratis's log lock guards {@link #onAppended}.
+ *
+ * <p>Invariants: a skip is in effect and on disk before the log has a checkpoint that reflects it.
+ */
+public final class SkipStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SkipStore.class);
+
+    /** A status lists only the latest skips. */
+    private static final int LISTED_MAX = 100;
+
+    private final EntryFeed feed;
+    private final LogReader log;
+    private final Path group;
+    private final ThreadFactory threads = Daemons.named("skip");
+
+    private volatile Skips stored;
+    private boolean isClosed;
+    private long appendedTerm;
+
+    /** The last decision in the log, if it is about a call and no checkpoint follows it. */
+    private @Nullable Skip unconfirmed;
+
+    /** Puts the stored skips into effect. {@code group} is the directory of their file. */
+    public SkipStore(EntryFeed feed, LogReader log, Path group, Skips stored) {
+        this.feed = feed;
+        this.log = log;
+        this.group = group;
+        this.stored = stored;
+        feed.addSkips(stored);
+    }
+
+    /** A leader writes a checkpoint or a decision only once all earlier decisions are committed, so either proves that commit. */
+    public void onAppended(long term, long index, byte[] entry) throws IOException {
+        if (term != appendedTerm) { // after a restart, or a possible truncation
+            appendedTerm = term;
+            unconfirmed = unconfirmedBefore(index);
+        }
+        if (unconfirmed != null && confirmsEarlier(entry)) {
+            add(unconfirmed);
+            unconfirmed = null;
+        }
+        if (unconfirmed == null) {
+            unconfirmed = skipIn(entry);
+        }
+    }
+
+    private @Nullable Skip unconfirmedBefore(long end) throws IOException {
+        for (long index = end - 1; index >= Math.max(0, log.startIndex()); index--) {
+            InputBatch batch = log.read(index);
+            if (batch != null && confirmsEarlier(batch.bytes())) {
+                return skipIn(batch.bytes());
+            }
+        }
+        return null;
+    }
+
+    private static boolean confirmsEarlier(byte[] entry) {
+        Input.Decision decision = InputBatchCodec.decision(entry);
+        if (decision != null) {
+            return decision.kind() != DecisionKind.VOID;
+        }
+        Input.Checkpoint checkpoint = InputBatchCodec.checkpoint(entry);
+        return checkpoint != null && checkpoint.sequence() > 0;
+    }
+
+    private static @Nullable Skip skipIn(byte[] entry) {
+        Input.Decision decision = InputBatchCodec.decision(entry);
+        return decision == null ? null : decision.skip();
+    }
+
+    /** Call it before the release pipeline learns of the commit. */
+    public void onCommitted(byte[] entry) {
+        Skip skip = skipIn(entry);
+        if (skip != null) {
+            add(skip);
+        }
+    }
+
+    /** Takes over another node's skips. They take effect first, because a node that was away gets their entries next. */
+    public CompletableFuture<Void> adopt(Skips others) {
+        if (others.all().stream().allMatch(stored::covers)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        feed.addSkips(others);
+        return CompletableFuture.runAsync(
+                () -> others.all().forEach(this::store),
+                task -> threads.newThread(task).start());
+    }
+
+    private void add(Skip skip) {
+        feed.addSkips(Skips.NONE.with(skip));
+        store(skip);
+    }
+
+    private synchronized void store(Skip skip) {
+        if (stored.covers(skip) || isClosed) {
+            return;
+        }
+        Skips next = stored.with(skip);
+        try {
+            SkipFile.write(group, next);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot store the skipped inputs: " + e, e);
+        }
+        stored = next;
+
+        LOG.warn(
+                "{}: sequence={}, term={}, index={}, position={}",
+                skip.kind() == SkipKind.FAIL
+                        ? "the group has failed a call that exceeded a limit"
+                        : "an operator has skipped an input",
+                skip.sequence(),
+                skip.term(),
+                skip.index(),
+                skip.position());
+    }
+
+    public Skips stored() {
+        return stored;
+    }
+
+    public List<SkippedInput> status() {
+        List<Skip> all = stored.all();
+        return all.subList(Math.max(0, all.size() - LISTED_MAX), all.size()).stream()
+                .map(skip -> SkippedInput.newBuilder()
+                        .setTerm(skip.term())
+                        .setIndex(skip.index())
+                        .setPosition(skip.position())
+                        .setSequence(skip.sequence())
+                        .setSkipped(true)
+                        .build())
+                .toList();
+    }
+
+    /** Keeps the data directory from changing afterwards. Call it once the log is closed. */
+    public synchronized void close() {
+        isClosed = true;
+    }
+}
