@@ -46,7 +46,6 @@ public final class TestExecution implements AutoCloseable {
     public TestExecution(Path directory, StateMachineProvider provider, ReplicaStore replicas) throws Exception {
         earlierVotes = EarlierVotes.read(directory);
         lastCalls = LastCalls.open(directory, 1);
-        lastCalls.onCaughtUp(0);
         Fatal fatal = (what, cause) -> fatalErrors.add(what);
         InstanceProfile profile = InstanceProfile.of(provider.variant());
         instance = new Instance(0, provider, profile, replicas, feed, earlierVotes, lastCalls, new Wake(), fatal);
