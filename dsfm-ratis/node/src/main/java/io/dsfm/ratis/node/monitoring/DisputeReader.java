@@ -2,13 +2,13 @@ package io.dsfm.ratis.node.monitoring;
 
 import io.dsfm.ratis.application.version.OutputText;
 import io.dsfm.ratis.core.Decisions;
+import io.dsfm.ratis.core.NodeStance;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Stance;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.monitoring.live.ResultLine;
 import io.dsfm.ratis.node.release.Dissent;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.node.release.NodeStance;
 import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.InstanceOutputs;

@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.Arbiter;
 import io.dsfm.ratis.core.ArbiterEffects;
 import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.core.CheckpointRule;
 import io.dsfm.ratis.core.Divergence;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.FallbackRuling;
@@ -28,6 +29,7 @@ import io.dsfm.statemachine.Digest64;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the release duty cycle. Any thread may call {@link #isHalted}.
  */
-final class Arbitration implements ArbiterEffects {
+final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
     private static final int OUTCOMES_PER_TURN = 1_024;
 
@@ -183,8 +185,8 @@ final class Arbitration implements ArbiterEffects {
                 .onContradicted(isVoid ? Quarantine.SOUND : found.entry().index());
     }
 
-    /** The decided results contradict a committed checkpoint, and so does every instance that has agreed with them. */
-    void onResultsContradict(CheckpointAt checkpoint) {
+    @Override
+    public void onResultsContradict(CheckpointAt checkpoint) {
         ResultCheck check = gate.check();
         for (int i = 0; i < instances.size(); i++) {
             if (arbiter.isTrusted(i)) {
@@ -381,12 +383,27 @@ final class Arbitration implements ArbiterEffects {
     }
 
     /** The first instance's last entry if all its outcomes are decided, otherwise 0. */
-    long decidedIndex() {
+    @Override
+    public long decidedIndex() {
         Progress progress = instances.get(0).progress();
         return progress.position() <= arbiter.decidedPosition() ? progress.index() : 0;
     }
 
-    boolean hasSeveralInstances() {
+    @Override
+    public OptionalLong firstDissent() {
+        List<Dissent> open = dissents.open();
+        return open.isEmpty()
+                ? OptionalLong.empty()
+                : open.stream().mapToLong(each -> each.result().sequence()).min();
+    }
+
+    @Override
+    public boolean hasDissentFromOwnResult() {
+        return dissents.isAnyFromOwnResult();
+    }
+
+    @Override
+    public boolean hasSeveralInstances() {
         return instances.size() > 1;
     }
 

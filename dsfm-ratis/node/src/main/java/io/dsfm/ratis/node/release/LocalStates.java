@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.release;
 
 import io.dsfm.ratis.core.Divergence;
+import io.dsfm.ratis.core.Hold;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.StatePoint;

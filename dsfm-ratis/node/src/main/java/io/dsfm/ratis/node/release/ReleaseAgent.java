@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.CoverTracker;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InstanceScore;
+import io.dsfm.ratis.core.NodeStance;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.QuarantineReason;

@@ -1,10 +1,7 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.DecisionKind;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.SkipKind;
+import io.dsfm.ratis.core.SkipTracker;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.Skips.Skip;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
@@ -18,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,71 +34,29 @@ public final class SkipStore {
     private static final int LISTED_MAX = 100;
 
     private final EntryFeed feed;
-    private final LogReader log;
+    private final SkipTracker tracker;
     private final Path group;
     private final ThreadFactory threads = Daemons.named("skip");
 
     private volatile Skips stored;
     private boolean isClosed;
-    private long appendedTerm;
-
-    /** The last decision in the log, if it is about a call and no checkpoint follows it. */
-    private @Nullable Skip unconfirmed;
 
     /** Puts the stored skips into effect. {@code group} is the directory of their file. */
     public SkipStore(EntryFeed feed, LogReader log, Path group, Skips stored) {
         this.feed = feed;
-        this.log = log;
+        this.tracker = new SkipTracker(log::read, log::startIndex, this::add);
         this.group = group;
         this.stored = stored;
         feed.addSkips(stored);
     }
 
-    /** A leader writes a checkpoint or a decision only once all earlier decisions are committed, so either proves that commit. */
     public void onAppended(long term, long index, byte[] entry) throws IOException {
-        if (term != appendedTerm) { // after a restart, or a possible truncation
-            appendedTerm = term;
-            unconfirmed = unconfirmedBefore(index);
-        }
-        if (unconfirmed != null && confirmsEarlier(entry)) {
-            add(unconfirmed);
-            unconfirmed = null;
-        }
-        if (unconfirmed == null) {
-            unconfirmed = skipIn(entry);
-        }
-    }
-
-    private @Nullable Skip unconfirmedBefore(long end) throws IOException {
-        for (long index = end - 1; index >= Math.max(0, log.startIndex()); index--) {
-            InputBatch batch = log.read(index);
-            if (batch != null && confirmsEarlier(batch.bytes())) {
-                return skipIn(batch.bytes());
-            }
-        }
-        return null;
-    }
-
-    private static boolean confirmsEarlier(byte[] entry) {
-        Input.Decision decision = InputBatchCodec.decision(entry);
-        if (decision != null) {
-            return decision.kind() != DecisionKind.VOID;
-        }
-        Input.Checkpoint checkpoint = InputBatchCodec.checkpoint(entry);
-        return checkpoint != null && checkpoint.sequence() > 0;
-    }
-
-    private static @Nullable Skip skipIn(byte[] entry) {
-        Input.Decision decision = InputBatchCodec.decision(entry);
-        return decision == null ? null : decision.skip();
+        tracker.onAppended(term, index, entry);
     }
 
     /** Call it before the release pipeline learns of the commit. */
     public void onCommitted(byte[] entry) {
-        Skip skip = skipIn(entry);
-        if (skip != null) {
-            add(skip);
-        }
+        tracker.onCommitted(entry);
     }
 
     /** Takes over another node's skips. They take effect first, because a node that was away gets their entries next. */

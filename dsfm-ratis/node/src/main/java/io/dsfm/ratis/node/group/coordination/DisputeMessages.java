@@ -1,10 +1,11 @@
 package io.dsfm.ratis.node.group.coordination;
 
 import io.dsfm.ratis.core.CheckpointAt;
+import io.dsfm.ratis.core.DisputeJudge.Report;
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Hold;
+import io.dsfm.ratis.core.NodeStance;
 import io.dsfm.ratis.core.Stance;
-import io.dsfm.ratis.node.release.Hold;
-import io.dsfm.ratis.node.release.NodeStance;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -63,46 +64,39 @@ public final class DisputeMessages {
         }
     }
 
-    /** A member's stance. {@code notAuthorOf} repeats the disputed entry if another node certainly wrote it. */
-    record Report(NodeStance stance, EntryId notAuthorOf) {
-
-        /** Stands for a node of an earlier version, which has no say. */
-        static final Report UNABLE =
-                new Report(new NodeStance(Long.MAX_VALUE, CheckpointAt.NONE, 0, true, List.of()), EntryId.NONE);
-
-        byte[] encode() {
-            int stanceBytes = Long.BYTES + CHECKPOINT_BYTES + 1;
-            ByteBuffer out = ByteBuffer.allocate(4 * Long.BYTES
-                    + CHECKPOINT_BYTES
-                    + 1
-                    + Integer.BYTES
-                    + stance.instances().size() * stanceBytes);
-            put(out.putLong(stance.decisionIndex()), stance.decided());
-            out.putLong(stance.checkedSequence()).put((byte) (stance.isBlocked() ? 1 : 0));
-            out.putInt(stance.instances().size());
-            for (Stance each : stance.instances()) {
-                put(out.putLong(each.agreedSequence()), Objects.requireNonNullElse(each.dissent(), CheckpointAt.NONE));
-                out.put((byte) (each.isRunning() ? 1 : 0));
-            }
-            return out.putLong(notAuthorOf.term()).putLong(notAuthorOf.index()).array();
+    static byte[] encode(Report report) {
+        NodeStance stance = report.stance();
+        EntryId notAuthorOf = report.notAuthorOf();
+        int stanceBytes = Long.BYTES + CHECKPOINT_BYTES + 1;
+        ByteBuffer out = ByteBuffer.allocate(4 * Long.BYTES
+                + CHECKPOINT_BYTES
+                + 1
+                + Integer.BYTES
+                + stance.instances().size() * stanceBytes);
+        put(out.putLong(stance.decisionIndex()), stance.decided());
+        out.putLong(stance.checkedSequence()).put((byte) (stance.isBlocked() ? 1 : 0));
+        out.putInt(stance.instances().size());
+        for (Stance each : stance.instances()) {
+            put(out.putLong(each.agreedSequence()), Objects.requireNonNullElse(each.dissent(), CheckpointAt.NONE));
+            out.put((byte) (each.isRunning() ? 1 : 0));
         }
+        return out.putLong(notAuthorOf.term()).putLong(notAuthorOf.index()).array();
+    }
 
-        static Report decode(byte[] body) {
-            ByteBuffer in = ByteBuffer.wrap(body);
-            NodeStance stance =
-                    new NodeStance(in.getLong(), checkpoint(in), in.getLong(), in.get() != 0, instances(in));
-            return new Report(stance, new EntryId(in.getLong(), in.getLong()));
-        }
+    static Report report(byte[] body) {
+        ByteBuffer in = ByteBuffer.wrap(body);
+        NodeStance stance = new NodeStance(in.getLong(), checkpoint(in), in.getLong(), in.get() != 0, instances(in));
+        return new Report(stance, new EntryId(in.getLong(), in.getLong()));
+    }
 
-        private static List<Stance> instances(ByteBuffer in) {
-            List<Stance> all = new ArrayList<>();
-            for (int left = in.getInt(); left > 0; left--) {
-                long agreedSequence = in.getLong();
-                CheckpointAt dissent = checkpoint(in);
-                all.add(new Stance(agreedSequence, dissent.equals(CheckpointAt.NONE) ? null : dissent, in.get() != 0));
-            }
-            return all;
+    private static List<Stance> instances(ByteBuffer in) {
+        List<Stance> all = new ArrayList<>();
+        for (int left = in.getInt(); left > 0; left--) {
+            long agreedSequence = in.getLong();
+            CheckpointAt dissent = checkpoint(in);
+            all.add(new Stance(agreedSequence, dissent.equals(CheckpointAt.NONE) ? null : dissent, in.get() != 0));
         }
+        return all;
     }
 
     static ByteBuffer put(ByteBuffer out, CheckpointAt checkpoint) {

@@ -3,13 +3,14 @@ package io.dsfm.ratis.node.group.coordination;
 import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.DecisionKind;
 import io.dsfm.ratis.core.Decisions;
+import io.dsfm.ratis.core.DisputeJudge;
+import io.dsfm.ratis.core.DisputeJudge.Report;
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Hold;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.node.group.coordination.DisputeMessages.Poll;
-import io.dsfm.ratis.node.group.coordination.DisputeMessages.Report;
 import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.release.CheckpointAgent;
-import io.dsfm.ratis.node.release.Hold;
 import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.PeerException;
@@ -166,7 +167,13 @@ public final class DisputeProtocol {
         Decisions decisions = leadership.execution().feed().decisions();
         if (judge == null || judgedTerm != term || !judge.decisions().equals(decisions)) {
             judge = new DisputeJudge(
-                    self, leadership.rules(), decisions, release.checkpoints()::differs, toleranceNanos, nowNanos);
+                    self,
+                    leadership.rules().policy(),
+                    leadership.rules().trustsReleased(),
+                    decisions,
+                    release.checkpoints()::differs,
+                    toleranceNanos,
+                    nowNanos);
             judgedTerm = term;
             reports = new ConcurrentHashMap<>();
         }
@@ -230,7 +237,7 @@ public final class DisputeProtocol {
         Map<String, Report> into = reports;
         CompletableFuture<Report> reply = node.equals(self)
                 ? onPoll(poll)
-                : network.ask(node, PeerMessage.PROGRESS, poll.encode()).thenApply(Report::decode);
+                : network.ask(node, PeerMessage.PROGRESS, poll.encode()).thenApply(DisputeMessages::report);
         reply.whenComplete((report, failure) -> {
             if (failure == null) {
                 into.put(node, report);
@@ -253,7 +260,7 @@ public final class DisputeProtocol {
             return CompletableFuture.completedFuture(new byte[0]);
         }
         try {
-            return onPoll(Poll.decode(body)).thenApply(Report::encode);
+            return onPoll(Poll.decode(body)).thenApply(DisputeMessages::encode);
         } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
             return CompletableFuture.failedFuture(
                     new PeerException("malformed dispute poll: from=" + from + ", bytes=" + body.length));

@@ -1,10 +1,8 @@
 package io.dsfm.ratis.node.request.input;
 
-import io.dsfm.ratis.core.CheckpointAt;
+import io.dsfm.ratis.core.AppendRule;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.raft.LogWriter;
 import java.util.List;
 import java.util.Queue;
@@ -33,11 +31,7 @@ final class CheckpointWriter {
     private final ExecutionView execution;
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
-    private volatile long term;
-    /** The last checkpoint that this node has written in {@code term}, since its last decision. */
-    private volatile Input.Checkpoint written = Input.Checkpoint.NONE;
-    /** The entry of the last decision that this node has written in {@code term}, or 0. */
-    private volatile long decisionIndex;
+    private final AppendRule rule;
     /** The entry with a checkpoint that is being appended, or null. */
     private volatile byte @Nullable [] appending;
 
@@ -50,34 +44,30 @@ final class CheckpointWriter {
 
     CheckpointWriter(ExecutionView execution) {
         this.execution = execution;
+        this.rule = new AppendRule(execution);
     }
 
     void onTerm(long current) {
-        if (current != term) {
-            written = Input.Checkpoint.NONE;
-            decisionIndex = 0;
-            term = current;
-        }
+        rule.onTerm(current);
     }
 
     /** Whether results wait for a checkpoint that no append in progress will carry. */
     boolean isDue(long currentTerm) {
-        if (currentTerm != term) {
+        if (currentTerm != rule.term()) {
             return execution.dueCheckpoint(currentTerm, 0).sequence() > 0;
         }
-        return appending == null && next().sequence() > written.sequence();
+        return appending == null && rule.isDue();
     }
 
     Input.Checkpoint next() {
-        Input.Checkpoint due = execution.dueCheckpoint(term, decisionIndex);
-        return due.sequence() > written.sequence() ? due : written;
+        return rule.next();
     }
 
     /** Adds the latest agreed state digest to an entry that is being written anyway. */
     void addAgreedState(List<Input> own) {
-        Input.StateCheckpoint agreed = execution.pollAgreedState(term, decisionIndex);
+        Input.StateCheckpoint agreed = execution.pollAgreedState(rule.term(), rule.decisionIndex());
         // The entry's checkpoint must cover it, so that a choice revokes both.
-        if (agreed != null && agreed.sequence() <= written.sequence()) {
+        if (agreed != null && agreed.sequence() <= rule.written().sequence()) {
             own.add(agreed);
         }
     }
@@ -102,12 +92,7 @@ final class CheckpointWriter {
         if (hasCalls && execution.canAwaitDecided()) {
             awaitDecided(id.index());
         }
-        Input.Checkpoint last = next();
-        InputBatchCodec.replaceCheckpoint(entry, last);
-        if (last.sequence() > written.sequence()) {
-            written = last;
-            execution.onCheckpointAppended(new CheckpointAt(id, last));
-        }
+        rule.complete(id, entry);
     }
 
     private void awaitDecided(long index) {
@@ -131,17 +116,11 @@ final class CheckpointWriter {
     @Nullable
     Request poll(boolean isLeaderReady) {
         Request next = requests.poll();
-        while (next != null && !(isLeaderReady && isAdmitted(next))) {
+        while (next != null && !(isLeaderReady && rule.admits(next.decision, next.afterIndex))) {
             next.appended.complete(new LogWriter.Appended(LogWriter.Fate.REFUSED, 0));
             next = requests.poll();
         }
         return next;
-    }
-
-    private boolean isAdmitted(Request request) {
-        Skips.Skip skip = request.decision.skip();
-        return request.afterIndex >= Math.max(decisionIndex, execution.decisionIndex())
-                && (skip == null || execution.admits(skip));
     }
 
     /** Precedes the append of an entry with a decision that {@link #poll} has returned. */
@@ -149,16 +128,13 @@ final class CheckpointWriter {
         deciding = entry;
     }
 
-    /** Voids the decision that is being appended if this node has been deposed and elected again since it admitted it. */
     void requireTerm(long entryTerm, byte[] entry) {
-        if (entry == deciding && entryTerm != term) {
-            InputBatchCodec.voidDecision(entry);
+        if (entry == deciding) {
+            rule.requireTerm(entryTerm, entry);
         }
     }
 
-    /** No checkpoint follows a decision until the release pipeline has seen it, because it may revoke them. */
     void onDecisionLogged(long index) {
-        decisionIndex = index;
-        written = Input.Checkpoint.NONE;
+        rule.onDecisionLogged(index);
     }
 }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.request.input;
 
+import io.dsfm.ratis.core.AppendRule;
 import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.ReleaseLevel;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: any thread.
  */
-public interface ExecutionView {
+public interface ExecutionView extends AppendRule.View {
 
     /** An append has returned, so instances can be woken. */
     void onAppendEnded();
@@ -30,22 +31,9 @@ public interface ExecutionView {
     @Nullable
     Progress executedAll();
 
-    /** The checkpoint that results wait for, if it may be written in this term and after the decision at this index. */
-    Input.Checkpoint dueCheckpoint(long term, long decisionIndex);
-
-    void onCheckpointAppended(CheckpointAt checkpoint);
-
     /** Takes a state digest that the group has agreed on in this term and after the decision at this index, if there is one. */
     default Input.@Nullable StateCheckpoint pollAgreedState(long term, long decisionIndex) {
         return null;
-    }
-
-    /** The entry of the last committed decision, or 0. */
-    long decisionIndex();
-
-    /** Whether the log lets a leader fail or skip this call. */
-    default boolean admits(Skips.Skip skip) {
-        return false;
     }
 
     /** Whether this thread can wait for an entry's checkpoint without delaying it. */

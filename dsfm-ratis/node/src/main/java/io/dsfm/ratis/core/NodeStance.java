@@ -1,7 +1,5 @@
-package io.dsfm.ratis.node.release;
+package io.dsfm.ratis.core;
 
-import io.dsfm.ratis.core.CheckpointAt;
-import io.dsfm.ratis.core.Stance;
 import java.util.List;
 
 /**

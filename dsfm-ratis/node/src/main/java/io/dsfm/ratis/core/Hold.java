@@ -1,4 +1,4 @@
-package io.dsfm.ratis.node.release;
+package io.dsfm.ratis.core;
 
 /**
  * Whether the group releases results, as its leader sees it.
@@ -23,7 +23,7 @@ public record Hold(Kind kind, String reason) {
     }
 
     /** Whether some released result or state may be wrong, so that no more are added. */
-    boolean isDispute() {
+    public boolean isDispute() {
         return kind != Kind.NONE && kind != Kind.NO_AGREEMENT;
     }
 

@@ -1,14 +1,5 @@
-package io.dsfm.ratis.node.group.coordination;
+package io.dsfm.ratis.core;
 
-import io.dsfm.ratis.core.CheckpointAt;
-import io.dsfm.ratis.core.Decisions;
-import io.dsfm.ratis.core.DisputeCount;
-import io.dsfm.ratis.core.ReleasePolicy;
-import io.dsfm.ratis.core.Stance;
-import io.dsfm.ratis.node.group.coordination.DisputeMessages.Report;
-import io.dsfm.ratis.node.release.Hold;
-import io.dsfm.ratis.node.release.NodeStance;
-import io.dsfm.ratis.node.release.ReleaseRules;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -24,10 +15,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread.
  */
-final class DisputeJudge {
+public final class DisputeJudge {
 
     /** How long results wait for a count before requests are refused. */
     private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A member's stance. {@code notAuthorOf} repeats the disputed entry if another node certainly wrote it. */
+    public record Report(NodeStance stance, EntryId notAuthorOf) {
+
+        /** Stands for a node of an earlier version, which has no say. */
+        public static final Report UNABLE =
+                new Report(new NodeStance(Long.MAX_VALUE, CheckpointAt.NONE, 0, true, List.of()), EntryId.NONE);
+    }
 
     private final String self;
     private final boolean trustsReleased;
@@ -47,16 +46,17 @@ final class DisputeJudge {
     private long checkedSequence;
 
     /** {@code toleranceNanos} is how long results may wait for agreement before the group reports that. */
-    DisputeJudge(
+    public DisputeJudge(
             String self,
-            ReleaseRules rules,
+            ReleasePolicy policy,
+            boolean trustsReleased,
             Decisions decisions,
             Predicate<String> differs,
             long toleranceNanos,
             long nowNanos) {
         this.self = self;
-        this.trustsReleased = rules.trustsReleased();
-        this.needsMajority = rules.policy() instanceof ReleasePolicy.Majority;
+        this.trustsReleased = trustsReleased;
+        this.needsMajority = policy instanceof ReleasePolicy.Majority;
         this.decisions = decisions;
         this.differs = differs;
         this.toleranceNanos = toleranceNanos;
@@ -64,7 +64,7 @@ final class DisputeJudge {
     }
 
     /** Judges the latest reports, which must include this node's. */
-    Hold judge(Map<String, Report> reports, List<String> voters, long nowNanos) {
+    public Hold judge(Map<String, Report> reports, List<String> voters, long nowNanos) {
         successor = null;
         isHaltDue = false;
         CheckpointAt first = reports.values().stream()
@@ -155,29 +155,27 @@ final class DisputeJudge {
                 .count();
     }
 
-    Decisions decisions() {
+    public Decisions decisions() {
         return decisions;
     }
 
     /** The dissents through this sequence are settled. */
-    long upheldSequence() {
+    public long upheldSequence() {
         return upheldSequence;
     }
 
     /** Returns the first released result that is in dispute, or null. */
-    @Nullable
-    CheckpointAt disputed() {
+    public @Nullable CheckpointAt disputed() {
         return disputed;
     }
 
     /** Whether the leader must record a halt for that result. */
-    boolean isHaltDue() {
+    public boolean isHaltDue() {
         return isHaltDue;
     }
 
     /** Returns a voter that could release what this leader cannot, or null. */
-    @Nullable
-    String successor() {
+    public @Nullable String successor() {
         return successor;
     }
 }
