@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 final class DecisionsTest {
 
+    private static final Skips.Skip CALL = new Skips.Skip(2, 3, 7, 5, SkipKind.FAIL);
     private static final Input.Decision HALT = new Input.Decision(DecisionKind.HALT, 5, 99);
     private static final Decisions CHOSEN = Decisions.NONE.with(10, new Input.Decision(DecisionKind.CHOOSE, 5, 55));
 
@@ -23,14 +24,48 @@ final class DecisionsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void everyKindIsReadAsWrittenAndOnlyAHaltHalts(DecisionKind kind) {
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"FAIL_CALL", "SKIP_CALL", "VOID"})
+    void aDecisionAboutADisputeIsReadAsWrittenAndOnlyAHaltHalts(DecisionKind kind) {
         Input.Decision decision = new Input.Decision(kind, 5, -7);
         byte[] bytes = entry(9, decision).bytes();
 
         assertThat(InputBatchCodec.decision(bytes)).isEqualTo(decision);
         assertThat(InputBatchCodec.checkpoint(bytes)).isNull();
         assertThat(Decisions.NONE.with(8, HALT).after(9, bytes).isHalted()).isEqualTo(kind.isHalt());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FAIL", "SKIP_WITH_KEY"})
+    void aDecisionAboutACallIsReadAsWritten(SkipKind kind) {
+        byte[] bytes = entry(9, Input.Decision.of(CALL.as(kind))).bytes();
+
+        assertThat(InputBatchCodec.decision(bytes).skip()).isEqualTo(CALL.as(kind));
+        assertThat(Decisions.NONE.after(9, bytes).lastIndex()).isEqualTo(9);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FAIL_CALL", "SKIP_CALL", "VOID"})
+    void noOtherDecisionEndsAHalt(DecisionKind kind) {
+        assertThat(Decisions.NONE
+                        .with(8, HALT)
+                        .with(9, new Input.Decision(kind, 6, 0))
+                        .isHalted())
+                .isTrue();
+    }
+
+    @Test
+    void onlyACallAfterTheLastCheckpointAndChoiceIsAdmitted() {
+        assertThat(Decisions.NONE.admits(CALL, new Input.Checkpoint(4, 99))).isTrue();
+        assertThat(Decisions.NONE.admits(CALL, new Input.Checkpoint(5, 99))).isFalse();
+        assertThat(CHOSEN.admits(CALL, Input.Checkpoint.NONE)).isFalse();
+    }
+
+    @Test
+    void aHaltedGroupAdmitsNoCall() {
+        assertThat(Decisions.NONE.with(8, HALT).admits(CALL, Input.Checkpoint.NONE))
+                .isFalse();
     }
 
     @Test
