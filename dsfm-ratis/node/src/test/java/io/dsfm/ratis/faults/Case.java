@@ -53,7 +53,7 @@ record Case(
         if (what == Fault.KILL_SENDER_UNFLUSHED) { // only `covered` delays the flush
             return new Case(protocol, defect, voters, Release.COVERED, !hasSoleVoter && choice % 2 == 0, at, what);
         }
-        Release level = hasSoleVoter || what.killsAll() || choice < 2 ? Release.COMMITTED : Release.COVERED;
+        Release level = hasSoleVoter || what == Fault.KILL_ALL || choice < 2 ? Release.COMMITTED : Release.COVERED;
         return new Case(protocol, defect, voters, level, choice % 2 == 0, at, what);
     }
 

@@ -28,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +53,7 @@ final class Cluster implements AutoCloseable {
     /** A node keeps one snapshot and no log before it, so that a lagging node needs the snapshot. */
     private static final NodeConfig.Snapshots SNAPSHOTS = new NodeConfig.Snapshots(200_000, 64L << 20, 1, 64 << 10);
 
-    final SlowCall slowCall = new SlowCall();
+    final SlowCall slowCall;
 
     /** The leader priorities of the nodes that start from now on. */
     volatile Map<String, Integer> priorities = Map.of();
@@ -67,7 +66,7 @@ final class Cluster implements AutoCloseable {
     volatile long wrongSequence;
 
     private final Path directory;
-    private final boolean hasLimit;
+    private final boolean hasSlowCall;
     private final Network network;
     private final NodeConfig.Release release;
     private final NodeConfig.Timeouts timeouts;
@@ -79,7 +78,7 @@ final class Cluster implements AutoCloseable {
     /** For each node that was killed: completes when it can be started again. */
     private final Map<String, CompletableFuture<Void>> killed = new ConcurrentHashMap<>();
 
-    /** The provider of each node's latest run, if the protocol has a limit. */
+    /** The provider of each node's latest run, if the protocol has a slow call. */
     private final Map<String, LimitedJournal.Provider> providers = new ConcurrentHashMap<>();
 
     private final Queue<CompletableFuture<Void>> closing = new ConcurrentLinkedQueue<>();
@@ -102,7 +101,8 @@ final class Cluster implements AutoCloseable {
     Cluster(Path directory, NodeConfig.Release release, Duration flushPause, Protocol protocol) {
         this.network = Network.DEFAULT.withDeploy(protocol == Protocol.DEPLOY);
         this.directory = directory;
-        this.hasLimit = protocol.hasLimit();
+        this.hasSlowCall = protocol.hasSlowCall();
+        this.slowCall = new SlowCall(protocol != Protocol.SKIP);
         this.release = release;
         NodeConfig.Timeouts usual = NodeConfig.Timeouts.DEFAULT;
         this.timeouts = new NodeConfig.Timeouts(
@@ -147,23 +147,6 @@ final class Cluster implements AutoCloseable {
     /** The fatal errors of nodes. No case may cause one. */
     List<String> failures() {
         return List.copyOf(failures);
-    }
-
-    /** The promises and votes on slow calls that a node has stored, for a failure's message. */
-    String describeVotes(String node) {
-        try (Stream<Path> files = Files.walk(directory.resolve(node))) {
-            Path votes =
-                    files.filter(file -> file.endsWith("slow-calls")).findAny().orElse(null);
-            return votes == null ? "" : " votes=" + Files.readAllLines(votes);
-        } catch (IOException | UncheckedIOException e) {
-            return " votes=" + e;
-        }
-    }
-
-    /** Whether one running node has voted to keep a slow call, and another to fail it. */
-    boolean isVoteSplit() {
-        String votes = running().stream().map(this::describeVotes).collect(Collectors.joining());
-        return votes.contains("voted_keep") && votes.contains("voted_fail");
     }
 
     /** Starts a node whose configuration lists {@code members}. */
@@ -236,6 +219,9 @@ final class Cluster implements AutoCloseable {
 
     private NodeConfig.Arbitration arbitration() {
         NodeConfig.Arbitration usual = NodeConfig.Arbitration.DEFAULT;
+        if (hasSlowCall) {
+            return new NodeConfig.Arbitration(usual.policy(), usual.dispute(), SlowCall.STALL);
+        }
         return defect == null
                 ? usual
                 : new NodeConfig.Arbitration(Case.name(defect.policy()), usual.dispute(), usual.stall());
@@ -246,7 +232,7 @@ final class Cluster implements AutoCloseable {
             return new StateMachineCatalog(List.of(new FaultyJournal.Provider(
                     defect, () -> node.equals(faultyNode), sequence -> wrongSequence = sequence)));
         }
-        if (!hasLimit) {
+        if (!hasSlowCall) {
             return Journal.catalog();
         }
         LimitedJournal.Provider provider = new LimitedJournal.Provider(slowCall, node, providers.containsKey(node));
@@ -288,25 +274,12 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Kills all nodes at once. After a power cut, they do not know which calls they have finished. */
-    void killAll(boolean isPowerCut) {
+    /** Kills all nodes at once. */
+    void killAll() {
         synchronized (links()) {
             List<String> victims = running();
             victims.forEach(links()::unplug);
-            for (String node : victims) {
-                kill(node);
-                if (isPowerCut) {
-                    killed.put(node, killed.get(node).thenRun(() -> loseLastCalls(node)));
-                }
-            }
-        }
-    }
-
-    private void loseLastCalls(String node) {
-        try {
-            Files.delete(directory.resolve(node).resolve("last-calls"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            victims.forEach(this::kill);
         }
     }
 

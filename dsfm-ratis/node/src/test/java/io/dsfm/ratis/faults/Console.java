@@ -114,6 +114,7 @@ final class Console implements AutoCloseable {
                 case ACTIVATED -> frame.getActivated().getCorrelationId();
                 case DEPLOY_REPLY -> frame.getDeployReply().getCorrelationId();
                 case DISPUTE -> frame.getDispute().getCorrelationId();
+                case SKIP_REPLY -> frame.getSkipReply().getCorrelationId();
                 case DECIDED -> frame.getDecided().getCorrelationId();
                 case REFUSAL -> frame.getRefusal().getCorrelationId();
                 default -> 0;

@@ -6,11 +6,15 @@ import io.dsfm.ratis.faults.Trial.Outcome;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -18,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +32,7 @@ import java.util.stream.Stream;
  *   <li>{@code -Ddsfm.cases=all} runs every case, and {@code -Ddsfm.cases=promote,remove/2} those that begin so. A whole
  *       case, as a failure prints it, runs alone. The default is a sample, and the cases that have found faults.
  *   <li>{@code -Ddsfm.seed=S} chooses the sample, and each case's release level and load.
- *   <li>{@code -Ddsfm.fault=cut-both} leaves out the other faults.
+ *   <li>{@code -Ddsfm.fault=cut-both} leaves out the other faults, and {@code -Ddsfm.percent=P} runs only that share of the cases.
  * </ul>
  */
 final class Enumeration implements AutoCloseable {
@@ -37,6 +42,7 @@ final class Enumeration implements AutoCloseable {
             .map(name -> Fault.valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_')))
             .orElse(null);
     private static final long SEED = Long.getLong("dsfm.seed", 1);
+    private static final int PERCENT = Integer.getInteger("dsfm.percent", 100);
     /** How many nodes run at a time. They mostly wait for timeouts, so several share a core. */
     private static final int NODES =
             Integer.getInteger("dsfm.nodes", 12 * Runtime.getRuntime().availableProcessors());
@@ -77,6 +83,13 @@ final class Enumeration implements AutoCloseable {
                 .filter(test -> protocols.contains(test.protocol()))
                 .forEach(cases::add);
         Collections.shuffle(cases, new Random(SEED)); // spreads the load
+        if (!CASES.isEmpty()) {
+            report("cases with faults: " + countByProtocol(cases));
+            cases.subList(cases.size() * PERCENT / 100, cases.size()).clear();
+            // One protocol after the other, so that an interrupted run has a verdict on some.
+            cases.sort(Comparator.comparing((Case test) -> selected.indexOf(Case.name(test.protocol())))
+                    .thenComparing(Case::protocol));
+        }
         List<Outcome> faulty = runAll("with faults", cases);
         outcomes.addAll(faulty);
 
@@ -92,7 +105,7 @@ final class Enumeration implements AutoCloseable {
                 .isEmpty();
         // After an election in a run without a fault, its sample may have points that no other run passes.
         int missedMax = Math.max(CASES.isEmpty() ? SAMPLE_PER_SIZE : 0, faulty.size() / 10);
-        // A race, by design, has other messages each time that the other decision wins.
+        // A race, by design, has other messages each time that the other side wins.
         assertThat(missed.stream().filter(test -> test.protocol() != Protocol.LATE))
                 .as("cases that missed their message")
                 .hasSizeLessThanOrEqualTo(missedMax);
@@ -128,13 +141,22 @@ final class Enumeration implements AutoCloseable {
         return cases.subList(0, Math.min(SAMPLE_PER_SIZE, cases.size()));
     }
 
+    private static Map<String, Long> countByProtocol(List<Case> cases) {
+        return cases.stream()
+                .collect(
+                        Collectors.groupingBy(test -> Case.name(test.protocol()), TreeMap::new, Collectors.counting()));
+    }
+
     private List<Outcome> runAll(String what, List<Case> cases) {
-        AtomicInteger ended = new AtomicInteger();
+        Map<String, Long> totals = countByProtocol(cases);
+        Map<String, Long> ended = new ConcurrentHashMap<>();
         List<CompletableFuture<Outcome>> outcomes = cases.stream()
                 .map(test -> CompletableFuture.supplyAsync(() -> run(test), workers)
                         .whenComplete((outcome, failure) -> {
-                            if (ended.incrementAndGet() % 50 == 0) {
-                                report(ended + " of " + cases.size() + " cases " + what);
+                            String protocol = Case.name(test.protocol());
+                            long count = ended.merge(protocol, 1L, Long::sum);
+                            if (count % 50 == 0 || count == totals.get(protocol)) {
+                                report(protocol + ": " + count + " of " + totals.get(protocol) + " cases " + what);
                             }
                         }))
                 .toList();

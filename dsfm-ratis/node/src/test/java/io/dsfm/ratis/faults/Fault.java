@@ -21,13 +21,7 @@ enum Fault {
     /** The leader is killed after a message between two other nodes. */
     KILL_LEADER,
     /** All nodes are killed after this message. */
-    KILL_ALL,
-    /** Like {@link #KILL_ALL}, and each node loses the record of its last calls, which it never fsyncs. */
-    POWER_CUT;
-
-    boolean killsAll() {
-        return this == KILL_ALL || this == POWER_CUT;
-    }
+    KILL_ALL;
 
     boolean killsSender() {
         return this == KILL_SENDER || this == KILL_SENDER_UNFLUSHED;
@@ -37,15 +31,13 @@ enum Fault {
     boolean appliesTo(Protocol protocol, Point point) {
         return switch (this) {
             case CUT_FORWARD, CUT_BOTH -> point.nth() == 1;
-            // A report is itself a reply, and has none.
-            case CUT_BACK, LOSE_REPLY -> point.nth() == 1 && !point.kind().isReport();
+            case CUT_BACK, LOSE_REPLY -> point.nth() == 1 && !point.kind().isReply();
             case ISOLATE_SENDER -> point.isFromNode() && point.nth() <= 2;
             case KILL_SENDER -> point.isFromNode();
             case KILL_SENDER_UNFLUSHED -> point.nth() == 1 && point.kind().hasEntries();
             case KILL_RECEIVER -> point.nth() == 1 && point.isToNode();
-            case KILL_LEADER -> protocol.hasLimit() && point.nth() == 1 && !point.involvesLeader();
-            case KILL_ALL -> protocol.hasLimit() || protocol.hasDefect() && point.nth() == 1;
-            case POWER_CUT -> protocol.hasLimit();
+            case KILL_LEADER -> protocol.hasSlowCall() && point.nth() == 1 && !point.involvesLeader();
+            case KILL_ALL -> (protocol.hasSlowCall() || protocol.hasDefect()) && point.nth() == 1;
         };
     }
 }

@@ -28,12 +28,14 @@ final class FaultEnumerationTest {
             "remove/4/committed/idle/joint/leader/follower/2/kill-sender",
             "replace/1/committed/busy/joint/follower/subject/1/kill-sender");
 
-    /** These run with every sample. The last one has found a split vote, though only in one run of many. */
-    private static final List<String> VOTES = List.of(
-            "abort/3/committed/busy/report-fail/follower/leader/1/kill-all",
-            "cold/3/committed/idle/result/leader/writer/1/power-cut",
-            "late/3/committed/idle/report/leader/follower/1/cut-forward",
-            "slow/3/committed/idle/question/follower/follower/1/kill-leader");
+    /** The decisions about calls have too many runs to sample each, so these stand for them. */
+    private static final List<String> CALLS = List.of(
+            "abort/4/committed/busy/decision/leader/follower/1/kill-sender",
+            "abort-promote/3/committed/idle/decision/leader/follower/1/kill-sender",
+            "cold/3/committed/idle/result/leader/writer/1/kill-all",
+            "only-follower/3/committed/idle/timeout-now/leader/subject/1/kill-sender",
+            "overrule/3/covered/idle/decision/leader/follower/1/isolate-sender",
+            "skip/3/committed/idle/decision/leader/follower/1/kill-all");
 
     /** The defects have too many runs to sample each, so these stand for them. */
     private static final List<String> DEFECTS = List.of(
@@ -53,15 +55,14 @@ final class FaultEnumerationTest {
                     List.copyOf(EnumSet.complementOf(EnumSet.of(Protocol.CALL))),
                     Case.withoutFault(Protocol.ADD, 1),
                     FaultEnumerationTest::isSampled,
-                    Stream.of(REGRESSIONS, VOTES, DEFECTS).flatMap(List::stream).toList());
+                    Stream.of(REGRESSIONS, CALLS, DEFECTS).flatMap(List::stream).toList());
         }
     }
 
-    /** A vote waits for several time limits, so the sample leaves most of its runs to {@link #VOTES}. */
     private static boolean isSampled(Case run) {
         if (run.protocol().hasDefect()) {
             return false;
         }
-        return !run.protocol().hasLimit() || run.protocol() == Protocol.HANG && run.voters() == 3;
+        return !run.protocol().hasSlowCall() || run.protocol() == Protocol.HANG && run.voters() == 3;
     }
 }

@@ -34,14 +34,11 @@ enum Kind {
     JAR_FETCH,
     /** A healthy node with a leader priority offers to lead. */
     OFFER,
-    /** A node asks another about a slow call. */
+    /** A follower asks the leader to fail or skip a call. */
+    PROPOSAL,
+    /** The leader asks a voter how far it has come with that call. */
     QUESTION,
-    /** The answer of a node that has not voted. */
-    REPORT,
-    /** The answer of a node that has voted to keep the call, or knows that it is kept. */
-    REPORT_KEEP,
-    /** The answer of a node that has voted to fail the call, or knows that it has failed. */
-    REPORT_FAIL,
+    ANSWER,
     /** A node passes on the failures that it has recorded. */
     SKIP_NOTICE,
     /** Under the majority policy, a follower reports the digest of its outputs. */
@@ -70,7 +67,7 @@ enum Kind {
     CHECKPOINT,
     INPUTS,
     HALT,
-    /** The operator's decision, which ends a halt. */
+    /** A decision that ends a halt, fails a call or skips an input. */
     DECISION,
     SESSION_ENTRY,
     ACTIVATION,
@@ -91,6 +88,7 @@ enum Kind {
     private static final byte POLL = 3;
     private static final byte POLL_REPLY = 6;
     private static final byte COMPUTED_DIGEST = 10;
+    private static final byte CALL_PROPOSAL = 28;
     private static final byte FOUNDERS = 55;
     private static final byte FALLBACK_REQUEST = 3;
     private static final int POLL_ID_OFFSET = 49;
@@ -100,8 +98,8 @@ enum Kind {
         return compareTo(CHECKPOINT) >= 0;
     }
 
-    boolean isReport() {
-        return this == REPORT || this == REPORT_KEEP || this == REPORT_FAIL || this == STANCE;
+    boolean isReply() {
+        return this == ANSWER || this == STANCE;
     }
 
     static Kind of(Message message) {
@@ -115,9 +113,21 @@ enum Kind {
         }
     }
 
+    static List<LogEntryProto> entriesOf(Message append) {
+        try {
+            return AppendEntriesRequestProto.parseFrom(append.body()).getEntriesList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private static Kind ofReply(Message message) {
-        boolean isStance = message.type() == PeerMessage.PROGRESS && ofRequest(message.body()) == COUNT;
-        return isStance ? STANCE : Reports.kindOf(message);
+        Kind request = message.type() == PeerMessage.PROGRESS ? ofRequest(message.body()) : OTHER;
+        return switch (request) {
+            case COUNT -> STANCE;
+            case QUESTION -> ANSWER;
+            default -> OTHER;
+        };
     }
 
     private static Kind ofClient(byte[] frame) throws IOException {
@@ -142,7 +152,7 @@ enum Kind {
             case REQUEST_VOTE -> RequestVoteRequestProto.parseFrom(body).getPreVote() ? PRE_VOTE : VOTE;
             case START_LEADER_ELECTION -> TIMEOUT_NOW;
             case APPEND_ENTRIES ->
-                AppendEntriesRequestProto.parseFrom(body).getEntriesList().stream()
+                entriesOf(message).stream()
                         .map(Kind::ofEntry)
                         .max(Comparator.naturalOrder())
                         .orElse(OTHER);
@@ -163,7 +173,7 @@ enum Kind {
             return JAR_FETCH;
         }
         if (CallMessages.isRequest(body)) {
-            return QUESTION;
+            return body[0] == CALL_PROPOSAL ? PROPOSAL : QUESTION;
         }
         if (PoisonProtocol.isRequest(body)) {
             return SKIP_NOTICE;

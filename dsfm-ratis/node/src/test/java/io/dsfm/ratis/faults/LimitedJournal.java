@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A {@link Journal} with a time limit, as a service has. The {@link SlowCall} takes as long as its pace says.
+ * A {@link Journal} in which the {@link SlowCall} takes as long as its pace says.
  *
  * <p>Threading: the instance's thread. Any thread may call {@link #abortCall}.
  */
@@ -69,7 +69,7 @@ final class LimitedJournal implements StateMachine {
 
         @Override
         public Duration callTimeLimit() {
-            return SlowCall.LIMIT;
+            return call.hasLimit ? SlowCall.LIMIT : Duration.ZERO;
         }
 
         @Override
@@ -85,10 +85,15 @@ final class LimitedJournal implements StateMachine {
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         boolean isSlow = input.getLong(input.position()) == SlowCall.NUMBER;
+        if (isSlow) {
+            provider.call.sequence = context.sequence();
+        }
         if (!isSlow || tryFinishSlowCall()) {
             journal.execute(context, input, outputs);
-        } else {
+        } else if (provider.call.hasLimit) {
             outputs.markAborted(new IllegalStateException("the slow call was aborted"));
+        } else {
+            throw new IllegalStateException("the slow call has failed");
         }
     }
 

@@ -10,10 +10,14 @@ import io.dsfm.ratis.proto.DeployAction;
 import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.DisputeRequest;
+import io.dsfm.ratis.proto.InstanceFault;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.NodeFrame;
+import io.dsfm.ratis.proto.SkipRequest;
+import io.dsfm.ratis.proto.SkipStep;
+import io.dsfm.ratis.proto.SkippedInput;
 import io.dsfm.ratis.proto.SnapshotRequest;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.TransferRequest;
@@ -211,6 +215,26 @@ final class Operator implements AutoCloseable {
         return true;
     }
 
+    /** Asks each node to skip the input on which it is stuck. A node without a leader would answer only much later. */
+    void trySkip() {
+        CompletableFuture<?>[] replies = statuses(false).stream()
+                .filter(node -> node.getInstances(0).hasStuck())
+                .map(node -> skip(node.getNode(), node.getInstances(0).getStuck()))
+                .toArray(CompletableFuture<?>[]::new);
+        Threads.await(Cluster.ELECTION_MAX, CompletableFuture.allOf(replies));
+    }
+
+    private CompletableFuture<?> skip(String node, InstanceFault stuck) {
+        SkipRequest.Builder request = SkipRequest.newBuilder()
+                .setStep(SkipStep.SKIP_INPUT_WITH_KEY)
+                .setInput(SkippedInput.newBuilder()
+                        .setTerm(stuck.getTerm())
+                        .setIndex(stuck.getIndex())
+                        .setPosition(stuck.getPosition())
+                        .setSequence(stuck.getSequence()));
+        return console.ask(node, id -> ClientFrame.newBuilder().setSkip(request.setCorrelationId(id)));
+    }
+
     void snapshot(String node) {
         require(
                 "a snapshot of " + node,
@@ -315,7 +339,7 @@ final class Operator implements AutoCloseable {
     /** The state of the group, for a failure's message. */
     String describe() {
         return statuses().stream()
-                        .map(node -> "%s %s term=%d last=%d commit=%d voters=%s%s%s"
+                        .map(node -> "%s %s term=%d last=%d commit=%d voters=%s%s"
                                 .formatted(
                                         node.getNode(),
                                         node.getRole(),
@@ -323,7 +347,6 @@ final class Operator implements AutoCloseable {
                                         node.getLastLogIndex(),
                                         node.getCommitIndex(),
                                         voters(node),
-                                        cluster.describeVotes(node.getNode()),
                                         node.getReady() ? "" : " (" + node.getReadyReason() + ")"))
                         .collect(Collectors.joining("; "))
                 + "; last refusal: " + lastRefusal;

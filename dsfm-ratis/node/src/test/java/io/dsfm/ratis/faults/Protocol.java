@@ -1,6 +1,7 @@
 package io.dsfm.ratis.faults;
 
 import static io.dsfm.ratis.faults.Kind.ACTIVATION;
+import static io.dsfm.ratis.faults.Kind.ANSWER;
 import static io.dsfm.ratis.faults.Kind.CHECKPOINT;
 import static io.dsfm.ratis.faults.Kind.COMPUTED;
 import static io.dsfm.ratis.faults.Kind.CONFIGURATION;
@@ -17,10 +18,8 @@ import static io.dsfm.ratis.faults.Kind.JOIN_REPLY;
 import static io.dsfm.ratis.faults.Kind.OFFER;
 import static io.dsfm.ratis.faults.Kind.OPEN_SESSION;
 import static io.dsfm.ratis.faults.Kind.PRE_VOTE;
+import static io.dsfm.ratis.faults.Kind.PROPOSAL;
 import static io.dsfm.ratis.faults.Kind.QUESTION;
-import static io.dsfm.ratis.faults.Kind.REPORT;
-import static io.dsfm.ratis.faults.Kind.REPORT_FAIL;
-import static io.dsfm.ratis.faults.Kind.REPORT_KEEP;
 import static io.dsfm.ratis.faults.Kind.RESULT;
 import static io.dsfm.ratis.faults.Kind.SESSION_ENTRY;
 import static io.dsfm.ratis.faults.Kind.SESSION_OPENED;
@@ -279,7 +278,7 @@ enum Protocol {
         }
     },
     /** A call never finishes, and the group fails it. One follower cannot abort it, and has to rebuild its instance. */
-    HANG(1, 5, INPUTS, QUESTION, REPORT, REPORT_FAIL, SKIP_NOTICE, RESULT) {
+    HANG(1, 3, INPUTS, QUESTION, ANSWER, DECISION, SKIP_NOTICE, RESULT) {
         @Override
         Runnable prepare(Stage stage) {
             List<String> deaf = stage.followers().stream().limit(1).toList();
@@ -287,34 +286,92 @@ enum Protocol {
         }
     },
     /** A call is aborted at once on every node, and the group fails it. */
-    ABORT(3, 3, QUESTION, REPORT, REPORT_FAIL, SKIP_NOTICE) {
+    ABORT(2, 5, PROPOSAL, DECISION, CHECKPOINT) {
         @Override
         Runnable prepare(Stage stage) {
             return exceedLimit(stage, attempt -> Step.ABORT);
         }
     },
-    /**
-     * A call is slow, but the leader finishes it within the limit, so the group keeps it. Without the leader, either decision
-     * may win: the others finish just as they become far over the limit.
-     */
-    SLOW(1, 3, INPUTS, QUESTION, REPORT, REPORT_KEEP, RESULT) {
+    /** A call hangs only on the leader, which transfers leadership. The call must succeed. */
+    STUCK_LEADER(2, 3, QUESTION, TIMEOUT_NOW) {
         @Override
         Runnable prepare(Stage stage) {
-            return exceedLimit(
-                    stage, attempt -> Step.finishIf(attempt.limits() > (isOnLeader(stage, attempt) ? 0.7 : 3.05)));
+            return finishExceptOn(stage, List.of(stage.leader), Step.RUN);
         }
     },
-    /**
-     * The leader finishes a call just as the voters learn that it is over the limit, so either decision may win. From then
-     * on, the leader is quick to finish it, also after a restart.
-     */
-    LATE(3, 3, REPORT, REPORT_KEEP, REPORT_FAIL, SKIP_NOTICE) {
+    /** A call is aborted only on one follower. It must succeed. */
+    STUCK_FOLLOWER(2, 3, PROPOSAL, CHECKPOINT) {
+        @Override
+        Runnable prepare(Stage stage) {
+            stage.subject = stage.followers().get(0);
+            return finishExceptOn(stage, List.of(stage.subject), Step.ABORT);
+        }
+    },
+    /** Only the leader can finish a call. If it is lost before its checkpoint, the others fail the call. */
+    ONLY_LEADER(3, 3, ANSWER, CHECKPOINT, RESULT) {
+        @Override
+        Runnable prepare(Stage stage) {
+            return finishExceptOn(stage, stage.followers(), Step.ABORT);
+        }
+    },
+    /** Only one follower can finish a call, and takes over. */
+    ONLY_FOLLOWER(3, 3, ANSWER, TIMEOUT_NOW, CHECKPOINT) {
+        @Override
+        Runnable prepare(Stage stage) {
+            stage.subject = stage.followers().get(0);
+            return finishExceptOn(stage, List.of(stage.leader, stage.followers().get(0)), Step.ABORT);
+        }
+    },
+    /** The leader finishes a call just after it has counted itself as stuck, so its checkpoint races with its decision. */
+    LATE(3, 3, ANSWER, CHECKPOINT) {
         @Override
         Runnable prepare(Stage stage) {
             return exceedLimit(
                     stage,
                     attempt -> Step.finishIf(
-                            attempt.limits() > 2 || isOnLeader(stage, attempt) && stage.reports.isAnyOver()));
+                            attempt.limits() > 2 || isOnLeader(stage, attempt) && stage.traffic.hasSent(ANSWER)));
+        }
+    },
+    /** All nodes but one follower finish a call while the decision to fail it is in flight. */
+    OVERRULE(2, 4, DECISION) {
+        @Override
+        Runnable prepare(Stage stage) {
+            List<String> slower = stage.followers().stream().limit(1).toList();
+            stage.slowCommit.delayNext(DECISION);
+            return exceedLimit(
+                    stage,
+                    attempt -> Step.finishIf(stage.traffic.hasSent(DECISION)
+                            && (!slower.contains(attempt.node()) || attempt.limits() > 3)));
+        }
+    },
+    /** A low-level state machine throws on an input, and hangs in it on one follower. The operator skips the input. */
+    SKIP(2, 5, QUESTION, DECISION) {
+        @Override
+        Runnable prepare(Stage stage) {
+            List<String> deaf = stage.followers().stream().limit(1).toList();
+            Runnable calls = exceedLimit(stage, attempt -> deaf.contains(attempt.node()) ? Step.RUN_DEAF : Step.ABORT);
+            return () -> {
+                CompletableFuture<?> done = CompletableFuture.runAsync(calls, Threads::start);
+                stage.operator.until(() -> {
+                    stage.operator.trySkip();
+                    return done.isDone();
+                });
+                done.join();
+            };
+        }
+    },
+    /** The group fails a call while it gains a fourth voter. */
+    ABORT_PROMOTE(3, 3, JOINT, DECISION) {
+        @Override
+        Runnable prepare(Stage stage) throws Exception {
+            return abortDuring(stage, PROMOTE.prepare(stage));
+        }
+    },
+    /** The group fails a call while it loses its fourth voter. */
+    ABORT_REMOVE(4, 4, JOINT, DECISION) {
+        @Override
+        Runnable prepare(Stage stage) throws Exception {
+            return abortDuring(stage, REMOVE.prepare(stage));
         }
     },
     /** The leader acknowledges a call at once. It is over the limit on the others, and on any node after a restart. */
@@ -380,14 +437,14 @@ enum Protocol {
 
     List<Integer> sizes() {
         return IntStream.rangeClosed(votersMin, votersMax)
-                .filter(voters -> voters % 2 == 1 || !hasLimit()) // a vote has many cases
+                .filter(voters -> voters != 2 || this != HANG && this != COLD) // other protocols cover an even split
                 .boxed()
                 .toList();
     }
 
-    /** Whether the state machine has a time limit, and the protocol is the vote on a {@link SlowCall}. */
-    boolean hasLimit() {
-        return this == HANG || this == ABORT || this == SLOW || this == LATE || this == COLD;
+    /** Whether the protocol is about a {@link SlowCall}. */
+    boolean hasSlowCall() {
+        return compareTo(HANG) >= 0 && compareTo(COLD) <= 0;
     }
 
     List<Defect> defects() {
@@ -438,6 +495,24 @@ enum Protocol {
         stage.cluster.slowCall.pace = pace;
         return () -> CompletableFuture.allOf(stage.submitSlowCall(), stage.submitSlowCall(), stage.write())
                 .join();
+    }
+
+    /** The other voters take long enough for a poll to begin. */
+    private static Runnable finishExceptOn(Stage stage, List<String> unable, Step instead) {
+        stage.cluster.slowCall.unable = unable;
+        return exceedLimit(
+                stage, attempt -> unable.contains(attempt.node()) ? instead : Step.finishIf(attempt.limits() > 0.3));
+    }
+
+    /** Aborts the call once the joint configuration is sent, and delays its commit so that the decision can come first. */
+    private static Runnable abortDuring(Stage stage, Runnable change) {
+        Runnable calls = exceedLimit(stage, attempt -> stage.traffic.hasSent(JOINT) ? Step.ABORT : Step.RUN);
+        stage.slowCommit.delayNext(JOINT);
+        return () -> {
+            CompletableFuture<?> done = CompletableFuture.runAsync(calls, Threads::start);
+            change.run();
+            done.join();
+        };
     }
 
     private static boolean isOnLeader(Stage stage, SlowCall.Attempt attempt) {

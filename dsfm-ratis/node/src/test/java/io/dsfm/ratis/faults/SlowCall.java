@@ -1,6 +1,7 @@
 package io.dsfm.ratis.faults;
 
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.proto.InstanceStatus;
@@ -15,7 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one input of a case that runs into the time limit of a {@link LimitedJournal}. It sets the call's pace on each node,
+ * The one input of a case that a {@link LimitedJournal} may be unable to finish. It sets the call's pace on each node,
  * and checks that the group has decided about it once.
  *
  * <p>Threading: any thread.
@@ -24,6 +25,8 @@ final class SlowCall {
 
     /** Three times the 200 ms after which a node first looks at a call. */
     static final Duration LIMIT = Duration.ofMillis(600);
+    /** After this time, a node reports a call without a limit as stuck. */
+    static final Duration STALL = Duration.ofSeconds(2);
     /** Above the number of any ordinary write. */
     static final long NUMBER = 1_000_000;
 
@@ -34,7 +37,7 @@ final class SlowCall {
         RUN,
         /** Like a call that hangs inside the JDK, it cannot be aborted. */
         RUN_DEAF,
-        /** Like a call that runs out of stack or memory. */
+        /** Like a call that runs out of stack or memory. Without a limit, it throws. */
         ABORT,
         FINISH;
 
@@ -56,18 +59,43 @@ final class SlowCall {
         Step next(Attempt attempt);
     }
 
+    /** Whether the state machine has a time limit, as a service has. Otherwise an operator must skip the call. */
+    final boolean hasLimit;
+
     volatile Pace pace = attempt -> Step.FINISH;
+    /** The voters that can never finish the call, although others can. */
+    volatile List<String> unable = List.of();
+    /** The sequence of the latest attempt. */
+    volatile long sequence = Long.MAX_VALUE;
 
     private final Queue<Result> results = new ConcurrentLinkedQueue<>();
 
+    SlowCall(boolean hasLimit) {
+        this.hasLimit = hasLimit;
+    }
+
     /** Submits the call, always with the same idempotency key. */
     CompletableFuture<?> submit(GroupClient client) {
-        return client.submit(Journal.input(NUMBER), KEYED).thenAccept(results::add);
+        CompletableFuture<Void> done =
+                client.submit(Journal.input(NUMBER), KEYED).thenAccept(results::add);
+        return hasLimit ? done : done.exceptionally(SlowCall::requireSkipped);
+    }
+
+    private static Void requireSkipped(Throwable failure) {
+        if (failure.getCause() instanceof RefusedException refused
+                && refused.getMessage().contains("skipped")) {
+            return null;
+        }
+        throw new AssertionError("the caller is not told of the skip: " + failure, failure);
     }
 
     /** Returns the first violation, or null. {@code last} is the journal after all writes have ended. */
     @Nullable
     String violation(List<Long> last, List<SkippedInput> skips) {
+        if (!hasLimit) {
+            boolean isSkipped = results.isEmpty() && !last.contains(NUMBER) && skips.size() == 1;
+            return isSkipped ? null : "the input was not skipped once: skips=" + skips.size() + ", journal=" + last;
+        }
         Result first = results.element();
         Journal.Reply reply = Journal.Reply.of(first.reply());
         for (Result retry : results) {
@@ -81,8 +109,8 @@ final class SlowCall {
         if (isFailed ? last.contains(NUMBER) : last.indexOf(NUMBER) != reply.place()) {
             return "the journal contradicts the slow call's result: " + reply + ", journal=" + last;
         }
-        if (isFailed && skips.stream().noneMatch(skip -> skip.getSequence() == first.sequence())) {
-            return "the slow call has failed without a record: sequence=" + first.sequence();
+        if (isFailed != skips.stream().anyMatch(skip -> skip.getSequence() == first.sequence())) {
+            return "the decisions contradict the slow call's result: sequence=" + first.sequence() + ", " + reply;
         }
         return null;
     }

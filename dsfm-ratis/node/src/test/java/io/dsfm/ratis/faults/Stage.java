@@ -39,7 +39,8 @@ final class Stage implements Scene, AutoCloseable {
     final Console console;
     final Operator operator;
     final History history = new History();
-    final Reports reports = new Reports();
+    final CallTraffic traffic = new CallTraffic();
+    final SlowCommit slowCommit;
     /** The nodes that start the group. */
     final List<String> founders;
     /** Each set of voters that the group has during the protocol. The last is the final one. */
@@ -57,6 +58,7 @@ final class Stage implements Scene, AutoCloseable {
     Stage(Cluster cluster, List<String> founders) {
         this.cluster = cluster;
         this.founders = founders;
+        this.slowCommit = new SlowCommit(cluster.links());
         this.console = new Console(cluster.transport("console"));
         this.operator = new Operator(cluster, console);
         this.writer = client(WRITER, 1);
@@ -181,7 +183,7 @@ final class Stage implements Scene, AutoCloseable {
     }
 
     void onMessage(Message message) {
-        reports.onMessage(message);
+        traffic.onMessage(message);
         if (disagreement != null) {
             disagreement.onMessage(message);
         }

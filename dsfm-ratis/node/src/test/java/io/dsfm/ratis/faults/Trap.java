@@ -141,9 +141,9 @@ final class Trap implements Consumer<Message> {
                 links.pass(message);
                 scene.cluster().kill(scene.leader());
             }
-            case KILL_ALL, POWER_CUT -> {
+            case KILL_ALL -> {
                 links.pass(message);
-                scene.cluster().killAll(test.fault() == Fault.POWER_CUT);
+                scene.cluster().killAll();
             }
         }
     }

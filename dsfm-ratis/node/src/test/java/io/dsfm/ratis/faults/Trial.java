@@ -73,6 +73,9 @@ final class Trial {
             }
         }
         failures.addAll(0, cluster.failures());
+        if (trial.stage.traffic.violation() != null) {
+            failures.add(0, trial.stage.traffic.violation());
+        }
         try {
             FileTree.delete(directory);
         } catch (IOException e) {
@@ -144,27 +147,37 @@ final class Trial {
         if (test.isBusy()) {
             load.scheduleWithFixedDelay(this::writeIfIdle, 0, WRITE_MILLIS, TimeUnit.MILLISECONDS);
         }
-        stage.cluster.links().intercept(trap.andThen(stage::onMessage));
+        stage.cluster.links().intercept(message -> {
+            if (!stage.slowCommit.tryHold(message)) {
+                trap.accept(message);
+                stage.onMessage(message);
+            }
+        });
         CompletableFuture<?> done = CompletableFuture.runAsync(protocol, Threads::start);
         // A protocol that cuts a link itself may be unable to end before it is healed.
         Threads.await(FAULT_TIME.multipliedBy(6), CompletableFuture.anyOf(trap.sprung, done));
         if (Threads.await(TRAILING_TIME, trap.sprung)) {
             CompletableFuture<?> write = stage.write();
-            boolean isOver = test.fault() == Fault.LOSE_REPLY || test.fault().killsAll();
+            boolean isOver = test.fault() == Fault.LOSE_REPLY || test.fault() == Fault.KILL_ALL;
             Threads.pause(isOver ? TRAILING_TIME : FAULT_TIME);
             if (hasQuorum(trap.sprung.join())) {
                 Operator.require(
                         "a write during the fault, which leaves a quorum",
-                        () -> write.isDone() || needsAllVoters() || isDisputed());
+                        () -> write.isDone() || isResultOutOfReach(trap.sprung.join()) || isDisputed());
                 write.getNow(null); // throws if the write has failed
             }
         }
         return done;
     }
 
-    /** If the node that has finished the call is lost in the middle of a close vote, only its vote can break the tie. */
-    private boolean needsAllVoters() {
-        return test.protocol() == Protocol.LATE && stage.cluster.isVoteSplit();
+    /** A call with a checkpoint cannot fail, so the group waits if the fault has hit every voter that can finish it. */
+    private boolean isResultOutOfReach(Message at) {
+        SlowCall call = stage.cluster.slowCall;
+        return !call.unable.isEmpty()
+                && stage.traffic.hasCheckpoint(call.sequence)
+                && stage.voters().stream()
+                        .filter(voter -> !call.unable.contains(voter))
+                        .allMatch(victims(at)::contains);
     }
 
     private boolean isDisputed() {
@@ -182,13 +195,20 @@ final class Trial {
         if (at.from().equals(Stage.WRITER) || at.to().equals(Stage.WRITER)) {
             return false;
         }
+        if (test.fault() == Fault.LOSE_REPLY) {
+            return hasQuorumWithout("");
+        }
+        return test.fault() != Fault.KILL_ALL && victims(at).stream().allMatch(this::hasQuorumWithout);
+    }
+
+    private List<String> victims(Message at) {
         return switch (test.fault()) {
-            case LOSE_REPLY -> hasQuorumWithout("");
-            case CUT_FORWARD, CUT_BACK, CUT_BOTH -> hasQuorumWithout(at.from()) && hasQuorumWithout(at.to());
-            case ISOLATE_SENDER, KILL_SENDER, KILL_SENDER_UNFLUSHED -> hasQuorumWithout(at.from());
-            case KILL_RECEIVER -> hasQuorumWithout(at.to());
-            case KILL_LEADER -> hasQuorumWithout(stage.leader);
-            case KILL_ALL, POWER_CUT -> false;
+            case LOSE_REPLY -> List.of();
+            case CUT_FORWARD, CUT_BACK, CUT_BOTH -> List.of(at.from(), at.to());
+            case ISOLATE_SENDER, KILL_SENDER, KILL_SENDER_UNFLUSHED -> List.of(at.from());
+            case KILL_RECEIVER -> List.of(at.to());
+            case KILL_LEADER -> List.of(stage.leader);
+            case KILL_ALL -> stage.voters();
         };
     }
 
@@ -231,7 +251,7 @@ final class Trial {
         Operator.require("the end of all writes", stage.history::areWritesDone);
         List<Long> last = Operator.require("a read after healing", stage.read());
         requireNone(stage.history.violation(last));
-        if (test.protocol().hasLimit()) {
+        if (test.protocol().hasSlowCall()) {
             checkDecision(last);
         }
         if (stage.disagreement != null) {
@@ -241,22 +261,31 @@ final class Trial {
 
     /** The reply to a write has its place in the journal, so equal outputs show that the slow call had the same effect. */
     private void checkDecision(List<Long> last) {
-        requireNone(stage.reports.violation());
+        List<String> unable = stage.cluster.slowCall.unable;
+        if (unable.size() == 1 && !last.contains(SlowCall.NUMBER)) {
+            throw new AssertionError("a call has failed, although only one voter could not finish it");
+        }
         Operator.require("a late retry of the slow call", stage.submitSlowCall());
         Operator.require("a write after the slow call", stage.write());
         Operator.require("all nodes have the same decision and outputs", () -> {
-            List<Status> nodes = stage.operator.statuses(false);
-            return nodes.size() == test.voters() && SlowCall.isAgreed(nodes);
+            List<Status> nodes = voterStatuses();
+            return nodes.size() == stage.voters().size() && SlowCall.isAgreed(nodes);
         });
-        List<Status> nodes = stage.operator.statuses(false);
+        List<Status> nodes = voterStatuses();
         requireNone(stage.cluster.slowCall.violation(last, nodes.get(0).getSkippedInputsList()));
         for (Status node : nodes) {
             // The rebuild after a divergence would hide an instance that has defied the decision.
-            if (node.getDivergences() > 0) {
+            if (node.getDivergences() > 0 && !unable.contains(node.getNode())) {
                 throw new AssertionError(
                         "an instance has diverged: node=" + node.getNode() + ", " + node.getLastDivergence());
             }
         }
+    }
+
+    private List<Status> voterStatuses() {
+        return stage.operator.statuses(false).stream()
+                .filter(node -> stage.voters().contains(node.getNode()))
+                .toList();
     }
 
     private static void requireNone(@Nullable String violation) {
