@@ -189,7 +189,7 @@ public final class SnapshotProtocol implements AutoCloseable {
                     CompletableFuture.completedFuture(
                             onPoll(SnapshotMessages.Poll.decode(in)).encode());
                 case SnapshotMessages.READ -> server.read(SnapshotMessages.Read.decode(in));
-                case SnapshotMessages.SUPPLY -> supply.onRequest(new SnapshotMessages.Supply(in.getLong()));
+                case SnapshotMessages.SUPPLY -> onSupply(from, new SnapshotMessages.Supply(in.getLong()));
                 default -> failed(PeerException.UNSUPPORTED);
             };
         } catch (BufferUnderflowException e) {
@@ -201,6 +201,15 @@ public final class SnapshotProtocol implements AutoCloseable {
 
     private static CompletableFuture<byte[]> failed(String reason) {
         return CompletableFuture.failedFuture(new PeerException(reason));
+    }
+
+    private CompletableFuture<byte[]> onSupply(String from, SnapshotMessages.Supply request) {
+        updates.add(() -> {
+            if (turns != null) {
+                turns.onSupplyRequested(from);
+            }
+        });
+        return supply.onRequest(request);
     }
 
     private synchronized SnapshotMessages.Report onPoll(SnapshotMessages.Poll poll) {

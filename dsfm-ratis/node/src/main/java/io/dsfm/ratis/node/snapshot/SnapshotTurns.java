@@ -288,6 +288,14 @@ final class SnapshotTurns {
         }
     }
 
+    /** Records that a member waits for the leader's snapshot, so that the leader does not wait for that member's in turn. */
+    void onSupplyRequested(String node) {
+        Member member = members.get(node);
+        if (member != null) {
+            member.strikes = STRIKES_MAX;
+        }
+    }
+
     /** Records that the leader needs no snapshot, so that every member gets a new chance with the next one. */
     void onSatisfied() {
         members.values().forEach(member -> member.strikes = 0);

@@ -91,6 +91,21 @@ final class SnapshotTurnsTest {
     }
 
     @Test
+    void theLeaderDoesNotWaitForAMemberThatWaitsForItsSnapshot() {
+        members("a", "b");
+        node("a").phase = Phase.UNABLE;
+        node("b").phase = Phase.RESTORING;
+        needed = committed;
+        run(SECOND);
+        assertThat(turns.isLeaderAlone()).isFalse();
+
+        turns.onSupplyRequested("b");
+        run(SECOND);
+
+        assertThat(turns.isLeaderAlone()).isTrue();
+    }
+
+    @Test
     void theNextTurnWaitsUntilThePreviousVoterHasCaughtUp() {
         members("a", "b");
         all(node -> node.phase = Phase.WAITING);
