@@ -38,7 +38,7 @@ final class SkipCommandIT {
     private final Map<String, Process> nodes = new HashMap<>();
 
     @Test
-    void aGroupWithoutALeaderSkipsInputsAndTimersAndNothingExecutesThemAgain() throws Exception {
+    void aStuckGroupSkipsInputsAndTimersAndNothingExecutesThemAgain() throws Exception {
         try (DsfmProcesses processes = new DsfmProcesses(folder)) {
             group = new EchoGroup(folder, processes, node -> "127.0.0.1", node -> "arbiter: {stall: 1s}\n");
             start("n1", "n2", "n3");
@@ -93,17 +93,19 @@ final class SkipCommandIT {
         assertThat(awaitStatus(3, ": plain stalled in an input: method=EchoProvider\\$Echo.execute, sequence=2"))
                 .contains("    at io.dsfm.ratis.cli.EchoProvider$Echo.execute(");
         kill("n1", "n2", "n3");
-        start("n1", "n2");
-        awaitStatus(2, ": plain stalled in an input");
+        start("n1");
+        awaitStatus(1, ": plain stalled in an input");
 
-        CommandRun withoutN3 = run("skip", "--sequence", "2");
-        assertThat(withoutN3.exitCode()).isEqualTo(ExitCode.UNREACHABLE.code());
-        assertThat(withoutN3.err()).contains("nothing was changed", "[n3]");
-        start("n3");
-        assertThat(awaitStatus(3, ": plain stalled in an input")).doesNotContain("leader, ready", "not complete");
+        CommandRun alone = run("skip", "--sequence", "2");
+        assertThat(alone.exitCode()).isEqualTo(ExitCode.UNREACHABLE.code());
+        assertThat(alone.err()).contains("nothing was changed", "[n2, n3]");
+
+        start("n2");
+        awaitStatus(1, "leader, stuck");
 
         assertThat(run("skip", "--sequence", "2").out()).startsWith("skipped the input: sequence=2");
         kill("n2");
+        start("n3");
         assertThat(run("skip", "--sequence", "2").out()).contains("already skipped");
         assertThat(copies)
                 .allSatisfy(
@@ -114,7 +116,7 @@ final class SkipCommandIT {
 
     private void skipAnExceptionThatHasTheSameSequence(GroupClient client) throws Exception {
         CompletableFuture<Result> poison = submit(client, "throw");
-        // The leader may step down before the third node has the entry.
+
         awaitStatus(2, ": plain threw in an input: method=EchoProvider\\$Echo.execute, sequence=2.*IllegalState");
         assertThat(run("status", "--json").out()).contains("\"kind\" : \"threw\"", "\"skipped\" : true");
 
@@ -136,7 +138,7 @@ final class SkipCommandIT {
         assertThat(deaths).hasSizeGreaterThanOrEqualTo(4);
         assertThat(poison).isNotDone();
 
-        // The command needs every node, and the third may still be restarting.
+        // The third node may still be restarting.
         await(1, "skipped the input: sequence=3|already skipped", () -> {
             restartHalted(deaths);
             CommandRun skip = run("skip", "--sequence", "3");

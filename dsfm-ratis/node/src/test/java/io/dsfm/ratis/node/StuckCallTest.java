@@ -253,7 +253,7 @@ final class StuckCallTest {
     }
 
     @Test
-    void aNodeThatIsNotStuckYetRefusesToHoldTheInput() throws Exception {
+    void aNodeThatIsNotStuckYetDelaysTheSkip() throws Exception {
         try (TestGroup group = group("plain", "plain", "plain");
                 GroupClient client = group.client()) {
             get(client.submit(input("one")));
@@ -330,36 +330,33 @@ final class StuckCallTest {
         }
     }
 
+    /** The command of version 1.0 takes these steps. */
     @Test
-    void aHeldInputGetsNoResultEvenIfItReturnsOrTheNodeRestarts() throws Exception {
+    void anInputThatReturnsAfterItsCheckCannotBeSkipped() throws Exception {
         try (TestGroup group = group("plain");
                 GroupClient client = group.client()) {
-            CompletableFuture<Result> held = client.submit(input("wait"));
+            CompletableFuture<Result> slow = client.submit(input("wait"));
             InstanceFault stall = awaitStuck(group, "n1");
             assertThat(skip(group, "n1", SkipStep.HOLD_INPUT, stall)).isEmpty();
 
             gate.complete(null);
-            eventually("the output is rejected", () -> instance(group, "n1").getQuarantines() > 0);
-            group.stop("n1");
-            group.start("n1");
-            eventually("it is rejected again", () -> instance(group, "n1").getQuarantines() > 0);
+            assertThat(count(get(slow))).isEqualTo(1);
 
-            assertThat(held).isNotDone();
-            assertThat(skip(group, "n1", SkipStep.CANCEL_HOLD, stall)).isEmpty();
-            assertThat(count(get(held))).isEqualTo(1);
+            assertThatThrownBy(() -> skip(group, "n1", SkipStep.SKIP_INPUT, stall))
+                    .hasMessageContaining("was released");
+            assertThat(count(get(client.submit(input("next"))))).isEqualTo(2);
         }
     }
 
     @Test
-    void aSkipThatIsFinalOnOneNodeReachesTheOthersAndTheOldThreadsChangeNothing() throws Exception {
+    void aSkipThroughOneNodeReachesTheOthersAndTheOldThreadsChangeNothing() throws Exception {
         try (TestGroup group = group("plain", "plain", "plain");
                 GroupClient client = group.client()) {
             get(client.submit(input("one")));
             CompletableFuture<Result> poison = client.submit(input("wait"));
             CompletableFuture<Result> next = client.submit(input("two"));
             InstanceFault stall = awaitStuck(group, "n1");
-            assertThatThrownBy(() -> skip(group, "n1", SkipStep.SKIP_INPUT, stall))
-                    .hasMessageContaining("does not hold");
+
             for (String node : NODES) {
                 awaitStuck(group, node);
                 assertThat(skip(group, node, SkipStep.HOLD_INPUT, stall)).isEmpty();

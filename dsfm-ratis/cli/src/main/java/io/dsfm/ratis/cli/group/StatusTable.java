@@ -121,6 +121,10 @@ final class StatusTable {
         if (status.getHalted()) {
             return ", halted";
         }
+        boolean isStuck = status.getInstancesList().stream().anyMatch(InstanceStatus::hasStuck) && !status.getReady();
+        if (status.getLeaderReady() && isStuck) {
+            return ", stuck";
+        }
         return status.getLeaderReady() ? ", ready" : "";
     }
 

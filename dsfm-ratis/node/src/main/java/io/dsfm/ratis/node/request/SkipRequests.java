@@ -63,7 +63,10 @@ public final class SkipRequests {
             return refuse(RefusalReason.BUSY, "this node is restoring its state");
         }
         return switch (request.getStep()) {
-            case CHECK_INPUT, HOLD_INPUT -> standings.answer(skip).thenApplyAsync(answer -> objection(skip, answer));
+            case CHECK_INPUT, HOLD_INPUT ->
+                standings
+                        .answer(skip)
+                        .thenApplyAsync(answer -> feed.skips().covers(skip) ? "" : objection(skip, answer));
             case CANCEL_HOLD -> CompletableFuture.completedFuture("");
             case SKIP_INPUT, SKIP_INPUT_WITH_KEY -> begin(skip);
             default ->

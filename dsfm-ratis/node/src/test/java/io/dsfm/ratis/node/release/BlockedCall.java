@@ -1,14 +1,8 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.core.Owner;
-import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.instance.RunningQuery;
-import io.dsfm.ratis.node.instance.StallWatch;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
@@ -20,30 +14,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * An instance whose inputs and queries block until the test lets them finish. They ignore aborts and interrupts. The test
- * also plays the clock of the instance's {@link StallWatch}.
+ * An instance whose inputs and queries block until the test lets them finish. They ignore aborts and interrupts.
  */
 public final class BlockedCall implements AutoCloseable {
 
     /** The value of {@code arbiter.stall}. */
     public static final Duration STALL = Duration.ofSeconds(10);
 
-    private static final long CLIENT = 7;
-    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
     public final TestExecution running;
     public final AtomicInteger aborts = new AtomicInteger();
 
-    final StallWatch watch;
-
     private final Semaphore entered = new Semaphore(0);
     private final CompletableFuture<Void> mayFinish = new CompletableFuture<>();
-    private long nowNanos;
 
     /** {@code callTimeLimit} is zero for a low-level state machine. */
     public BlockedCall(Path directory, Duration callTimeLimit) throws Exception {
@@ -59,20 +45,6 @@ public final class BlockedCall implements AutoCloseable {
                 return create();
             }
         });
-        watch = new StallWatch(running.instance, STALL);
-    }
-
-    /** Appends the first input, and returns its call once the instance is in it. */
-    MachineCall enterInput() throws Exception {
-        EntryId session = running.append(new Input.OpenSession(CLIENT, 1));
-        running.execution.onCommitted(session);
-        long position =
-                running.instance.execute(session.index(), Replica::position).get();
-        EntryId entry = running.append(
-                new Input.Submit(CLIENT, 1, 1, 0, false, 0, 0, ReleaseLevel.LOCAL, Owner.NONE, null, ""));
-        entered.acquire();
-        watch.tick(nowNanos);
-        return new MachineCall(MachineCall.Kind.INPUT, entry.term(), entry.index(), position + 1, 1);
     }
 
     /** Starts a client's query, and returns its answer's future once the instance is in it. */
@@ -85,21 +57,8 @@ public final class BlockedCall implements AutoCloseable {
         return answer;
     }
 
-    void runFor(Duration time) {
-        long endNanos = nowNanos + time.toNanos();
-        while (nowNanos < endNanos) {
-            nowNanos += TICK_NANOS;
-            watch.tick(nowNanos);
-        }
-    }
-
     public void finish() {
         mayFinish.complete(null);
-    }
-
-    /** Returns once the instance has got past the call. */
-    void awaitExecuted(MachineCall call) {
-        running.instance.execute(call.index(), Replica::position).join();
     }
 
     @Override

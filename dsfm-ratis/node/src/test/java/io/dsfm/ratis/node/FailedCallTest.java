@@ -1,0 +1,186 @@
+package io.dsfm.ratis.node;
+
+import static io.dsfm.ratis.node.TestGroup.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.NodeConfig.Arbitration;
+import io.dsfm.ratis.config.NodeConfig.Dispute;
+import io.dsfm.ratis.core.SkipKind;
+import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.SkipStore;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A call that the variant {@code limited} cannot finish, and that the variant {@code able} finishes immediately. */
+@Tag("slow")
+final class FailedCallTest {
+
+    private static final byte[] GREEDY = LedgerMachine.input("greedy");
+
+    @TempDir
+    private Path directory;
+
+    /** What the first instance of {@code able} that met the call did with it. */
+    private final CompletableFuture<String> onAbleNode = new CompletableFuture<>();
+
+    private TestGroup group(String... variants) {
+        return new TestGroup(directory, variants)
+                .with(new StateMachineCatalog(List.of(provider("limited"), provider("able"))));
+    }
+
+    private static boolean fails(GroupClient client) throws Exception {
+        return Arrays.equals(client.submit(GREEDY).get(60, TimeUnit.SECONDS).reply(), GREEDY);
+    }
+
+    @Test
+    void aReturningNodeFailsTheCallEvenIfItsDiskIsSlow() throws Exception {
+        try (TestGroup group = group("limited", "limited", "able").start()) {
+            group.lead("n1");
+            group.awaitCaughtUp();
+            group.isolate("n3");
+            try (GroupClient client = group.clientOf("n1")) {
+                assertThat(fails(client)).isTrue();
+            }
+
+            SkipStore skips = skipsOf(group, "n3");
+            synchronized (skips) { // stands for a slow fsync of the skip file
+                // A new link starts with this notice, but the test's partition leaves the links up.
+                var unused = skips.adopt(skipsOf(group, "n1").stored());
+                assertThat(group.node("n3").parts().execution().feed().skips().all())
+                        .hasSize(1);
+                group.heal();
+            }
+
+            assertThat(onAbleNode.get(60, TimeUnit.SECONDS)).isEqualTo("failed");
+            assertThat(Set.copyOf(group.digestsAt(1))).hasSize(1);
+            eventually("the failure is stored", () -> !skips.stored().all().isEmpty());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"limited able able", "able limited limited", "limited limited able able"})
+    void aCallSucceedsIfTheLeaderOrHalfOfTheVotersCanFinishIt(String variants) throws Exception {
+        try (TestGroup group = group(variants.split(" ")).start();
+                GroupClient client = group.client()) {
+            group.lead("n1");
+
+            assertThat(fails(client)).isFalse();
+            assertThat(Set.copyOf(group.digestsAt(1))).hasSize(1);
+        }
+    }
+
+    @Test
+    void aReleasedCallIsKeptWhenOnlyNodesThatCannotFinishItAreLeft() throws Exception {
+        try (TestGroup group = group("able", "able", "limited").start()) {
+            group.lead("n1");
+            group.awaitCaughtUp();
+            group.stop("n3");
+            try (GroupClient client = group.clientOf("n1")) {
+                assertThat(fails(client)).isFalse();
+            }
+            group.stop("n2");
+            group.stop("n1");
+            group.start("n2", group.config("n2").withInstances(List.of(InstanceProfile.of("limited"))));
+            group.start("n3");
+            Execution stuck = group.node("n2").parts().execution();
+            eventually("n2 gives up", () -> !stuck.isFit() && stuck.stuckCall() != null);
+
+            assertThat(stuck.feed().admits(Skips.Skip.of(stuck.stuckCall(), SkipKind.FAIL)))
+                    .isFalse();
+
+            group.start("n1");
+            assertThat(Set.copyOf(group.digestsAt(1))).hasSize(1);
+            assertThat(skipsOf(group, "n2").stored().all()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void underTheMajorityPolicyTheOnlyNodeThatHasFinishedTheCallUndoesIt(String leader) throws Exception {
+        try (TestGroup group = group("able", "limited", "limited")
+                        .with(new Arbitration("majority", Dispute.HALT, Duration.ofSeconds(10)))
+                        .start();
+                GroupClient client = group.client()) {
+            group.lead(leader);
+
+            assertThat(fails(client)).isTrue();
+
+            Execution able = group.node("n1").parts().execution();
+            eventually(
+                    "n1 has the failure as its result",
+                    () -> able.release().checkpoints().finalSequence() == 1);
+            assertThat(Set.copyOf(group.digestsAt(1))).hasSize(1);
+            assertThat(group.status("n1").getLastDivergence()).isEmpty();
+        }
+    }
+
+    private static SkipStore skipsOf(TestGroup group, String node) {
+        return group.node(node).parts().group().calls().skips();
+    }
+
+    private StateMachineProvider provider(String variant) {
+        return new ForwardingProvider(LedgerMachine.provider("plain")) {
+            @Override
+            public String variant() {
+                return variant;
+            }
+
+            @Override
+            public Duration callTimeLimit() {
+                return Duration.ofSeconds(5);
+            }
+
+            @Override
+            public StateMachine create() {
+                return new Limited(super.create(), variant.equals("able"));
+            }
+        };
+    }
+
+    private final class Limited extends ForwardingMachine {
+
+        private final boolean isAble;
+
+        Limited(StateMachine machine, boolean isAble) {
+            super(machine);
+            this.isAble = isAble;
+        }
+
+        @Override
+        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+            if (isAble) {
+                onAbleNode.complete("executed");
+                super.execute(context, input, outputs);
+            } else {
+                outputs.markAborted(new OutOfMemoryError());
+            }
+        }
+
+        @Override
+        public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
+            if (isAble) {
+                onAbleNode.complete("failed");
+            }
+            outputs.reply(GREEDY);
+            outputs.markFailed(new IllegalStateException("the call exceeded a limit"));
+        }
+    }
+}
