@@ -92,7 +92,7 @@ public final class ReleaseAgent {
     /** The term of the last leadership change. */
     private long term;
     /** The commit index computed by this leader, ahead of Ratis. */
-    private long durableIndex;
+    private volatile long durableIndex;
 
     private volatile boolean isLeader;
     private volatile long coveredIndex;
@@ -184,7 +184,7 @@ public final class ReleaseAgent {
         }
         // Read before truncations are processed: a newly committed entry may replace a truncated one, whose outcomes
         // must be discarded first.
-        long commitIndex = Math.max(feed.committed().index(), durableIndex);
+        long commitIndex = commitIndex();
         isBusy |= arbitration.takeTruncation();
         if (level == ReleaseLevel.LOCAL && isLeader) {
             gate.onLease(lease.getAsBoolean());
@@ -377,6 +377,11 @@ public final class ReleaseAgent {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         command(() -> queries.read(query, reader, reply));
         return reply;
+    }
+
+    /** The last entry that is known to be committed. On the leader, that is up to a few milliseconds ahead of Ratis. */
+    public long commitIndex() {
+        return Math.max(feed.committed().index(), durableIndex);
     }
 
     /** On the leader, the highest index that a majority holds and has executed. */

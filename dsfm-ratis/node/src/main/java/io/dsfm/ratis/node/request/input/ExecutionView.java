@@ -115,8 +115,9 @@ public interface ExecutionView extends AppendRule.View {
 
             private long committedIndex() {
                 // Results are released before Ratis reports the commit, and the next request may arrive in between.
+                // An entry that has only a checkpoint has no result, and must not hold that request back.
                 return Math.max(
-                        execution.feed().committed().index(),
+                        execution.release().commitIndex(),
                         execution.release().released().index());
             }
         };
