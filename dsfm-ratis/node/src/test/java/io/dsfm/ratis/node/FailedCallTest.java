@@ -70,7 +70,7 @@ final class FailedCallTest {
             }
 
             assertThat(onAbleNode.get(60, TimeUnit.SECONDS)).isEqualTo("failed");
-            assertThat(Set.copyOf(group.digestsAt(1))).hasSize(1);
+            awaitOneState(group);
             eventually("the failure is stored", () -> !skips.stored().all().isEmpty());
         }
     }
@@ -83,7 +83,7 @@ final class FailedCallTest {
             group.lead("n1");
 
             assertThat(fails(client)).isFalse();
-            assertThat(Set.copyOf(group.digestsAt(1))).hasSize(1);
+            awaitOneState(group);
         }
     }
 
@@ -107,7 +107,7 @@ final class FailedCallTest {
                     .isFalse();
 
             group.start("n1");
-            assertThat(Set.copyOf(group.digestsAt(1))).hasSize(1);
+            awaitOneState(group);
             assertThat(skipsOf(group, "n2").stored().all()).isEmpty();
         }
     }
@@ -127,9 +127,15 @@ final class FailedCallTest {
             eventually(
                     "n1 has the failure as its result",
                     () -> able.release().checkpoints().finalSequence() == 1);
-            assertThat(Set.copyOf(group.digestsAt(1))).hasSize(1);
+            awaitOneState(group);
             assertThat(group.status("n1").getLastDivergence()).isEmpty();
         }
+    }
+
+    /** An instance that has stopped in the call has another digest until it is rebuilt. */
+    private static void awaitOneState(TestGroup group) {
+        eventually(
+                "all nodes have one state", () -> Set.copyOf(group.digestsAt(1)).size() == 1);
     }
 
     private static SkipStore skipsOf(TestGroup group, String node) {
