@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * here: an instance that contradicts it {@linkplain ArbiterEffects#dissent dissents}.
  *
  * <p>A {@linkplain Outcome#isFallback fallback} loses to any ordinary outcome, and its instance is quarantined as if it
- * had thrown. Under every policy, a fallback therefore waits for all trusted instances, and for the other nodes'
- * {@linkplain ArbiterEffects#rule ruling}.
+ * had thrown. It waits for a matching checkpoint, or for all trusted instances and a {@linkplain ArbiterEffects#rule ruling}.
+ * A timer's fallback always needs the ruling, because its success may have the same output.
  *
  * <p>After a log truncation each instance rolls back at its own pace, so for a while some still offer outcomes of
  * removed entries. Truncations are therefore numbered. Until an instance reports its rollback for a truncation, its
@@ -120,7 +120,7 @@ public class Arbiter {
             long position = isTrusted[i] ? ring.positionOf(i, checkpoint.sequence(), decided + missing, offered[i]) : 0;
             OutcomeRun run = position == 0 ? null : ring.at(position).byInstance[i];
             if (run != null && run.chainDigestAt(position) == checkpoint.chainDigest()) {
-                while (decided < position && isTrusted[i]) {
+                while (decided < position && isTrusted[i] && isPastFallback(ring.at(decided + 1), true)) {
                     accept(ring.at(decided + 1), i);
                 }
             } else if (run != null && ring.at(decided + 1).isDisputed) {
@@ -377,7 +377,7 @@ public class Arbiter {
     private void advance() {
         while (decided < highest) {
             OutcomeSet outcomes = ring.at(decided + 1);
-            if (outcomes.position != decided + 1 || !isPastFallback(outcomes)) {
+            if (outcomes.position != decided + 1 || !isPastFallback(outcomes, false)) {
                 return;
             }
             if (outcomes.isDisputed) {
@@ -407,9 +407,9 @@ public class Arbiter {
     }
 
     /** Whether the first undecided position has an ordinary outcome, or a fallback that may become the result. */
-    private boolean isPastFallback(OutcomeSet outcomes) {
+    private boolean isPastFallback(OutcomeSet outcomes, boolean matchesCheckpoint) {
         Outcome fallback = outcomes.fallback(isTrusted);
-        if (fallback == null) {
+        if (fallback == null || matchesCheckpoint && fallback.kind() != OutcomeKind.TIMER_FIRED) {
             return true;
         }
         boolean isUnanimous = tracker.isOfferedByAll(outcomes.position);

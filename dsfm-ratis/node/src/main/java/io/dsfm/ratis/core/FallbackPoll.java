@@ -6,21 +6,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a {@linkplain Outcome#isFallback fallback} may become this node's result, by asking the other voters.
- * They may run other variants, and an ordinary output beats any fallback.
+ * Asks other nodes whether a call with a {@linkplain Outcome#isFallback fallback} has succeeded there. The answers are only
+ * advice: they say whether to quarantine this node's instances, and a result still needs a matching checkpoint.
  *
- * <ol>
- *   <li>A follower adopts its leader's decision, and waits for it.
- *   <li>The leader, and a follower whose leader is unreachable or cannot tell, reject the fallback as soon as one voter
- *       has succeeded.
- *   <li>Otherwise they accept it once a quorum has answered and no voter is awaited. A voter is awaited for
- *       {@link #WAIT_NANOS}. One that misses this deadline is skipped for {@link #SKIP_NANOS}, or until it has caught
- *       up. The leader does not wait for an unreachable voter. A voter that is
- *       {@linkplain FallbackVerdict#CATCHING_UP catching up} does not count towards the quorum.
- * </ol>
+ * <ul>
+ *   <li>The leader asks the voters, and rejects the fallback if one has succeeded. It awaits a reachable voter for
+ *       {@link #WAIT_NANOS}. One that misses this deadline is skipped for {@link #SKIP_NANOS}, or until it has caught up.
+ *   <li>A follower waits for the checkpoint. It asks its leader only if a released call remains undecided: the checkpoint
+ *       differs, or the call is a timer, or the leader runs version 1.0.
+ * </ul>
  *
  * <p>Each voter has at most one request in flight, which carries a batch of questions.
  *
@@ -39,15 +37,20 @@ public final class FallbackPoll {
     /**
      * This node's view of the group.
      *
-     * @param leader null if unknown
+     * @param leader null if unknown, or if it is this node and has yet to apply the entries of earlier terms
      */
     public record Group(
-            String self, List<String> voters, @Nullable String leader) {}
+            String self, List<String> voters, @Nullable String leader) {
+
+        boolean isLeader() {
+            return self.equals(leader) || voters.equals(List.of(self));
+        }
+    }
 
     /**
      * Asks what happened to an input. The term and the position identify it, even before it is committed.
      *
-     * @param chainDigest the asker's digest of all outputs up to and including the fallback
+     * @param chainDigest the asker's digest of all outputs up to and including the fallback; only version 1.0 reads it
      */
     public record Question(long term, long index, long position, long sequence, long chainDigest) {
 
@@ -91,8 +94,20 @@ public final class FallbackPoll {
 
     private final TreeMap<Long, Undecided> undecided = new TreeMap<>();
     private final Map<String, Voter> voters = new HashMap<>();
+    private long releasedSequence;
+    private long waivedTerm;
 
-    /** Starts asking about a fallback, unless another instance's fallback for the same input already has. */
+    /** Results may have been released through a committed checkpoint, and through a term whose leader needed none. */
+    public void onReleased(long checkpointSequence, long termWithoutCheckpoints) {
+        releasedSequence = checkpointSequence;
+        waivedTerm = Math.max(waivedTerm, termWithoutCheckpoints);
+    }
+
+    private boolean isReleased(Undecided call) {
+        return call.question.sequence() <= releasedSequence || call.question.term() <= waivedTerm;
+    }
+
+    /** Tracks a fallback, unless another instance has failed on the same input already. */
     public void open(Outcome fallback, long nowNanos) {
         Undecided known = undecided.get(fallback.position());
         if (known == null || known.question.term() != fallback.term()) {
@@ -113,19 +128,22 @@ public final class FallbackPoll {
     /** Returns the requests to send. Each must end in {@link #onReply} or {@link #onFailure}. */
     public List<Request> requests(Group group, long nowNanos) {
         List<Request> requests = new ArrayList<>();
-        for (String node : group.voters()) {
+        boolean leads = group.isLeader();
+        for (String node :
+                leads ? group.voters() : Stream.ofNullable(group.leader()).toList()) {
             if (node.equals(group.self()) || voter(node).isAsked) {
                 continue;
             }
-            boolean isLeader = node.equals(group.leader());
+
             List<Question> questions = undecided.values().stream()
-                    .filter(one -> isDue(one.answers.get(node), isLeader, nowNanos))
+                    .takeWhile(one -> leads || isReleased(one))
+                    .filter(one -> isDue(one.answers.get(node), !leads, nowNanos))
                     .limit(QUESTIONS_MAX)
                     .map(Undecided::question)
                     .toList();
             if (!questions.isEmpty()) {
                 voter(node).isAsked = true;
-                requests.add(new Request(node, isLeader, questions));
+                requests.add(new Request(node, !leads, questions));
             }
         }
         return requests;
@@ -142,7 +160,7 @@ public final class FallbackPoll {
     public void onReply(Request request, List<FallbackVerdict> verdicts, long nowNanos) {
         Voter voter = voter(request.voter());
         voter.isAsked = false;
-        voter.isSkipped &= verdicts.stream().anyMatch(FallbackVerdict::isPending);
+        voter.isSkipped &= verdicts.contains(FallbackVerdict.NOT_YET);
         for (int i = 0; i < verdicts.size(); i++) {
             record(request.voter(), request.questions().get(i), new Answer(verdicts.get(i), nowNanos));
         }
@@ -164,14 +182,14 @@ public final class FallbackPoll {
      * Rules on the first undecided position.
      *
      * @param isUnanimous whether all of this node's trusted instances have failed on the input
+     * @param isBacklogFull whether so many outcomes wait behind the fallback that execution may pause
      */
-    public FallbackRuling rule(Outcome fallback, boolean isUnanimous, Group group, long nowNanos) {
+    public FallbackRuling rule(
+            Outcome fallback, boolean isUnanimous, boolean isBacklogFull, Group group, long nowNanos) {
         open(fallback, nowNanos);
         Undecided first = Objects.requireNonNull(undecided.get(fallback.position()));
-        FallbackRuling ruling = followLeader(first, group);
-        if (ruling == null) {
-            ruling = count(first, group, nowNanos);
-        }
+        FallbackRuling ruling =
+                group.isLeader() ? lead(first, group, nowNanos) : follow(first, group.leader(), isBacklogFull);
         if (ruling == FallbackRuling.ACCEPT && !isUnanimous) {
             ruling = FallbackRuling.WAIT;
         }
@@ -185,24 +203,20 @@ public final class FallbackPoll {
         return ruling;
     }
 
-    /** Returns null if there is no leader's decision to wait for. */
-    private static @Nullable FallbackRuling followLeader(Undecided first, Group group) {
-        String leader = group.leader();
-        boolean isAnotherVoter =
-                leader != null && !leader.equals(group.self()) && group.voters().contains(leader);
-        if (!isAnotherVoter || first.isUnreachable(leader)) {
-            return null;
+    private FallbackRuling follow(Undecided first, @Nullable String leader, boolean isBacklogFull) {
+        if (!isReleased(first) || leader == null || first.isUnreachable(leader)) {
+            // A checkpoint needs a leader, and a candidate must have executed its log.
+            return isBacklogFull ? FallbackRuling.ACCEPT : FallbackRuling.WAIT;
         }
         return switch (Objects.requireNonNullElse(first.verdictOf(leader), FallbackVerdict.NOT_YET)) {
-            case ACCEPTED -> FallbackRuling.ACCEPT;
+            case ACCEPTED, UNKNOWN -> FallbackRuling.ACCEPT;
             case SUCCEEDED -> FallbackRuling.REJECT;
-            case NOT_YET, CATCHING_UP, FAILED -> FallbackRuling.WAIT;
-            case UNKNOWN -> null;
+            case NOT_YET, FAILED -> FallbackRuling.WAIT;
         };
     }
 
-    private FallbackRuling count(Undecided first, Group group, long nowNanos) {
-        boolean isLeader = group.self().equals(group.leader());
+    /** Without a majority's answers, accepting would release nothing, and could turn this node's failure into a dispute. */
+    private FallbackRuling lead(Undecided first, Group group, long nowNanos) {
         boolean isWaiting = false;
         int reached = 0;
         for (String node : group.voters()) {
@@ -211,26 +225,25 @@ public final class FallbackPoll {
                 return FallbackRuling.REJECT;
             }
             boolean isSelf = node.equals(group.self());
-            reached += isSelf || verdict != null && verdict != FallbackVerdict.CATCHING_UP ? 1 : 0;
-            isWaiting |= !isSelf && !hasAnswered(first, node) && isAwaited(first, node, isLeader, nowNanos);
+            boolean isReached = isReleased(first) ? hasAnswered(first, node) : verdict != null;
+            reached += isSelf || isReached ? 1 : 0;
+            isWaiting |= !isSelf && !hasAnswered(first, node) && isAwaited(first, node, nowNanos);
         }
         return isWaiting || reached * 2 <= group.voters().size() ? FallbackRuling.WAIT : FallbackRuling.ACCEPT;
     }
 
     private static boolean hasAnswered(Undecided first, String node) {
         FallbackVerdict verdict = first.verdictOf(node);
-        return verdict != null && !verdict.isPending();
+        return verdict != null && verdict != FallbackVerdict.NOT_YET;
     }
 
-    private boolean isAwaited(Undecided first, String node, boolean isLeader, long nowNanos) {
+    private boolean isAwaited(Undecided first, String node, long nowNanos) {
         Voter voter = voter(node);
-        if (voter.isSkipped && nowNanos - voter.skippedNanos < SKIP_NANOS) {
+        if (first.isUnreachable(node) || voter.isSkipped && nowNanos - voter.skippedNanos < SKIP_NANOS) {
             return false;
         }
         boolean isInTime = nowNanos - Math.max(first.sinceNanos, voter.excusedNanos) < WAIT_NANOS;
-        if (first.isUnreachable(node)) {
-            return isInTime && !isLeader; // a node that has just started may not have connected yet
-        }
+
         voter.isSkipped = !isInTime;
         voter.skippedNanos = nowNanos;
         return isInTime;

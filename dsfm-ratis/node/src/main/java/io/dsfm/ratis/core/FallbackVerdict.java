@@ -11,9 +11,10 @@ public enum FallbackVerdict {
     /** The node has made the fallback its result. */
     ACCEPTED(3),
     /** The input has an ordinary result. */
-    SUCCEEDED(4),
-    /** Like {@link #NOT_YET}, from a node that will know, about an input whose result may have been released already. */
-    CATCHING_UP(5);
+    SUCCEEDED(4);
+
+    /** Version 1.0 has this second code for {@link #NOT_YET}. */
+    private static final byte CATCHING_UP = 5;
 
     private final byte code;
 
@@ -33,16 +34,11 @@ public enum FallbackVerdict {
                 return verdict;
             }
         }
-        return UNKNOWN;
-    }
-
-    /** Whether the node has yet to get to the input. */
-    public boolean isPending() {
-        return this == NOT_YET || this == CATCHING_UP;
+        return code == CATCHING_UP ? NOT_YET : UNKNOWN;
     }
 
     /** Whether an asker needs no further answer. One that follows this node as its leader needs the decision. */
     public boolean isFinal(boolean isDecisionNeeded) {
-        return !isPending() && !(this == FAILED && isDecisionNeeded);
+        return this != NOT_YET && !(this == FAILED && isDecisionNeeded);
     }
 }

@@ -172,6 +172,10 @@ public class ReleaseGate {
         advance();
     }
 
+    public long waivedTerm() {
+        return waivedTerm;
+    }
+
     /** Advances the covered index, as computed by {@link CoverTracker}. */
     public void onCovered(long index) {
         if (isLeader && index > coveredIndex) {

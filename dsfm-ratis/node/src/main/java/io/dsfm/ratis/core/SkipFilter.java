@@ -63,6 +63,11 @@ public final class SkipFilter {
         failedPosition[instance] = position;
     }
 
+    /** Whether an offered fallback is the failure that the group has decided on. */
+    public boolean isFailedByGroup(Outcome fallback) {
+        return skips.kindOf(fallback.term(), fallback.position()) == SkipKind.FAIL;
+    }
+
     /** Returns the first position of a run that must not be offered, or 0. */
     public long firstForbidden(int instance, OutcomeRun run) {
         long position = run.firstPosition();

@@ -84,6 +84,18 @@ final class ArbiterFallbackTest implements EachResult {
         assertThat(effects).containsExactly("0 FAILED", "1 FAILED", "result 1", "result 2");
     }
 
+    @Test
+    void aMatchingCheckpointDecidesAFallbackWithoutARuling() {
+        ruling = FallbackRuling.WAIT;
+        Arbiter arbiter = arbiter(1, "earliest");
+        arbiter.offer(0, fallback(1), 0);
+
+        assertThat(arbiter.tryFollow(Outcomes.checkpoint(2, 1, 7), 1)).isFalse();
+        assertThat(arbiter.tryFollow(Outcomes.checkpoint(2, 1, 0), 1)).isTrue();
+
+        assertThat(effects).containsExactly("fallback 1");
+    }
+
     /** A timer's output may be empty whether or not it failed. */
     @Test
     void aLateFallbackLosesEvenWithEqualBytes() {

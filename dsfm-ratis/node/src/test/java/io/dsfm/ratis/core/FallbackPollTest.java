@@ -52,7 +52,7 @@ final class FallbackPollTest {
     }
 
     private FallbackRuling rule(long position) {
-        FallbackRuling ruling = poll.rule(fallback(position), true, group, nowNanos);
+        FallbackRuling ruling = poll.rule(fallback(position), true, false, group, nowNanos);
         if (ruling == ACCEPT) {
             poll.retain(position, Long.MAX_VALUE);
         }
@@ -86,10 +86,11 @@ final class FallbackPollTest {
     }
 
     @Test
-    void aVoterThatIsCatchingUpDoesNotMakeAQuorum() {
+    void aLateVoterDoesNotMakeAQuorumAgainstAReleasedResult() {
+        poll.onReleased(1, 0);
         open(1);
         poll.onFailure(take("b"), nowNanos);
-        reply("c", FallbackVerdict.CATCHING_UP);
+        reply("c", NOT_YET);
         nowNanos += SKIP_NANOS;
         assertThat(rule(1)).isEqualTo(WAIT);
 
@@ -146,31 +147,37 @@ final class FallbackPollTest {
     }
 
     @Test
-    void aFollowerAdoptsTheLeadersDecisionWhateverOthersSay() {
+    void aFollowerAsksOnlyItsLeaderAndOnlyAboutReleasedCalls() {
         group = new Group("a", VOTERS, "b");
-        open(1);
-        reply("c", SUCCEEDED);
+        open(1, 2);
+        assertThat(poll.requests(group, nowNanos)).isEmpty();
+
+        poll.onReleased(1, 0);
         reply("b", FAILED);
         nowNanos += SKIP_NANOS;
         assertThat(rule(1)).isEqualTo(WAIT);
-
         reply("b", ACCEPTED);
+
+        assertThat(rule(1)).isEqualTo(ACCEPT);
+        assertThat(inFlight).isEmpty();
+    }
+
+    @Test
+    void aFollowerWhoseLeaderCannotTellLeavesItToTheCheckpoint() {
+        group = new Group("a", VOTERS, "b");
+        poll.onReleased(1, 0);
+        open(1);
+        reply("b", UNKNOWN);
 
         assertThat(rule(1)).isEqualTo(ACCEPT);
     }
 
     @Test
-    void aFollowerWhoseLeaderCannotTellAsksTheOthers() {
-        group = new Group("a", VOTERS, "b");
-        open(1);
-        reply("b", UNKNOWN);
-        poll.onFailure(take("c"), nowNanos);
+    void aFallbackDoesNotKeepACandidateFromExecutingItsLog() {
+        group = new Group("a", VOTERS, null);
+
         assertThat(rule(1)).isEqualTo(WAIT);
-
-        nowNanos += FallbackPoll.RETRY_NANOS;
-        reply("c", SUCCEEDED);
-
-        assertThat(rule(1)).isEqualTo(REJECT);
+        assertThat(poll.rule(fallback(1), true, true, group, nowNanos)).isEqualTo(ACCEPT);
     }
 
     @Test
@@ -182,7 +189,7 @@ final class FallbackPollTest {
 
         poll.onReply(stale, List.of(SUCCEEDED), nowNanos);
 
-        assertThat(poll.rule(replacement, true, group, nowNanos)).isEqualTo(WAIT);
+        assertThat(poll.rule(replacement, true, false, group, nowNanos)).isEqualTo(WAIT);
     }
 
     @Test

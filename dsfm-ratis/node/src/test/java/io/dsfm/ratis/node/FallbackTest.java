@@ -20,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A bug that all variants share fails one request. An instance without the bug wins, on whichever node it runs. */
 @Tag("slow")
@@ -190,6 +192,21 @@ final class FallbackTest extends ReplayedGroup {
         awaitRebuilt("n2", 3);
     }
 
+    @ParameterizedTest
+    @CsvSource({"stumble, 1", "stumble later, 2"})
+    void followersThatFailAreRebuiltAndDoNotOutvoteTheLeader(String text, long sequence) throws Exception {
+        prepare("broken", "broken", "plain");
+        group.start();
+        group.lead("n3");
+        try (GroupClient client = group.client()) {
+            assertThat(count(client, text)).isEqualTo(1);
+        }
+        for (String node : List.of("n1", "n2")) {
+            awaitRebuilt(node, sequence);
+            assertThat(execution(node).alarm().count()).isZero();
+        }
+    }
+
     /** The paused follower stands for one that is restoring a snapshot or replaying its log. */
     @Test
     void aFallbackDoesNotReplaceALostLeadersResultWhileTheOtherFollowerIsLate() throws Exception {
@@ -223,7 +240,7 @@ final class FallbackTest extends ReplayedGroup {
 
     /** The others restart from snapshots that include the input, so their arbiters do not know it. */
     @Test
-    void aFallbackLosesToStoredResultsAfterTheWholeGroupHasRestarted() throws Exception {
+    void aFallbackLosesToTheCheckpointAfterTheWholeGroupHasRestarted() throws Exception {
         prepare("broken", "plain", "other");
         group.start();
         group.lead("n2");

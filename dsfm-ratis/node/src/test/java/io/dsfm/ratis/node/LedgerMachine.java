@@ -36,6 +36,8 @@ import java.util.concurrent.locks.LockSupport;
 class LedgerMachine implements StateMachine {
 
     static final String APPLICATION = "ledger";
+    /** Has no output, and fails on {@code broken}. */
+    private static final long SILENT_TIMER = 1L << 40;
 
     /** The input {@code wait} does not return in the variant {@code broken} until this opens. */
     static volatile CountDownLatch gate = new CountDownLatch(0);
@@ -134,6 +136,9 @@ class LedgerMachine implements StateMachine {
             long millis = Long.parseLong(text.substring(6));
             outputs.scheduleTimer(count, context.timestampNanos() + millis * 1_000_000);
         }
+        if (text.equals("stumble later")) {
+            outputs.scheduleTimer(SILENT_TIMER, context.timestampNanos());
+        }
         boolean isWrong = variant.equals("deviant") && text.equals("differ");
         outputs.reply(state(isWrong ? 1 : 0));
         outputs.event(1, text.startsWith("long ") ? new byte[Integer.parseInt(text.substring(5))] : bytes);
@@ -154,8 +159,14 @@ class LedgerMachine implements StateMachine {
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
+        if (timerId == SILENT_TIMER && variant.equals("broken")) {
+            outputs.markFailed(new ArithmeticException("injected"));
+            return;
+        }
         timersFired++;
-        outputs.event(2, ByteBuffer.allocate(8).putLong(0, timerId).array());
+        if (timerId != SILENT_TIMER) {
+            outputs.event(2, ByteBuffer.allocate(8).putLong(0, timerId).array());
+        }
     }
 
     @Override

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A follower shows nothing of the state after a fallback until its leader has decided. */
+/** A follower shows nothing of the state after a fallback until its leader, which writes no checkpoint, has decided. */
 final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPeers {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -61,18 +61,18 @@ final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPe
     }
 
     @Test
-    void resultsAnswersAndAcknowledgementsWaitForTheDecision() throws Exception {
+    void resultsAndAnswersWaitForTheDecision() throws Exception {
         CompletableFuture<byte[]> answer = commitAndQuery();
         assertThat(answer).isNotDone();
         assertThat(releasedSequence()).isZero();
-        assertThat(execution.executed()).isEqualTo(new EntryId(1, 1));
+
         // It may campaign, since it needs a leader in order to decide.
         assertThat(execution.executedOfLog()).isEqualTo(3);
 
         decision.complete(List.of(FallbackVerdict.ACCEPTED));
 
         assertThat(answer).succeedsWithin(TIMEOUT);
-        assertThat(execution.executed()).isEqualTo(new EntryId(1, 3));
+
         eventually("both results are released", () -> releasedSequence() == 2);
     }
 

@@ -419,7 +419,7 @@ public final class Instance implements Runnable {
         } else {
             replica = store.restore(index);
         }
-        writer.pass(new RolledBack(epoch, replica.position()));
+        writer.pass(new RolledBack(epoch));
         publish();
         feed.onRolledBack(ordinal);
         listener.onRolledBack(this, index);

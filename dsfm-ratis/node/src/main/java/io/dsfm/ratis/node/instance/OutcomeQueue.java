@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class OutcomeQueue {
 
     /**
-     * The instance rolled back to {@code position} after a truncation. The outcomes that follow are from the log as of
+     * The instance rolled back after a truncation. The outcomes that follow are from the log as of
      * {@code epoch} or later.
      */
-    public record RolledBack(long epoch, long position) {}
+    public record RolledBack(long epoch) {}
 
     /** The instance produced a fallback while it was being rebuilt. */
     public record Replayed(Outcome fallback) {}
@@ -48,7 +48,7 @@ public final class OutcomeQueue {
 
     private final int capacity;
     private final SpscAtomicArrayQueue<Object> queue;
-    private final UndecidedFallbacks fallbacks = new UndecidedFallbacks();
+
     /** The numbers of outcomes and markers, each written by one side. */
     private final AtomicLong added = new AtomicLong();
 
@@ -113,15 +113,6 @@ public final class OutcomeQueue {
         }
         reading = null;
         taken.lazySet(taken.getPlain() + 1);
-        if (next instanceof Outcome outcome) {
-            if (outcome.isFallback()) {
-                fallbacks.onTaken();
-            }
-        } else if (next instanceof RolledBack rolledBack) {
-            fallbacks.onUndone(rolledBack.position());
-        } else if (next instanceof Rebuilt) {
-            fallbacks.onUndone(0);
-        }
         return next;
     }
 
@@ -145,11 +136,6 @@ public final class OutcomeQueue {
         return queue.peek() instanceof Rebuilt rebuilt && !hasResults() ? rebuilt : null;
     }
 
-    /** Returns the fallbacks that have entered this queue. The instance adds each one there first. */
-    public UndecidedFallbacks fallbacks() {
-        return fallbacks;
-    }
-
     /** Returns the number of outcomes and markers. */
     public int size() {
         return (int) (added.get() - taken.get());
@@ -160,6 +146,5 @@ public final class OutcomeQueue {
         queue.clear();
         reading = null;
         taken.set(added.get());
-        fallbacks.onCleared();
     }
 }

@@ -67,8 +67,6 @@ final class OutcomeWriter {
         if (replica.isFallbackRecorded()) {
             append(new OutcomeQueue.FailedByGroup(fallback.position()));
         }
-        Progress before = instance.progress();
-        queue.fallbacks().add(fallback.position(), new EntryId(before.term(), before.index()));
         if (!isReplay) {
             fallbackLog.onFallback(instance, fallback, replica.fallbackCause());
         }

@@ -80,6 +80,10 @@ public final class Quarantine {
         return state.get() == InstanceState.STOPPED && disagreedAt == rebuilds.get();
     }
 
+    public boolean isDissenting() {
+        return state.get() == InstanceState.STOPPED && unsoundThrough == DISSENTING;
+    }
+
     /** Accepts the offered state. */
     public void readmit() {
         state.compareAndSet(InstanceState.OFFERED, InstanceState.TRUSTED);

@@ -127,7 +127,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
     /** Arbitrates the queued outcomes and detects stalls; returns whether there were any outcomes. */
     boolean doWork(long nowNanos) {
-        fallbacks.onTime(nowNanos);
+        fallbacks.onTurn(nowNanos, gate);
         boolean isBusy = false;
         for (Instance instance : instances) {
             isBusy |= takeOutcomes(instance, nowNanos);
@@ -144,11 +144,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
     /** Draws the consequences of the results that this turn has decided. */
     void endTurn() {
         fallbacks.flush();
-        long compared = arbiter.comparedPosition();
         for (Instance instance : instances) {
-            if (arbiter.isTrusted(instance.ordinal())) {
-                instance.outcomes().fallbacks().onCompared(compared);
-            }
             takeContradiction(instance);
         }
         isHalted = arbiter.isDisputed() && isHalted;
@@ -160,7 +156,8 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         int ordinal = instance.ordinal();
         OutcomeQueue.Contradicted found = contradictions[ordinal];
         boolean isTrusted = arbiter.isTrusted(ordinal);
-        if (found == null || isTrusted && !instance.outcomes().fallbacks().isEmpty() && !arbiter.isDisputed()) {
+        if (found == null
+                || isTrusted && hasUndecidedFallback(ordinal, found.mismatch().sequence()) && !arbiter.isDisputed()) {
             return;
         }
         contradictions[ordinal] = null;
@@ -183,6 +180,11 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         arbiter.onUntrusted(ordinal, QuarantineReason.DISAGREED);
         instance.quarantine()
                 .onContradicted(isVoid ? Quarantine.SOUND : found.entry().index());
+    }
+
+    private boolean hasUndecidedFallback(int instance, long throughSequence) {
+        return arbiter.undecidedOf(instance)
+                .anyMatch(each -> each.isFallback() && each.sequenceAt(each.position()) <= throughSequence);
     }
 
     @Override
@@ -340,14 +342,18 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
     @Override
     public void onFallback(Outcome fallback) {
-        if (pollsOnFallback) {
+        if (needsPoll(fallback)) {
             fallbacks.onFallback(fallback);
         }
     }
 
     @Override
     public FallbackRuling rule(Outcome fallback, boolean isUnanimous) {
-        return pollsOnFallback ? fallbacks.rule(fallback, isUnanimous) : FallbackRuling.ACCEPT;
+        return needsPoll(fallback) ? fallbacks.rule(fallback, isUnanimous) : FallbackRuling.ACCEPT;
+    }
+
+    private boolean needsPoll(Outcome fallback) {
+        return pollsOnFallback && !skips.isFailedByGroup(fallback);
     }
 
     void distrust(int instance, QuarantineReason reason) {

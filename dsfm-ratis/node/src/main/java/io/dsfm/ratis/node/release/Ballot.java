@@ -36,7 +36,7 @@ final class Ballot {
         }
         point = new QueryVote.Point(new EntryId(replica.lastTerm(), index), replica.sequence(), replica.chainDigest());
         source = new QueryVote.Source(instance.ordinal(), instance.rebuilds());
-        state = Queries.Reflected.of(instance, replica);
+        state = Queries.Reflected.of(replica);
         return true;
     }
 

@@ -51,9 +51,11 @@ public final class Dissents {
         return of(instance.ordinal()) != null;
     }
 
-    /** Whether this node has no trusted instance after a dissent, even a settled one. */
+    /** Whether this node has no trusted instance after a dissent, even a settled one, or one that awaits the ruling on a fallback. */
     public boolean hasLostAll() {
-        return hasLostAll;
+        return hasLostAll
+                || instances.stream().noneMatch(Instance::isTrusted)
+                        && instances.stream().anyMatch(each -> each.quarantine().isDissenting());
     }
 
     private @Nullable Dissent of(int instance) {

@@ -492,15 +492,12 @@ public final class Execution implements InstanceListener {
         return null;
     }
 
-    /**
-     * The newest entry that a trusted instance has executed, up to its first undecided fallback. If it is from an
-     * earlier term, it may have been truncated.
-     */
+    /** The newest entry that a trusted instance has executed. If it is from an earlier term, it may have been truncated. */
     public EntryId executed() {
         EntryId newest = EntryId.NONE;
         for (Instance instance : instances) {
             Progress progress = instance.progress();
-            EntryId executed = instance.outcomes().fallbacks().limit(new EntryId(progress.term(), progress.index()));
+            EntryId executed = new EntryId(progress.term(), progress.index());
             if (instance.isTrusted() && executed.index() > newest.index()) {
                 newest = executed;
             }

@@ -5,10 +5,13 @@ import io.dsfm.ratis.core.FallbackPoll;
 import io.dsfm.ratis.core.FallbackRuling;
 import io.dsfm.ratis.core.FallbackVerdict;
 import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.ReleaseGate;
+import io.dsfm.ratis.node.instance.Instance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs this node's {@link FallbackPoll}, and answers the questions of other nodes. A reply is held briefly until the
@@ -32,6 +35,8 @@ public final class FallbackAgent {
     private final Executor releaseCycle;
     private volatile FallbackPeers peers = FallbackPeers.NONE;
     private long nowNanos;
+    /** The group in this turn, once it was needed. */
+    private FallbackPoll.@Nullable Group group;
 
     FallbackAgent(Arbiter arbiter, Executor releaseCycle) {
         this.arbiter = arbiter;
@@ -52,7 +57,9 @@ public final class FallbackAgent {
     }
 
     /** Begins a turn. */
-    void onTime(long turnNanos) {
+    void onTurn(long turnNanos, ReleaseGate gate) {
+        poll.onReleased(gate.check().lastCommitted().sequence(), gate.waivedTerm());
+        group = null;
         nowNanos = turnNanos;
     }
 
@@ -61,14 +68,22 @@ public final class FallbackAgent {
     }
 
     FallbackRuling rule(Outcome fallback, boolean isUnanimous) {
-        return poll.rule(fallback, isUnanimous, peers.group(), nowNanos);
+        boolean isBacklogFull = arbiter.highestPosition() - arbiter.decidedPosition() > Instance.OUTCOMES_WAITING_MAX;
+        return poll.rule(fallback, isUnanimous, isBacklogFull, group(), nowNanos);
+    }
+
+    private FallbackPoll.Group group() {
+        if (group == null) {
+            group = peers.group();
+        }
+        return group;
     }
 
     /** Ends a turn by sending the requests and replies that are due. */
     void flush() {
         if (!poll.isIdle()) {
             poll.retain(arbiter.decidedPosition(), arbiter.highestPosition());
-            poll.requests(peers.group(), nowNanos).forEach(this::send);
+            poll.requests(group(), nowNanos).forEach(this::send);
         }
         if (!held.isEmpty()) {
             held.removeIf(this::tryReply);

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs queries, which are linearizable on the leader. An instance answers once its state includes every committed input
- * and every input whose result was released at any level. The answer is held back until that state is releasable,
- * and includes no undecided fallback. A service's long query reads a frozen view, to which the same rules apply.
+ * and every input whose result was released at any level. The answer is held back until that state is releasable.
+ * A service's long query reads a frozen view, to which the same rules apply.
  *
  * <p>Threading: {@link #ask} runs in the release duty cycle, so no result is released concurrently. Answers arrive on
  * the threads of the instances and of the pool, and are passed back to the duty cycle.
@@ -54,15 +54,11 @@ record Queries(
     private static final byte[] NO_ANSWER = {};
 
     /** The state that an answer reflects. */
-    record Reflected(long index, long sequence, long position, BooleanSupplier isDecided) {
+    record Reflected(long index, long sequence, long position) {
 
         /** Call it on the instance's thread. */
-        static Reflected of(Instance instance, Replica replica) {
-            return new Reflected(
-                    replica.lastIndex(),
-                    replica.sequence(),
-                    replica.position(),
-                    instance.outcomes().fallbacks().decided());
+        static Reflected of(Replica replica) {
+            return new Reflected(replica.lastIndex(), replica.sequence(), replica.position());
         }
     }
 
@@ -177,7 +173,7 @@ record Queries(
                         onLong.run();
                     } else {
                         bans.onAnswered(digest);
-                        onAnswer(asked, Reflected.of(instance, replica), answer);
+                        onAnswer(asked, Reflected.of(replica), answer);
                     }
                     return true;
                 })
@@ -199,8 +195,7 @@ record Queries(
             return;
         }
         // The instance would have been quarantined if one of the outcomes that it has offered contradicted a result.
-        BooleanSupplier isCompared =
-                () -> offeredPosition.applyAsLong(asked.instance) >= state.position && state.isDecided.getAsBoolean();
+        BooleanSupplier isCompared = () -> offeredPosition.applyAsLong(asked.instance) >= state.position;
         releaseCycle.execute(() -> held.onAnswer(asked.begun, state.index, state.sequence, isCompared, answer));
     }
 
@@ -323,7 +318,7 @@ record Queries(
         }
 
         private FrozenQueries.View viewOf(Replica replica) {
-            state = Reflected.of(asked.instance, replica);
+            state = Reflected.of(replica);
             ban = QueryBans.of(asked.instance, asked.query);
             return replica.machine()
                     .internalCapability(FrozenQueries.class)
