@@ -9,7 +9,7 @@ public record Hold(Kind kind, String reason) {
 
     public static final Hold NONE = new Hold(Kind.NONE, "");
 
-    /** The order is part of the protocol between nodes. */
+    /** The names are those of {@code peer.proto}. */
     public enum Kind {
         NONE,
         /** The leader is counting the instances after a dissent. Requests wait, and nodes stay ready. */

@@ -6,7 +6,7 @@ public record StateVote(Kind kind, long digest) {
     public static final StateVote MISSING = new StateVote(Kind.MISSING, 0);
     public static final StateVote NO_SAY = new StateVote(Kind.NO_SAY, 0);
 
-    /** The order is part of the protocol between nodes. */
+    /** The names are those of {@code peer.proto}. */
     public enum Kind {
         CAST,
         /** The instance has yet to reach the point, or to take the digest. */

@@ -14,7 +14,6 @@ import io.dsfm.ratis.node.request.SkipRequests;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.LogReader;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -119,14 +118,12 @@ final class CallWatch {
         return skips;
     }
 
-    /** Answers another node's question or proposal about a call. */
-    CompletableFuture<byte[]> onQuestion(byte[] body) {
-        return decisions.onRequest(body);
+    CallProtocol decisions() {
+        return decisions;
     }
 
-    /** Takes another node's notice of the calls that must not be executed. */
-    CompletableFuture<byte[]> onNotice(String from, byte[] body) {
-        return poison.onRequest(from, body);
+    PoisonProtocol poison() {
+        return poison;
     }
 
     /** Stores the group's skips. Call it before the first entry is accepted. */

@@ -17,6 +17,8 @@ import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.peer.FeatureRequirement;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.DeployRequest;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.server.RatisReplica;
@@ -60,7 +62,7 @@ final class GroupParts {
     record Callbacks(
             Runnable onRemoved,
             Runnable onMembersChanged,
-            Function<byte[], CompletableFuture<byte[]>> onJarRequest,
+            Function<Peer.JarRead, CompletableFuture<DeployRequest>> onJarRequest,
             Fatal fatal) {}
 
     GroupParts(

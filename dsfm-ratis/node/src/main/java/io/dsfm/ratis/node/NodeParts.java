@@ -26,6 +26,8 @@ import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.VersionArchive;
 import io.dsfm.ratis.node.upgrade.VersionChange;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.DeployRequest;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.stored.backup.ArchiveSource;
@@ -152,8 +154,8 @@ final class NodeParts {
         upgrade = new UpgradeParts(config, network, storage, execution, snapshots, group, versions);
     }
 
-    private CompletableFuture<byte[]> onJarRequest(byte[] body) {
-        return upgrade.onJarRequest(body);
+    private CompletableFuture<DeployRequest> onJarRequest(Peer.JarRead request) {
+        return upgrade.onJarRequest(request);
     }
 
     /**

@@ -2,25 +2,16 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Watermark;
-import io.dsfm.ratis.node.group.coordination.CallMessages;
-import io.dsfm.ratis.node.group.coordination.DisputeMessages;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
-import io.dsfm.ratis.node.group.coordination.FallbackMessages;
-import io.dsfm.ratis.node.group.coordination.HeapProtocol;
-import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
-import io.dsfm.ratis.node.group.coordination.QueryMessages;
 import io.dsfm.ratis.node.group.coordination.Ticker;
 import io.dsfm.ratis.node.group.election.LeaderReturn;
-import io.dsfm.ratis.node.group.election.PriorityMessage;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.lifecycle.NodeState;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
-import io.dsfm.ratis.node.group.state.StateMessages;
 import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.node.upgrade.JarProtocol;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.MemberList;
@@ -48,7 +39,7 @@ final class PeerEvents implements PeerListener {
     private final LeaderLease lease;
     private final PeerParts peers;
     private final CallWatch calls;
-    private final LeaderReturn leaderReturn;
+    private final PeerDispatcher dispatcher;
     private final DisputeProtocol disputes;
     private final StateProtocol states;
     private final NodeLifecycle lifecycle;
@@ -81,7 +72,7 @@ final class PeerEvents implements PeerListener {
         this.lease = executing.lease();
         this.peers = peers;
         this.calls = calls;
-        this.leaderReturn = leaderReturn;
+        this.dispatcher = new PeerDispatcher(peers, calls, leaderReturn, disputes, states, callbacks);
         this.disputes = disputes;
         this.states = states;
         this.lifecycle = lifecycle;
@@ -230,38 +221,12 @@ final class PeerEvents implements PeerListener {
 
     @Override
     public void onProgress(String from, byte[] body) {
-        peers.adapter.onMessage(from, body);
+        dispatcher.onNotice(from, body);
     }
 
     @Override
     public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
-        if (JarProtocol.isRequest(body)) {
-            return callbacks.onJarRequest().apply(body);
-        }
-        if (CallMessages.isRequest(body)) {
-            return calls.onQuestion(body);
-        }
-        if (PoisonProtocol.isRequest(body)) {
-            return calls.onNotice(from, body);
-        }
-        if (PriorityMessage.isRequest(body)) {
-            return leaderReturn.onRequest(from, body);
-        }
-        if (DisputeMessages.isRequest(body)) {
-            return disputes.onRequest(from, body);
-        }
-        if (StateMessages.isRequest(body)) {
-            return states.onRequest(from, body);
-        }
-        if (QueryMessages.isRequest(body)) {
-            return peers.queries.onRequest(from, body);
-        }
-        if (HeapProtocol.isRequest(body)) {
-            return peers.heapNotices.onNotice(from, body);
-        }
-        return FallbackMessages.isRequest(body)
-                ? peers.fallbacks.onRequest(from, body)
-                : peers.snapshotPolls.onRequest(from, body);
+        return dispatcher.onRequest(from, body);
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.group.coordination.FallbackProtocol;
 import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.group.coordination.JoinProtocol;
-import io.dsfm.ratis.node.group.coordination.ProgressAdapter;
 import io.dsfm.ratis.node.group.coordination.ProgressProtocol;
 import io.dsfm.ratis.node.group.coordination.ProgressSender;
 import io.dsfm.ratis.node.group.coordination.QueryProtocol;
@@ -57,7 +56,6 @@ final class PeerParts {
     final StalenessProtocol staleness;
     final CatchUpProtocol catchUp;
     final RemovalProtocol removal;
-    final ProgressAdapter adapter;
     final Rivals rivals;
     final SnapshotProtocol snapshotPolls;
     final FallbackProtocol fallbacks;
@@ -110,7 +108,6 @@ final class PeerParts {
         catchUp = new CatchUpProtocol(
                 sender, log, execution, lease, config.timeouts().electionMax());
         removal = new RemovalProtocol(sender, members, membership, division, hasLease);
-        adapter = new ProgressAdapter(progress, recoveryPolls, catchUp, removal, staleness, joinPolls, failover);
 
         rivals = new Rivals(config, directory, members::contains, () -> catchUp.leaderId() != null, fatal);
         snapshotPolls = new SnapshotProtocol(network, log, execution, snapshots, followers);

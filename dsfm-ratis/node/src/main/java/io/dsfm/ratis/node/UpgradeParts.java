@@ -9,6 +9,8 @@ import io.dsfm.ratis.node.upgrade.JarKeeper;
 import io.dsfm.ratis.node.upgrade.JarProtocol;
 import io.dsfm.ratis.node.upgrade.shadow.Shadows;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.DeployRequest;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import java.util.concurrent.CompletableFuture;
 
@@ -65,8 +67,8 @@ final class UpgradeParts {
         return shadows;
     }
 
-    CompletableFuture<byte[]> onJarRequest(byte[] body) {
-        return jarPeers.onRequest(body);
+    CompletableFuture<DeployRequest> onJarRequest(Peer.JarRead request) {
+        return jarPeers.onRequest(request);
     }
 
     void start() {

@@ -10,6 +10,12 @@ public interface PeerBody {
     /** Serializes the message into a buffer that has exactly {@link #sizeBytes} remaining. */
     void writeTo(ByteBuffer target);
 
+    default byte[] toArray() {
+        byte[] bytes = new byte[sizeBytes()];
+        writeTo(ByteBuffer.wrap(bytes));
+        return bytes;
+    }
+
     static PeerBody of(byte[] bytes) {
         return new PeerBody() {
             @Override

@@ -12,7 +12,7 @@ public enum PeerMessage {
     START_LEADER_ELECTION(4),
     /** Asks the leader for a read index. */
     READ_INDEX(5),
-    /** Reports the sender's execution progress and the release watermark that it knows. As a request, it schedules or fetches a snapshot. */
+    /** Carries one of the messages of {@code peer.proto}. */
     PROGRESS(6);
 
     /** In code order, starting at 1. */

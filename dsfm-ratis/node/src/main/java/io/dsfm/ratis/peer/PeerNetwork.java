@@ -2,7 +2,6 @@ package io.dsfm.ratis.peer;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,9 +77,7 @@ public interface PeerNetwork extends AutoCloseable {
 
     /** Sends a request, and spares it the copy on the heap if the network has buffers of its own. */
     default CompletableFuture<byte[]> ask(String node, PeerMessage message, PeerBody body) {
-        byte[] bytes = new byte[body.sizeBytes()];
-        body.writeTo(ByteBuffer.wrap(bytes));
-        return ask(node, message, bytes);
+        return ask(node, message, body.toArray());
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.raft;
 
-import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,10 +12,8 @@ public interface PeerListener {
 
     void onProgress(String from, byte[] body);
 
-    /** Another node sent a {@link PeerMessage#PROGRESS} request with a body. Returns the reply. */
-    default CompletableFuture<byte[]> onRequest(String from, byte[] body) {
-        return CompletableFuture.failedFuture(new PeerException("not a request: " + PeerMessage.PROGRESS));
-    }
+    /** Another node sent a {@link PeerMessage#PROGRESS} request. Returns the reply. */
+    CompletableFuture<byte[]> onRequest(String from, byte[] body);
 
     /** An AppendEntries request or heartbeat was processed. Its entries are in the log unless rejected. */
     void onEntriesFrom(String leader, long term);

@@ -3,16 +3,13 @@ package io.dsfm.ratis.faults;
 import io.dsfm.ratis.core.DecisionKind;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.node.group.coordination.CallMessages;
-import io.dsfm.ratis.node.group.coordination.DisputeMessages;
-import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
-import io.dsfm.ratis.node.group.election.PriorityMessage;
-import io.dsfm.ratis.node.upgrade.JarProtocol;
+import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.peer.MemoryLinks.Message;
 import io.dsfm.ratis.peer.MemoryLinks.Part;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.NodeFrame;
+import io.dsfm.ratis.proto.Peer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
@@ -83,16 +80,6 @@ enum Kind {
     CALL_ENTRY,
     REPLY_ENTRY,
     SETTLEMENT_ENTRY;
-
-    // The first byte of the messages that nodes exchange in addition to Raft's, and a poll's flag for joining.
-    private static final byte POLL = 3;
-    private static final byte POLL_REPLY = 6;
-    private static final byte COMPUTED_DIGEST = 10;
-    private static final byte CALL_PROPOSAL = 28;
-    private static final byte FOUNDERS = 55;
-    private static final byte FALLBACK_REQUEST = 3;
-    private static final int POLL_ID_OFFSET = 49;
-    private static final int JOIN_BIT = 0x40;
 
     boolean hasEntries() {
         return compareTo(CHECKPOINT) >= 0;
@@ -166,34 +153,27 @@ enum Kind {
     }
 
     private static Kind ofRequest(byte[] body) {
-        if (DisputeMessages.isRequest(body)) {
-            return body.length == 1 ? DISSENT : COUNT;
-        }
-        if (JarProtocol.isRequest(body)) {
-            return JAR_FETCH;
-        }
-        if (CallMessages.isRequest(body)) {
-            return body[0] == CALL_PROPOSAL ? PROPOSAL : QUESTION;
-        }
-        if (PoisonProtocol.isRequest(body)) {
-            return SKIP_NOTICE;
-        }
-        if (PriorityMessage.isRequest(body)) {
-            return PriorityMessage.decode(body) instanceof PriorityMessage.Offer offer && offer.isHealthy()
-                    ? OFFER
-                    : OTHER;
-        }
-        return body[0] == FALLBACK_REQUEST ? FALLBACK_POLL : OTHER;
+        Peer.Request request = PeerCodec.parse(Peer.Request.parser(), body);
+        return switch (request.getKindCase()) {
+            case DISSENT -> DISSENT;
+            case DISPUTE_POLL -> COUNT;
+            case JAR_READ -> JAR_FETCH;
+            case CALL_POLL -> QUESTION;
+            case CALL_PROPOSAL -> PROPOSAL;
+            case POISON -> SKIP_NOTICE;
+            case LEADER_OFFER -> request.getLeaderOffer().hasHealthyNanos() ? OFFER : OTHER;
+            case FALLBACK_POLL -> FALLBACK_POLL;
+            default -> OTHER;
+        };
     }
 
     private static Kind ofProgress(byte[] body) {
-        if (body[0] == COMPUTED_DIGEST) {
-            return COMPUTED;
-        }
-        if (body[0] == POLL && (body[POLL_ID_OFFSET] & JOIN_BIT) != 0) {
-            return JOIN_POLL;
-        }
-        return body[0] == POLL_REPLY || body[0] == FOUNDERS ? JOIN_REPLY : OTHER;
+        return switch (PeerCodec.parse(Peer.Notice.parser(), body).getKindCase()) {
+            case COMPUTED -> COMPUTED;
+            case JOIN_POLL -> JOIN_POLL;
+            case JOIN_REPLY -> JOIN_REPLY;
+            default -> OTHER;
+        };
     }
 
     private static Kind ofEntry(LogEntryProto entry) {

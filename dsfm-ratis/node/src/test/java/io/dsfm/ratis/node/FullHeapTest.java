@@ -16,11 +16,11 @@ import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.NodeHeaps;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.ratis.support.memory.HeapUsage.Pressure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -113,13 +113,12 @@ final class FullHeapTest {
                         .start();
                 GroupClient client = group.client()) {
             client.submit(input("a")).join();
-            byte[] notice = ByteBuffer.allocate(9)
-                    .put((byte) 23)
-                    .putLong(usage(Pressure.FULL).encode())
-                    .array();
+            var notice = Peer.HeapUsage.newBuilder()
+                    .setPressure(Peer.HeapUsage.Pressure.FULL)
+                    .build();
             PeerParts leader = group.node("n1").parts().group().peers();
 
-            leader.heapNotices.onNotice("n2", notice).join();
+            leader.heapNotices.onNotice("n2", notice);
             int ticks = leader.ticker.ticks();
             eventually("a whole tick has passed", () -> leader.ticker.ticks() > ticks + 1);
 

@@ -8,13 +8,13 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.config.LeaderPriorities;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.group.coordination.Ticker;
-import io.dsfm.ratis.node.group.election.PriorityMessage;
-import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.proto.DeployAction;
 import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.MemberAction;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.proto.StopNotice;
 import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.ratis.support.memory.HeapUsage.Pressure;
@@ -91,7 +91,8 @@ final class LeaderPriorityTest {
     }
 
     private static boolean isOffer(PeerMessage message, byte[] body) {
-        return message == PeerMessage.PROGRESS && PriorityMessage.isRequest(body);
+        return message == PeerMessage.PROGRESS
+                && PeerCodec.parse(Peer.Request.parser(), body).hasLeaderOffer();
     }
 
     @Test
@@ -150,7 +151,7 @@ final class LeaderPriorityTest {
             awaitWarning(group, "n1", "about to be stopped");
             // From now on, n2 answers as an older version does.
             links.failRequests((from, to, message, body) ->
-                    to.equals("n2") && isOffer(message, body) ? PeerException.UNSUPPORTED : null);
+                    to.equals("n2") && isOffer(message, body) ? Partition.UNSUPPORTED : null);
             links.withhold("n1", "n3");
             client.submit(input("unseen")).join();
             assertStays(group, "n1");

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.peer.PeerException;
@@ -35,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * {@code MemoryNetwork}.
  */
 final class Partition {
+    /** The failure with which a {@link RequestFilter} makes a node answer as if it did not know the request. */
+    static final String UNSUPPORTED = "unsupported";
 
     private final Set<String> cutOff = ConcurrentHashMap.newKeySet();
     private final Map<String, String> lacking = new ConcurrentHashMap<>();
@@ -293,6 +296,9 @@ final class Partition {
                     return CompletableFuture.failedFuture(new PeerException("not to lead: node=" + self));
                 }
                 String failure = requestFilter.failure(self, node, message, body);
+                if (UNSUPPORTED.equals(failure)) {
+                    return CompletableFuture.completedFuture(PeerRequests.UNSUPPORTED.toByteArray());
+                }
                 if (failure != null) {
                     return CompletableFuture.failedFuture(new PeerException(failure));
                 }

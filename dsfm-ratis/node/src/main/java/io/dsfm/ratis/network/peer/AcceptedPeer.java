@@ -1,5 +1,6 @@
 package io.dsfm.ratis.network.peer;
 
+import io.dsfm.ratis.network.legacy.LegacyAdapter;
 import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.peer.PeerException;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +87,12 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
         features.require(node, level);
         switch (kind) {
             case Frame.ASK -> answer(node, PeerMessage.of(code), correlationId, frame.nioBuffer());
-            case Frame.TELL -> receiver.onTell(node, PeerMessage.of(code), Frame.readBody(frame));
+            case Frame.TELL -> {
+                PeerMessage message = PeerMessage.of(code);
+                byte[] body = Frame.readBody(frame);
+                receiver.onTell(
+                        node, message, LegacyAdapter.isNeeded(level, message) ? LegacyAdapter.readNotice(body) : body);
+            }
             default -> throw new IOException("unexpected frame from a node: kind=" + kind + ", node=" + node);
         }
     }
@@ -108,7 +115,7 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
         // The peer sends nothing before WELCOME, so the old decoder has no buffered bytes.
         channel.pipeline().replace(HelloDecoder.class, "frames", Frame.decoder(Frame.LENGTH_MAX));
         channel.pipeline().addBefore("frames", "keepalive", new KeepAliveHandler());
-        out = new SendQueue(channel);
+        out = new SendQueue(channel, level);
         onWelcome.accept(hello, out);
         // Precedes any message queued by other threads.
         Frame.send(channel, Frame.WELCOME, 0, 0, FeatureGate.welcome());
@@ -116,7 +123,10 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void answer(String node, PeerMessage message, long correlationId, ByteBuffer body) {
         SendQueue back = Objects.requireNonNull(out, "handshake not complete");
-        receiver.onAsk(node, message, body).whenComplete((reply, failure) -> {
+        CompletableFuture<byte[]> answer = back.isLegacy(message)
+                ? LegacyAdapter.answer(body, request -> receiver.onAsk(node, message, request))
+                : receiver.onAsk(node, message, body);
+        answer.whenComplete((reply, failure) -> {
             if (!features.suffices(level)) {
                 // The request itself can raise the requirement, as a vote request in a new era does.
                 back.channel().close();

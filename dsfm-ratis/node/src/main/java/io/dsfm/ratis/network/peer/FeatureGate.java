@@ -58,6 +58,11 @@ final class FeatureGate {
         return new byte[] {(byte) FeatureLevel.LATEST.number()};
     }
 
+    /** The feature level in a peer's welcome, or the lowest if it declares none. */
+    static FeatureLevel levelOf(byte[] welcome) {
+        return welcome.length == 0 ? FeatureLevel.LEGACY : FeatureLevel.of(Byte.toUnsignedInt(welcome[0]));
+    }
+
     /** Records the hello of a peer that is compatible in all other respects. */
     void onHello(String node, FeatureLevel level, BooleanSupplier isConnectionOpen) {
         declarations.put(node, new Declaration(level, isConnectionOpen));
@@ -79,7 +84,7 @@ final class FeatureGate {
     boolean tryAdmit(String node, byte[] welcome) {
         if (welcome.length > 0) {
             // It holds for this link only. After an empty welcome, the peer is another process.
-            declarations.put(node, new Declaration(FeatureLevel.of(Byte.toUnsignedInt(welcome[0])), () -> false));
+            declarations.put(node, new Declaration(levelOf(welcome), () -> false));
         } else {
             forgetIfOutdated(node);
         }

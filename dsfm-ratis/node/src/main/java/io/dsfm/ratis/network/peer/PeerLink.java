@@ -2,6 +2,8 @@ package io.dsfm.ratis.network.peer;
 
 import static io.netty.util.NetUtil.toSocketAddressString;
 
+import io.dsfm.ratis.network.legacy.LegacyAdapter;
+import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.peer.PeerBody;
 import io.dsfm.ratis.peer.PeerException;
@@ -161,6 +163,12 @@ final class PeerLink {
             up.channel().close();
             return CompletableFuture.failedFuture(PeerException.withoutLink("feature level refused: node=" + node));
         }
+        return up.isLegacy(message)
+                ? LegacyAdapter.ask(body.toArray(), legacy -> send(up, message, PeerBody.of(legacy)))
+                : send(up, message, body);
+    }
+
+    private CompletableFuture<byte[]> send(SendQueue up, PeerMessage message, PeerBody body) {
         PendingRequests.Request request = requests.begin(message, up.channel());
         up.send(Frame.ASK, message.code(), request.id(), body);
         if (up != out) {
@@ -172,7 +180,7 @@ final class PeerLink {
     void tell(PeerMessage message, byte[] body) {
         SendQueue up = out;
         if (up != null) {
-            up.send(Frame.TELL, message.code(), 0, body);
+            up.tell(message, body);
         }
     }
 
@@ -281,6 +289,9 @@ final class PeerLink {
         /** Whether the {@link FeatureGate} has closed this connection. Frames that were already read are dropped. */
         private boolean isRefused;
 
+        /** The feature level in this connection's welcome. */
+        private FeatureLevel level = FeatureLevel.LEGACY;
+
         @Override
         public void channelActive(ChannelHandlerContext context) {
             if (tls == null) {
@@ -340,7 +351,14 @@ final class PeerLink {
             byte[] body = Frame.readBody(frame);
             switch (kind) {
                 case Frame.WELCOME -> onWelcome(context, body);
-                case Frame.TELL -> receiver().onTell(node, PeerMessage.of(code), body);
+                case Frame.TELL -> {
+                    PeerMessage message = PeerMessage.of(code);
+                    receiver()
+                            .onTell(
+                                    node,
+                                    message,
+                                    LegacyAdapter.isNeeded(level, message) ? LegacyAdapter.readNotice(body) : body);
+                }
                 case Frame.REPLY -> requests.onAnswer(correlationId, body, null);
                 case Frame.FAILURE -> {
                     String reason = new String(body, StandardCharsets.UTF_8);
@@ -362,7 +380,8 @@ final class PeerLink {
                 return;
             }
             reachedAt = context.channel().remoteAddress();
-            out = new SendQueue(context.channel());
+            level = FeatureGate.levelOf(body);
+            out = new SendQueue(context.channel(), level);
             wasUp = true;
             retryMillis = RETRY_MILLIS_MIN;
             receiver().onLinkUp(node);

@@ -284,7 +284,7 @@ public final class PeerSockets implements PeerNetwork {
         // This also reaches a node that has moved, whose new address cannot be recorded until there is a leader.
         SendQueue back = connected.get(node);
         if (back != null) {
-            back.send(Frame.TELL, message.code(), 0, body);
+            back.tell(message, body);
         }
     }
 
@@ -294,7 +294,7 @@ public final class PeerSockets implements PeerNetwork {
         if (back == null) {
             tell(node, message, body);
         } else if (features.permits(node)) {
-            back.send(Frame.TELL, message.code(), 0, body);
+            back.tell(message, body);
         }
     }
 

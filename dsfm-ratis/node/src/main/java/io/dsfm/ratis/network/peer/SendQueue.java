@@ -1,6 +1,9 @@
 package io.dsfm.ratis.network.peer;
 
+import io.dsfm.ratis.network.legacy.LegacyAdapter;
+import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.PeerBody;
+import io.dsfm.ratis.peer.PeerMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.Queue;
@@ -20,18 +23,33 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class SendQueue {
 
     private final Channel channel;
+    private final FeatureLevel peerLevel;
     private final Queue<ByteBuf> frames = new ConcurrentLinkedQueue<>();
     /** Whether a write task is queued on the event loop. */
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     /** Calls of {@link #sendTogether} in progress. */
     private final AtomicInteger holds = new AtomicInteger();
 
-    SendQueue(Channel channel) {
+    SendQueue(Channel channel, FeatureLevel peerLevel) {
+        this.peerLevel = peerLevel;
         this.channel = channel;
     }
 
     Channel channel() {
         return channel;
+    }
+
+    /** Whether the process at the other end needs the {@link LegacyAdapter} for this message. */
+    boolean isLegacy(PeerMessage message) {
+        return LegacyAdapter.isNeeded(peerLevel, message);
+    }
+
+    /** Sends a one-way message in the peer's encoding, if that has one. */
+    void tell(PeerMessage message, byte[] body) {
+        byte[] encoded = isLegacy(message) ? LegacyAdapter.writeNotice(body) : body;
+        if (encoded != null) {
+            send(Frame.TELL, message.code(), 0, encoded);
+        }
     }
 
     void send(int kind, int message, long correlationId, byte[] body) {

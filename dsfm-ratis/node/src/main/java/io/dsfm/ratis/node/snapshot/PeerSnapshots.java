@@ -5,10 +5,12 @@ import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.network.message.PeerCodec;
+import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
@@ -71,9 +73,10 @@ public final class PeerSnapshots {
     }
 
     private EntryId ask(String node, long index, BooleanSupplier isPointless) throws IOException {
+        var supply = Peer.SnapshotSupply.newBuilder().setIndex(index);
         return JobSteps.await(
-                network.ask(node, PeerMessage.PROGRESS, new SnapshotMessages.Supply(index).encode())
-                        .thenApply(SnapshotMessages.Supply::decodeReply)
+                PeerRequests.ask(network, node, Peer.Request.newBuilder().setSnapshotSupply(supply))
+                        .thenApply(reply -> PeerCodec.decode(reply.getSnapshotEntry()))
                         .orTimeout(SnapshotTurns.SILENT_NANOS, TimeUnit.NANOSECONDS),
                 isPointless);
     }
@@ -91,7 +94,7 @@ public final class PeerSnapshots {
             entry = ask(node, index, isPointless);
         }
         SnapshotFetch source = new SnapshotFetch(
-                new SnapshotTurns.Source(node, entry), body -> network.ask(node, PeerMessage.PROGRESS, body), () -> {});
+                new SnapshotTurns.Source(node, entry), request -> PeerRequests.ask(network, node, request), () -> {});
         SnapshotStore.Temporary copy = store.copyTemporary(source, control);
         try {
             SnapshotFile.read(

@@ -1,12 +1,12 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.network.message.PeerCodec;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.stored.snapshot.SnapshotSource;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -36,12 +36,15 @@ final class SnapshotFetch implements SnapshotSource {
     private static final long RETRY_MILLIS = 50;
 
     private final SnapshotTurns.Source source;
-    private final Function<byte[], CompletableFuture<byte[]>> ask;
+    private final Function<Peer.Request.Builder, CompletableFuture<Peer.Reply>> ask;
     private final Runnable onRejected;
     private volatile long sizeBytes;
 
     /** Creates a transfer; {@code ask} sends a request to the source. */
-    SnapshotFetch(SnapshotTurns.Source source, Function<byte[], CompletableFuture<byte[]>> ask, Runnable onRejected) {
+    SnapshotFetch(
+            SnapshotTurns.Source source,
+            Function<Peer.Request.Builder, CompletableFuture<Peer.Reply>> ask,
+            Runnable onRejected) {
         this.source = source;
         this.ask = ask;
         this.onRejected = onRejected;
@@ -67,9 +70,9 @@ final class SnapshotFetch implements SnapshotSource {
         onRejected.run();
     }
 
-    private record Chunk(byte[] request, CompletableFuture<Reply> reply) {}
+    private record Chunk(Peer.SnapshotRead request, CompletableFuture<Reply> reply) {}
 
-    private record Reply(byte[] bytes, long tookNanos) {}
+    private record Reply(Peer.SnapshotChunk chunk, long tookNanos) {}
 
     @Override
     public void copyTo(OutputStream out) throws IOException {
@@ -78,28 +81,27 @@ final class SnapshotFetch implements SnapshotSource {
         long nextOffset = SnapshotServer.CHUNK_BYTES_MAX;
         long fastestNanos = Long.MAX_VALUE;
         int window = 1;
+        byte[] buffer = new byte[SnapshotServer.CHUNK_BYTES_MAX]; // writeTo would allocate one per chunk
         while (!inFlight.isEmpty()) {
             Reply reply = await(inFlight.remove());
-            sizeBytes = sizeOf(reply.bytes());
+            sizeBytes = sizeOf(reply.chunk());
             fastestNanos = Math.min(fastestNanos, reply.tookNanos());
             window = nextWindow(window, reply.tookNanos() - fastestNanos);
             while (inFlight.size() < window && nextOffset < sizeBytes) {
                 inFlight.add(request(nextOffset));
                 nextOffset += SnapshotServer.CHUNK_BYTES_MAX;
             }
-            out.write(reply.bytes(), Long.BYTES, reply.bytes().length - Long.BYTES);
+            reply.chunk().getData().copyTo(buffer, 0);
+            out.write(buffer, 0, reply.chunk().getData().size());
         }
     }
 
-    private long sizeOf(byte[] reply) throws UnavailableException {
-        int length = reply.length - Long.BYTES;
-        long size = length > 0 ? ByteBuffer.wrap(reply).getLong() : SnapshotMessages.Read.UNREADABLE;
-        if (size < 0) {
+    private long sizeOf(Peer.SnapshotChunk chunk) throws UnavailableException {
+        if (chunk.getData().isEmpty()) {
             reject();
-            throw new UnavailableException(node() + " cannot read its snapshot: "
-                    + (length > 0 ? new String(reply, Long.BYTES, length, StandardCharsets.UTF_8) : "no data"));
+            throw new UnavailableException(node() + " cannot read its snapshot: " + chunk.getError());
         }
-        return size;
+        return chunk.getSizeBytes();
     }
 
     /** Returns how many chunks may be in flight: additive increase, multiplicative decrease. */
@@ -108,13 +110,18 @@ final class SnapshotFetch implements SnapshotSource {
     }
 
     private Chunk request(long offset) {
-        byte[] request = new SnapshotMessages.Read(entry(), offset, SnapshotServer.CHUNK_BYTES_MAX).encode();
+        Peer.SnapshotRead request = Peer.SnapshotRead.newBuilder()
+                .setEntry(PeerCodec.encode(entry()))
+                .setOffset(offset)
+                .setLength(SnapshotServer.CHUNK_BYTES_MAX)
+                .build();
         return new Chunk(request, send(request));
     }
 
-    private CompletableFuture<Reply> send(byte[] request) {
+    private CompletableFuture<Reply> send(Peer.SnapshotRead request) {
         long startNanos = System.nanoTime();
-        return ask.apply(request).thenApply(bytes -> new Reply(bytes, System.nanoTime() - startNanos));
+        return ask.apply(Peer.Request.newBuilder().setSnapshotRead(request))
+                .thenApply(reply -> new Reply(reply.getSnapshotChunk(), System.nanoTime() - startNanos));
     }
 
     private Reply await(Chunk chunk) throws IOException {

@@ -1,14 +1,15 @@
 package io.dsfm.ratis.node.snapshot;
 
+import io.dsfm.ratis.network.message.PeerCodec;
+import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.membership.FollowerTracker;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.stream.StateDigests;
 import io.dsfm.ratis.node.snapshot.SnapshotTurns.Phase;
 import io.dsfm.ratis.peer.PeerException;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -139,7 +139,7 @@ public final class SnapshotProtocol implements AutoCloseable {
         if (source != null) {
             snapshots.fetch(new SnapshotFetch(
                     source,
-                    body -> network.ask(source.node(), PeerMessage.PROGRESS, body),
+                    request -> PeerRequests.ask(network, source.node(), request),
                     () -> update(schedule, current -> current.onRejected(source.node()))));
         } else if (isAlone) {
             isFollowersPause = false;
@@ -155,8 +155,9 @@ public final class SnapshotProtocol implements AutoCloseable {
 
     private void send(SnapshotTurns schedule, long term, SnapshotTurns.Poll poll) {
         String node = poll.node();
-        byte[] request = new SnapshotMessages.Poll(term, poll.grantIndex()).encode();
-        CompletableFuture<?> unused = network.ask(node, PeerMessage.PROGRESS, request)
+        var request = Peer.SnapshotPoll.newBuilder().setTerm(term).setGrantIndex(poll.grantIndex());
+        CompletableFuture<?> unused = PeerRequests.ask(
+                        network, node, Peer.Request.newBuilder().setSnapshotPoll(request))
                 .thenApply(this::reportOf)
                 .whenComplete((report, failure) -> update(schedule, current -> {
                     if (failure == null) {
@@ -169,11 +170,19 @@ public final class SnapshotProtocol implements AutoCloseable {
                 }));
     }
 
-    private SnapshotTurns.Report reportOf(byte[] reply) {
-        SnapshotMessages.Report report = SnapshotMessages.Report.decode(ByteBuffer.wrap(reply));
-        boolean isDiverged = execution.stream().stateDigests().contradict(report.state());
+    private SnapshotTurns.Report reportOf(Peer.Reply reply) {
+        Peer.SnapshotReport report = reply.getSnapshotReport();
+        Phase phase = report.getPhase() == Peer.SnapshotReport.Phase.UNRECOGNIZED
+                ? Phase.UNABLE
+                : Phase.valueOf(report.getPhase().name());
+        var state = new StateDigests.Sample(report.getStateSequence(), report.getStateDigest());
+        boolean isDiverged = execution.stream().stateDigests().contradict(state);
         return new SnapshotTurns.Report(
-                report.phase(), report.executedIndex(), report.newest(), report.failures(), isDiverged);
+                phase,
+                report.getExecutedIndex(),
+                PeerCodec.decode(report.getNewest()),
+                report.getFailures(),
+                isDiverged);
     }
 
     /** On the leader, returns the last index that a member has reported as executed, or 0. */
@@ -181,52 +190,36 @@ public final class SnapshotProtocol implements AutoCloseable {
         return executedIndices.getOrDefault(node, 0L);
     }
 
-    public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
-        try {
-            ByteBuffer in = ByteBuffer.wrap(body);
-            return switch (in.get()) {
-                case SnapshotMessages.POLL ->
-                    CompletableFuture.completedFuture(
-                            onPoll(SnapshotMessages.Poll.decode(in)).encode());
-                case SnapshotMessages.READ -> server.read(SnapshotMessages.Read.decode(in));
-                case SnapshotMessages.SUPPLY -> onSupply(from, new SnapshotMessages.Supply(in.getLong()));
-                default -> failed(PeerException.UNSUPPORTED);
-            };
-        } catch (BufferUnderflowException e) {
-            return failed("malformed snapshot request: from=" + from + ", bytes=" + body.length);
-        } catch (RejectedExecutionException e) {
-            return failed("this node is shutting down");
-        }
+    public CompletableFuture<Peer.SnapshotChunk> onRead(Peer.SnapshotRead request) {
+        return server.read(request);
     }
 
-    private static CompletableFuture<byte[]> failed(String reason) {
-        return CompletableFuture.failedFuture(new PeerException(reason));
-    }
-
-    private CompletableFuture<byte[]> onSupply(String from, SnapshotMessages.Supply request) {
+    public CompletableFuture<Peer.EntryId> onSupply(String from, Peer.SnapshotSupply request) {
         updates.add(() -> {
             if (turns != null) {
                 turns.onSupplyRequested(from);
             }
         });
-        return supply.onRequest(request);
+        return supply.onRequest(request.getIndex()).thenApply(PeerCodec::encode);
     }
 
-    private synchronized SnapshotMessages.Report onPoll(SnapshotMessages.Poll poll) {
-        if (poll.term() >= log.term()) {
+    public synchronized Peer.SnapshotReport onPoll(Peer.SnapshotPoll poll) {
+        if (poll.getTerm() >= log.term()) {
             scheduledNanos = System.nanoTime();
-            if (poll.grantIndex() != SnapshotTurns.NONE && !log.isLeader()) {
-                pause(poll.grantIndex(), true);
+            if (poll.getGrantIndex() != SnapshotTurns.NONE && !log.isLeader()) {
+                pause(poll.getGrantIndex(), true);
             }
         }
         // The phase is read first: a snapshot that has ended must be visible in the fields after it.
-        Phase phase = phase();
-        return new SnapshotMessages.Report(
-                phase,
-                execution.executed().index(),
-                snapshots.newest(),
-                snapshots.failures(),
-                execution.stream().stateDigests().newest());
+        var report = Peer.SnapshotReport.newBuilder()
+                .setPhase(Peer.SnapshotReport.Phase.valueOf(phase().name()))
+                .setExecutedIndex(execution.executed().index())
+                .setNewest(PeerCodec.encode(snapshots.newest()))
+                .setFailures(snapshots.failures());
+        StateDigests.Sample state = execution.stream().stateDigests().newest();
+        return report.setStateSequence(state.sequence())
+                .setStateDigest(state.digest())
+                .build();
     }
 
     private Phase phase() {

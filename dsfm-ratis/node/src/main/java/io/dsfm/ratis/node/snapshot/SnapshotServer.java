@@ -1,12 +1,14 @@
 package io.dsfm.ratis.node.snapshot;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.network.message.PeerCodec;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -43,55 +45,55 @@ final class SnapshotServer implements AutoCloseable {
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    CompletableFuture<byte[]> read(SnapshotMessages.Read request) {
+    CompletableFuture<Peer.SnapshotChunk> read(Peer.SnapshotRead request) {
         return CompletableFuture.supplyAsync(() -> reply(request), executor);
     }
 
-    private synchronized byte[] reply(SnapshotMessages.Read request) {
+    private synchronized Peer.SnapshotChunk reply(Peer.SnapshotRead request) {
         try {
             return chunk(request);
         } catch (IOException e) {
             closeFile();
-            byte[] reason = e.toString().getBytes(StandardCharsets.UTF_8);
-            return ByteBuffer.allocate(Long.BYTES + reason.length)
-                    .putLong(SnapshotMessages.Read.UNREADABLE)
-                    .put(reason)
-                    .array();
+            return Peer.SnapshotChunk.newBuilder().setError(e.toString()).build();
         }
     }
 
-    private byte[] chunk(SnapshotMessages.Read request) throws IOException {
+    private Peer.SnapshotChunk chunk(Peer.SnapshotRead request) throws IOException {
         FileChannel open = fileFor(request);
         long size = open.size();
-        if (request.offset() < 0 || request.offset() >= size || request.length() <= 0) {
-            throw new EOFException("no such chunk: offset=" + request.offset() + ", sizeBytes=" + size);
+        if (request.getOffset() < 0 || request.getOffset() >= size || request.getLength() <= 0) {
+            throw new EOFException("no such chunk: offset=" + request.getOffset() + ", sizeBytes=" + size);
         }
-        int length = (int) Math.min(Math.min(request.length(), CHUNK_BYTES_MAX), size - request.offset());
-        ByteBuffer reply = ByteBuffer.allocate(Long.BYTES + length).putLong(size);
+        int length = (int) Math.min(Math.min(request.getLength(), CHUNK_BYTES_MAX), size - request.getOffset());
+        ByteBuffer reply = ByteBuffer.allocate(length);
         while (reply.hasRemaining()) {
-            if (open.read(reply, request.offset() + reply.position() - Long.BYTES) < 0) {
+            if (open.read(reply, request.getOffset() + reply.position()) < 0) {
                 throw new EOFException("the file was truncated while being read");
             }
         }
         if (expiry != null) {
             expiry.cancel(false);
         }
-        boolean isLastChunk = request.offset() + length == size;
+        boolean isLastChunk = request.getOffset() + length == size;
         if (isLastChunk || executor.isShutdown()) {
             closeFile();
         } else {
             expiry = executor.schedule(this::closeFile, IDLE_SECONDS, TimeUnit.SECONDS);
         }
-        return reply.array();
+        return Peer.SnapshotChunk.newBuilder()
+                .setSizeBytes(size)
+                .setData(UnsafeByteOperations.unsafeWrap(reply.array()))
+                .build();
     }
 
     /** A new transfer reopens the file, which may have been rewritten under the same name. */
-    private FileChannel fileFor(SnapshotMessages.Read request) throws IOException {
-        boolean isSameTransfer = request.offset() != 0 && request.entry().equals(entry);
+    private FileChannel fileFor(Peer.SnapshotRead request) throws IOException {
+        EntryId wanted = PeerCodec.decode(request.getEntry());
+        boolean isSameTransfer = request.getOffset() != 0 && wanted.equals(entry);
         if (file == null || !isSameTransfer) {
             closeFile();
-            file = FileChannel.open(files.apply(request.entry()));
-            entry = request.entry();
+            file = FileChannel.open(files.apply(wanted));
+            entry = wanted;
         }
         return file;
     }

@@ -21,8 +21,8 @@ final class SnapshotSupply {
         this.snapshots = snapshots;
     }
 
-    synchronized CompletableFuture<byte[]> onRequest(SnapshotMessages.Supply request) {
-        long index = Math.max(request.index(), execution.feed().decisions().lastChoiceIndex());
+    synchronized CompletableFuture<EntryId> onRequest(long neededIndex) {
+        long index = Math.max(neededIndex, execution.feed().decisions().lastChoiceIndex());
         if (snapshots.isRestoring()
                 || execution.release().isDisputed()
                 || execution.executed().index() < index) {
@@ -31,7 +31,7 @@ final class SnapshotSupply {
         boolean isIdle = taking.isDone(); // read first, so that its snapshot is visible below
         EntryId newest = snapshots.newest();
         if (newest.index() >= index) {
-            return CompletableFuture.completedFuture(SnapshotMessages.Supply.encodeReply(newest));
+            return CompletableFuture.completedFuture(newest);
         }
         if (execution.isStalled()) {
             return refuse("its instances are stalled");
@@ -43,10 +43,10 @@ final class SnapshotSupply {
         if (isIdle) {
             taking = snapshots.take();
         }
-        return CompletableFuture.completedFuture(SnapshotMessages.Supply.encodeReply(EntryId.NONE));
+        return CompletableFuture.completedFuture(EntryId.NONE);
     }
 
-    private static CompletableFuture<byte[]> refuse(String reason) {
+    private static CompletableFuture<EntryId> refuse(String reason) {
         return CompletableFuture.failedFuture(new PeerException(reason));
     }
 }

@@ -52,7 +52,7 @@ final class SnapshotTurns {
     /** A member that has let the leader down this often is not asked again for the same snapshot. */
     private static final int STRIKES_MAX = 2;
 
-    /** What a member is doing. The order is part of the wire format. */
+    /** What a member is doing. The names are those of {@code peer.proto}. */
     enum Phase {
         /** It executes entries and needs no snapshot. */
         IDLE,

@@ -4,15 +4,15 @@ import com.google.protobuf.ByteString;
 import io.dsfm.ratis.application.jar.JarStore;
 import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.peer.PeerException;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.proto.DeployRequest;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.support.disk.DiskFault;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,15 +20,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
 /**
- * Copies stored jars between nodes. A request is the kind, a version, a jar's fingerprint and an offset. The reply is
- * a {@link DeployRequest} with the next chunk, which is empty if the node lacks the jar.
+ * Copies stored jars between nodes, one chunk per request.
  *
  * <p>Threading: {@link #onRequest} on any thread; the rest blocks the deployment's thread.
  */
 public final class JarProtocol {
 
-    private static final byte KIND = 15;
-    private static final int REQUEST_BYTES = Byte.BYTES + Integer.BYTES + 2 * Long.BYTES;
     private static final int CHUNK_BYTES = 256 << 10;
 
     private final JarStore store;
@@ -41,21 +38,16 @@ public final class JarProtocol {
         this.others = others;
     }
 
-    public static boolean isRequest(byte[] body) {
-        return body.length == REQUEST_BYTES && body[0] == KIND;
-    }
-
-    public CompletableFuture<byte[]> onRequest(byte[] body) {
+    public CompletableFuture<DeployRequest> onRequest(Peer.JarRead request) {
         if (!store.isEnabled()) {
             return CompletableFuture.failedFuture(new PeerException(Deployment.DISABLED));
         }
-        ByteBuffer in = ByteBuffer.wrap(body).position(1);
-        return CompletableFuture.supplyAsync(() -> store.find(in.getInt(), in.getLong())
-                .map(jar -> read(jar.file(), in.getLong()))
-                .orElse(new byte[0]));
+        return CompletableFuture.supplyAsync(() -> store.find(request.getVersion(), request.getFingerprint())
+                .map(jar -> read(jar.file(), request.getOffset()))
+                .orElse(DeployRequest.getDefaultInstance()));
     }
 
-    private static byte[] read(StoredJar jar, long offset) {
+    private static DeployRequest read(StoredJar jar, long offset) {
         try (InputStream in = Files.newInputStream(jar.file())) {
             in.skipNBytes(offset);
             return DeployRequest.newBuilder()
@@ -63,8 +55,7 @@ public final class JarProtocol {
                     .setSizeBytes(Files.size(jar.file()))
                     .setOffset(offset)
                     .setData(ByteString.copyFrom(in.readNBytes(CHUNK_BYTES)))
-                    .build()
-                    .toByteArray();
+                    .build();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -97,14 +88,14 @@ public final class JarProtocol {
 
     private DeployRequest ask(String node, int version, long jar, long offset)
             throws IOException, InterruptedException {
-        ByteBuffer request = ByteBuffer.allocate(REQUEST_BYTES)
-                .put(KIND)
-                .putInt(version)
-                .putLong(jar)
-                .putLong(offset);
+        var read = Peer.JarRead.newBuilder()
+                .setVersion(version)
+                .setFingerprint(jar)
+                .setOffset(offset);
         try {
-            return DeployRequest.parseFrom(
-                    network.ask(node, PeerMessage.PROGRESS, request.array()).get());
+            return PeerRequests.ask(network, node, Peer.Request.newBuilder().setJarRead(read))
+                    .get()
+                    .getJarChunk();
         } catch (ExecutionException e) {
             throw new IOException(DiskFault.explain("node " + node + " does not exchange jars", e), e);
         }

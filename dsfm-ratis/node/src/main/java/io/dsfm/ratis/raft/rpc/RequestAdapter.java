@@ -127,13 +127,10 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
                 }
                 // Only the leader serves queries, so no node needs a read index. Answering would block this thread.
                 case READ_INDEX -> CompletableFuture.failedFuture(new PeerException("unsupported request: " + message));
-                // An empty request only probes the link.
                 case PROGRESS -> {
                     byte[] request = new byte[body.remaining()];
                     body.get(request);
-                    yield request.length == 0
-                            ? CompletableFuture.failedFuture(new PeerException("not a request: " + message))
-                            : listener.onRequest(from, request);
+                    yield listener.onRequest(from, request);
                 }
             };
         } catch (InvalidProtocolBufferException e) {

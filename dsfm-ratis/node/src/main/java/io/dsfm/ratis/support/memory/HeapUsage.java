@@ -32,7 +32,7 @@ public record HeapUsage(Pressure pressure, int percent, int maxMebibytes) {
         return maxMebibytes > 0;
     }
 
-    /** The form in shared memory and between nodes. {@link #UNKNOWN} is 0. */
+    /** The form in shared memory. {@link #UNKNOWN} is 0. */
     @SuppressWarnings("EnumOrdinal") // the order is documented as part of the format
     public long encode() {
         return (long) maxMebibytes << Integer.SIZE | (long) percent << Byte.SIZE | pressure.ordinal();

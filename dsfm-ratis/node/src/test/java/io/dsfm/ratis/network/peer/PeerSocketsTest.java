@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.network.legacy.LegacyAdapter;
+import io.dsfm.ratis.peer.Claim;
+import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerReceiver;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.wire.SocketTransport;
 import io.netty.channel.EventLoopGroup;
 import java.io.DataInputStream;
@@ -314,13 +318,72 @@ final class PeerSocketsTest {
             Hello earlier = new Hello("g", "n2", "n1", "same");
 
             try (Socket inbound = call(earlier)) {
-                first.tellBack("n2", PeerMessage.PROGRESS, new byte[] {7});
+                first.tellBack("n2", MESSAGE, new byte[] {7});
                 assertThat(nextKind(outbound)).isEqualTo(Frame.TELL);
                 assertThat(inbound.getInputStream().available()).isZero();
             }
             try (Socket inbound = call(earlier.with(Introduction.UNKNOWN, earlier.addresses(), earlier.secret()))) {
                 first.tellBack("n2", PeerMessage.PROGRESS, new byte[] {7});
                 assertThat(nextKind(inbound)).isEqualTo(Frame.TELL);
+            }
+        }
+    }
+
+    /** The peer is upgraded and then downgraded, and its last hello always says the opposite of its welcome. */
+    @Test
+    void eachConnectionHasTheEncodingOfItsOwnHandshake() throws Exception {
+        byte[] notice = Peer.Notice.newBuilder()
+                .setExecuted(Peer.Executed.newBuilder()
+                        .setEntry(Peer.EntryId.getDefaultInstance())
+                        .setWatermark(Peer.Watermark.getDefaultInstance()))
+                .build()
+                .toByteArray();
+        byte[] legacy = LegacyAdapter.writeNotice(notice);
+        Events events = new Events();
+        try (ServerSocket other = new ServerSocket(ports.get(1), 10, InetAddress.getLoopbackAddress());
+                PeerSockets first = new PeerSockets(
+                        "g",
+                        "n1",
+                        "same",
+                        address(0),
+                        Map.of("n2", address(1)),
+                        Duration.ofMinutes(1),
+                        null,
+                        SocketTransport.INSTANCE.eventLoops(1, "n1"))) {
+            first.start(events);
+            for (boolean isOld : new boolean[] {true, false, true}) {
+                try (Socket outbound = other.accept()) {
+                    outbound.getOutputStream().write(frame(Frame.WELCOME, new byte[] {(byte) (isOld ? 7 : 8)}));
+                    assertThat(events.next()).isEqualTo("up n2");
+                    assertThat(nextKind(outbound)).isEqualTo(Frame.HELLO);
+                    Hello hello = new Hello(
+                            "g",
+                            "n2",
+                            "n1",
+                            "same",
+                            "",
+                            0,
+                            0,
+                            true,
+                            ClientAddresses.UNKNOWN,
+                            Claim.IMPLIED,
+                            isOld ? 8 : 7,
+                            "");
+                    try (Socket inbound = call(hello)) {
+                        first.tell("n2", PeerMessage.PROGRESS, notice);
+                        first.tellBack("n2", PeerMessage.PROGRESS, notice);
+                        assertThat(nextFrame(outbound)).endsWith(isOld ? legacy : notice);
+                        assertThat(nextFrame(inbound)).endsWith(isOld ? notice : legacy);
+
+                        for (Socket socket : List.of(outbound, inbound)) {
+                            byte[] body = isOld == socket.equals(outbound) ? legacy : notice;
+                            socket.getOutputStream().write(frame(Frame.TELL, PeerMessage.PROGRESS, body));
+                            assertThat(events.next()).isEqualTo("told by n2");
+                            assertThat(events.told).isEqualTo(notice);
+                        }
+                    }
+                }
+                assertThat(events.next()).isEqualTo("down n2");
             }
         }
     }
@@ -397,24 +460,32 @@ final class PeerSocketsTest {
     }
 
     private static byte[] frame(int kind, byte[] body) {
+        return frame(kind, MESSAGE, body);
+    }
+
+    private static byte[] frame(int kind, PeerMessage type, byte[] body) {
         return ByteBuffer.allocate(14 + body.length)
                 .putInt(10 + body.length)
                 .put((byte) kind)
-                .put((byte) PeerMessage.PROGRESS.code())
+                .put((byte) type.code())
                 .putLong(0)
                 .put(body)
                 .array();
     }
 
-    /** The kind of the next frame that is not a probe. */
     private static int nextKind(Socket socket) throws IOException {
+        return nextFrame(socket)[0];
+    }
+
+    /** The next frame that is not a probe. */
+    private static byte[] nextFrame(Socket socket) throws IOException {
         socket.setSoTimeout(30_000);
         DataInputStream in = new DataInputStream(socket.getInputStream());
         byte[] frame;
         do {
             frame = in.readNBytes(in.readInt());
         } while (frame[0] == Frame.ASK);
-        return frame[0];
+        return frame;
     }
 
     private PeerSockets start(String node, int port, String other, int otherPort, Events events) throws IOException {
@@ -446,6 +517,8 @@ final class PeerSocketsTest {
         /** Replaces the immediate reply. */
         private volatile @Nullable CompletableFuture<byte[]> answer;
 
+        private volatile byte[] told = {};
+
         private String next() throws InterruptedException {
             return String.valueOf(all.poll(10, TimeUnit.SECONDS));
         }
@@ -458,6 +531,7 @@ final class PeerSocketsTest {
 
         @Override
         public void onTell(String from, PeerMessage message, byte[] body) {
+            told = body;
             all.add("told by " + from);
         }
 

@@ -2,6 +2,7 @@ package io.dsfm.ratis.network.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.wire.LocalTransport;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -54,7 +55,7 @@ final class SendQueueTest {
                 .connect(transport.address("here", 1))
                 .sync()
                 .channel();
-        queue = new SendQueue(channel);
+        queue = new SendQueue(channel, FeatureLevel.LATEST);
     }
 
     @AfterEach
@@ -104,7 +105,7 @@ final class SendQueueTest {
                 context.flush();
             }
         });
-        SendQueue replies = new SendQueue(counted);
+        SendQueue replies = new SendQueue(counted, FeatureLevel.LATEST);
 
         replies.sendTogether(() -> {
             replies.send(Frame.REPLY, 0, 1, BODY);

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.stored.snapshot.SnapshotSource;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
@@ -34,11 +34,13 @@ final class SnapshotFetchTest {
         server.close();
     }
 
-    private CompletableFuture<byte[]> serve(byte[] request) {
-        return server.read(SnapshotMessages.Read.decode(ByteBuffer.wrap(request).position(1)));
+    private CompletableFuture<Peer.Reply> serve(Peer.Request.Builder request) {
+        return server.read(request.getSnapshotRead())
+                .thenApply(
+                        chunk -> Peer.Reply.newBuilder().setSnapshotChunk(chunk).build());
     }
 
-    private void fetch(Function<byte[], CompletableFuture<byte[]>> ask) throws IOException {
+    private void fetch(Function<Peer.Request.Builder, CompletableFuture<Peer.Reply>> ask) throws IOException {
         new SnapshotFetch(new SnapshotTurns.Source("n2", new EntryId(1, 9)), ask, () -> rejections++).copyTo(copy);
     }
 
@@ -67,16 +69,6 @@ final class SnapshotFetchTest {
                 .isInstanceOf(SnapshotSource.UnavailableException.class)
                 .hasMessageContaining("n2 cannot read its snapshot");
         assertThat(rejections).isOne();
-    }
-
-    @Test
-    void theRejectionsOfOlderNodesAreToldFromOtherFailures() {
-        assertThat(PeerException.isUnsupported(new PeerException("node=n2, not a question: PROGRESS")))
-                .isTrue();
-        assertThat(PeerException.isUnsupported(new PeerException("node=n2, not a request: PROGRESS")))
-                .isTrue();
-        assertThat(PeerException.isUnsupported(new PeerException("request timed out: message=PROGRESS")))
-                .isFalse();
     }
 
     @Test

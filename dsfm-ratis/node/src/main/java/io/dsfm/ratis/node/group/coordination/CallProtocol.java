@@ -4,11 +4,13 @@ import io.dsfm.ratis.core.CallAnswer;
 import io.dsfm.ratis.core.CallPoll;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.Skips.Skip;
+import io.dsfm.ratis.network.message.PeerCodec;
+import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.release.CallStandings;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.Peer;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -54,8 +56,9 @@ public final class CallProtocol {
         public void ask(String voter, Skip proposal) {
             CompletableFuture<CallAnswer> reply = voter.equals(self)
                     ? standings.answer(proposal)
-                    : network.ask(voter, PeerMessage.PROGRESS, CallMessages.encode(CallMessages.QUESTION, proposal))
-                            .thenApply(CallMessages::answer);
+                    : PeerRequests.ask(
+                                    network, voter, Peer.Request.newBuilder().setCallPoll(PeerCodec.encode(proposal)))
+                            .thenApply(message -> decode(message.getCallReport()));
             reply.whenComplete((answer, failure) -> answers.add(() -> poll.onAnswer(voter, proposal, answer)));
         }
 
@@ -85,7 +88,7 @@ public final class CallProtocol {
         if (self.equals(leader)) {
             received.add(proposal);
         } else if (leader != null && sent.add(proposal)) {
-            network.ask(leader, PeerMessage.PROGRESS, CallMessages.encode(CallMessages.PROPOSAL, proposal))
+            PeerRequests.ask(network, leader, Peer.Request.newBuilder().setCallProposal(PeerCodec.encode(proposal)))
                     .whenComplete((reply, failure) -> sent.remove(proposal));
         }
     }
@@ -116,16 +119,28 @@ public final class CallProtocol {
         round.poll.tick(leadership.members().voters(), nowNanos);
     }
 
-    public CompletableFuture<byte[]> onRequest(byte[] body) {
-        Skip call = CallMessages.call(body);
-        if (body[0] == CallMessages.PROPOSAL) {
-            received.add(call);
-            return CompletableFuture.completedFuture(new byte[0]);
-        }
-        return standings
-                .answer(call)
-                .thenApply(answer -> body[0] == CallMessages.QUESTION
-                        ? CallMessages.encode(answer)
-                        : CallMessages.encodeForEarlier(answer));
+    public void onProposal(Peer.Call call) {
+        received.add(PeerCodec.decode(call));
+    }
+
+    public CompletableFuture<Peer.CallReport> onPoll(Peer.Call call) {
+        return standings.answer(PeerCodec.decode(call)).thenApply(CallProtocol::encode);
+    }
+
+    private static Peer.CallReport encode(CallAnswer answer) {
+        return Peer.CallReport.newBuilder()
+                .setDecisionIndex(answer.decisionIndex())
+                .setStanding(Peer.CallReport.Standing.valueOf(answer.standing().name()))
+                .setWaited(answer.hasWaited())
+                .setTrace(Peer.CallReport.Trace.valueOf(answer.trace().name()))
+                .build();
+    }
+
+    private static CallAnswer decode(Peer.CallReport report) {
+        return new CallAnswer(
+                report.getDecisionIndex(),
+                CallAnswer.Standing.valueOf(report.getStanding().name()),
+                report.getWaited(),
+                CallAnswer.Trace.valueOf(report.getTrace().name()));
     }
 }

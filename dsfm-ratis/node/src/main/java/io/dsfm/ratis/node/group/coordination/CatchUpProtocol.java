@@ -2,9 +2,9 @@ package io.dsfm.ratis.node.group.coordination;
 
 import io.dsfm.ratis.core.CatchUpTracker;
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.LeaderReport;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.LogPoll;
+import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.time.Duration;
@@ -95,11 +95,12 @@ public final class CatchUpProtocol {
         }
     }
 
-    void onLeader(LeaderReport report) {
-        onHeard(report.header().term());
-        if (report.pollId() > 0 && report.header().term() >= log.term()) {
+    public void onLeader(Peer.LeaderReport report) {
+        onHeard(report.getHeader().getTerm());
+        if (report.getPollId() > 0 && report.getHeader().getTerm() >= log.term()) {
             synchronized (tracker) {
-                tracker.onReply(report.pollId(), report.last());
+                tracker.onReply(
+                        report.getPollId(), PeerCodec.decode(report.getHeader().getLast()));
             }
         }
     }
@@ -154,7 +155,7 @@ public final class CatchUpProtocol {
             }
         }
         if (leader != null && !leader.equals(sender.self())) {
-            sender.send(leader, new LogPoll(id, EntryId.NONE, sender.header()));
+            sender.sendLogPoll(leader, id, EntryId.NONE);
         }
     }
 }

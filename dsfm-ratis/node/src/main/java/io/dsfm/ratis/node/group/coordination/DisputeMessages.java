@@ -1,37 +1,17 @@
 package io.dsfm.ratis.node.group.coordination;
 
-import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.DisputeJudge.Report;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Hold;
 import io.dsfm.ratis.core.NodeStance;
 import io.dsfm.ratis.core.Stance;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import io.dsfm.ratis.network.message.PeerCodec;
+import io.dsfm.ratis.proto.Peer;
 import java.util.List;
-import java.util.Objects;
 
-/** The requests and replies of the {@link DisputeProtocol}, big endian. */
-public final class DisputeMessages {
-
-    private static final byte KIND = 24;
-    private static final int CHECKPOINT_BYTES = 4 * Long.BYTES;
-
+/** The values of the {@link DisputeProtocol}, and their form in {@code peer.proto}. */
+final class DisputeMessages {
     private DisputeMessages() {}
-
-    public static boolean isRequest(byte[] body) {
-        return body.length > 0 && body[0] == KIND;
-    }
-
-    /** Follower to leader: an instance dissents, so start polling. The reply is empty. */
-    static byte[] notice() {
-        return new byte[] {KIND};
-    }
-
-    static boolean isNotice(byte[] body) {
-        return body.length == 1;
-    }
 
     /**
      * Leader to member: the verdict so far. The reply is a {@link Report}.
@@ -40,71 +20,59 @@ public final class DisputeMessages {
      */
     record Poll(long term, long decisionIndex, long upheldSequence, EntryId disputed, Hold hold) {
 
-        @SuppressWarnings("EnumOrdinal") // the order is documented as part of the format
-        byte[] encode() {
-            byte[] reason = hold.reason().getBytes(StandardCharsets.UTF_8);
-            ByteBuffer out =
-                    ByteBuffer.allocate(2 + 5 * Long.BYTES + reason.length).put(KIND);
-            out.putLong(term).putLong(decisionIndex).putLong(upheldSequence);
-            out.putLong(disputed.term()).putLong(disputed.index());
-            return out.put((byte) hold.kind().ordinal()).put(reason).array();
+        Peer.DisputePoll encode() {
+            return Peer.DisputePoll.newBuilder()
+                    .setTerm(term)
+                    .setDecisionIndex(decisionIndex)
+                    .setUpheldSequence(upheldSequence)
+                    .setDisputed(PeerCodec.encode(disputed))
+                    .setHold(Peer.DisputePoll.Hold.valueOf(hold.kind().name()))
+                    .setHoldReason(hold.reason())
+                    .build();
         }
 
-        @SuppressWarnings("EnumOrdinal")
-        static Poll decode(byte[] body) {
-            ByteBuffer in = ByteBuffer.wrap(body).position(1);
+        static Poll decode(Peer.DisputePoll poll) {
             return new Poll(
-                    in.getLong(),
-                    in.getLong(),
-                    in.getLong(),
-                    new EntryId(in.getLong(), in.getLong()),
-                    new Hold(
-                            Hold.Kind.values()[in.get()],
-                            StandardCharsets.UTF_8.decode(in).toString()));
+                    poll.getTerm(),
+                    poll.getDecisionIndex(),
+                    poll.getUpheldSequence(),
+                    PeerCodec.decode(poll.getDisputed()),
+                    new Hold(Hold.Kind.valueOf(poll.getHold().name()), poll.getHoldReason()));
         }
     }
 
-    static byte[] encode(Report report) {
-        NodeStance stance = report.stance();
-        EntryId notAuthorOf = report.notAuthorOf();
-        int stanceBytes = Long.BYTES + CHECKPOINT_BYTES + 1;
-        ByteBuffer out = ByteBuffer.allocate(4 * Long.BYTES
-                + CHECKPOINT_BYTES
-                + 1
-                + Integer.BYTES
-                + stance.instances().size() * stanceBytes);
-        put(out.putLong(stance.decisionIndex()), stance.decided());
-        out.putLong(stance.checkedSequence()).put((byte) (stance.isBlocked() ? 1 : 0));
-        out.putInt(stance.instances().size());
+    static Peer.DisputeReport encode(Report own) {
+        NodeStance stance = own.stance();
+        var report = Peer.DisputeReport.newBuilder()
+                .setDecisionIndex(stance.decisionIndex())
+                .setDecided(PeerCodec.encode(stance.decided()))
+                .setCheckedSequence(stance.checkedSequence())
+                .setBlocked(stance.isBlocked())
+                .setNotAuthorOf(PeerCodec.encode(own.notAuthorOf()));
         for (Stance each : stance.instances()) {
-            put(out.putLong(each.agreedSequence()), Objects.requireNonNullElse(each.dissent(), CheckpointAt.NONE));
-            out.put((byte) (each.isRunning() ? 1 : 0));
+            var instance = report.addInstancesBuilder()
+                    .setAgreedSequence(each.agreedSequence())
+                    .setRunning(each.isRunning());
+            if (each.dissent() != null) {
+                instance.setDissent(PeerCodec.encode(each.dissent()));
+            }
         }
-        return out.putLong(notAuthorOf.term()).putLong(notAuthorOf.index()).array();
+        return report.build();
     }
 
-    static Report report(byte[] body) {
-        ByteBuffer in = ByteBuffer.wrap(body);
-        NodeStance stance = new NodeStance(in.getLong(), checkpoint(in), in.getLong(), in.get() != 0, instances(in));
-        return new Report(stance, new EntryId(in.getLong(), in.getLong()));
-    }
-
-    private static List<Stance> instances(ByteBuffer in) {
-        List<Stance> all = new ArrayList<>();
-        for (int left = in.getInt(); left > 0; left--) {
-            long agreedSequence = in.getLong();
-            CheckpointAt dissent = checkpoint(in);
-            all.add(new Stance(agreedSequence, dissent.equals(CheckpointAt.NONE) ? null : dissent, in.get() != 0));
-        }
-        return all;
-    }
-
-    static ByteBuffer put(ByteBuffer out, CheckpointAt checkpoint) {
-        out.putLong(checkpoint.entry().term()).putLong(checkpoint.entry().index());
-        return out.putLong(checkpoint.sequence()).putLong(checkpoint.chainDigest());
-    }
-
-    static CheckpointAt checkpoint(ByteBuffer in) {
-        return new CheckpointAt(new EntryId(in.getLong(), in.getLong()), in.getLong(), in.getLong());
+    static Report decode(Peer.DisputeReport report) {
+        List<Stance> instances = report.getInstancesList().stream()
+                .map(each -> new Stance(
+                        each.getAgreedSequence(),
+                        each.hasDissent() ? PeerCodec.decode(each.getDissent()) : null,
+                        each.getRunning()))
+                .toList();
+        NodeStance stance = new NodeStance(
+                report.getDecisionIndex(),
+                PeerCodec.decode(report.getDecided()),
+                report.getCheckedSequence(),
+                report.getBlocked(),
+                instances);
+        return new Report(stance, PeerCodec.decode(report.getNotAuthorOf()));
     }
 }

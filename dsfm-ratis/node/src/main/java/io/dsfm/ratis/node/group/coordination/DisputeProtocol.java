@@ -8,6 +8,8 @@ import io.dsfm.ratis.core.DisputeJudge.Report;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Hold;
 import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.network.message.PeerCodec;
+import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.coordination.DisputeMessages.Poll;
 import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.release.CheckpointAgent;
@@ -16,9 +18,9 @@ import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.wire.RateLimitedWarning;
-import java.nio.BufferUnderflowException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -136,7 +138,7 @@ public final class DisputeProtocol {
         if (isEarlierVersion(leader)) {
             followEarlierVersion(term, hasDissent);
         } else if (hasDissent && asked.add(leader)) {
-            network.ask(leader, PeerMessage.PROGRESS, DisputeMessages.notice())
+            PeerRequests.ask(network, leader, Peer.Request.newBuilder().setDissent(Peer.Empty.getDefaultInstance()))
                     .whenComplete((reply, failure) -> asked.remove(leader));
         }
     }
@@ -158,8 +160,9 @@ public final class DisputeProtocol {
 
     private void sendComputed(CheckpointAt last) {
         String leader = log.isStarted() ? log.leaderId() : null;
-        if (leader != null && !leader.equals(self) && !isEarlierVersion(leader)) {
-            network.tellBack(leader, PeerMessage.PROGRESS, new ProgressMessage.Computed(last).encode());
+        if (leader != null && !leader.equals(self)) {
+            var notice = Peer.Notice.newBuilder().setComputed(PeerCodec.encode(last));
+            network.tellBack(leader, PeerMessage.PROGRESS, notice.build().toByteArray());
         }
     }
 
@@ -237,7 +240,8 @@ public final class DisputeProtocol {
         Map<String, Report> into = reports;
         CompletableFuture<Report> reply = node.equals(self)
                 ? onPoll(poll)
-                : network.ask(node, PeerMessage.PROGRESS, poll.encode()).thenApply(DisputeMessages::report);
+                : PeerRequests.ask(network, node, Peer.Request.newBuilder().setDisputePoll(poll.encode()))
+                        .thenApply(message -> DisputeMessages.decode(message.getDisputeReport()));
         reply.whenComplete((report, failure) -> {
             if (failure == null) {
                 into.put(node, report);
@@ -254,17 +258,12 @@ public final class DisputeProtocol {
         });
     }
 
-    public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
-        if (DisputeMessages.isNotice(body)) {
-            troubleNanos = System.nanoTime();
-            return CompletableFuture.completedFuture(new byte[0]);
-        }
-        try {
-            return onPoll(Poll.decode(body)).thenApply(DisputeMessages::encode);
-        } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-            return CompletableFuture.failedFuture(
-                    new PeerException("malformed dispute poll: from=" + from + ", bytes=" + body.length));
-        }
+    public void onDissent() {
+        troubleNanos = System.nanoTime();
+    }
+
+    public CompletableFuture<Peer.DisputeReport> onRequest(Peer.DisputePoll poll) {
+        return onPoll(Poll.decode(poll)).thenApply(DisputeMessages::encode);
     }
 
     private CompletableFuture<Report> onPoll(Poll poll) {

@@ -1,16 +1,19 @@
 package io.dsfm.ratis.node.group.coordination;
 
 import io.dsfm.ratis.core.FallbackPoll;
+import io.dsfm.ratis.core.FallbackPoll.Question;
 import io.dsfm.ratis.core.FallbackVerdict;
+import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.FallbackPeers;
 import io.dsfm.ratis.peer.PeerException;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /**
  * Carries the questions of a {@link FallbackPoll} between nodes.
@@ -29,27 +32,51 @@ public record FallbackProtocol(String self, Members members, PeerNetwork network
 
     @Override
     public CompletableFuture<List<FallbackVerdict>> ask(FallbackPoll.Request request) {
-        byte[] body =
-                FallbackMessages.encode(new FallbackMessages.Ask(request.isDecisionNeeded(), request.questions()));
-        return network.ask(request.voter(), PeerMessage.PROGRESS, body)
+        var poll = Peer.FallbackPoll.newBuilder().setDecisionNeeded(request.isDecisionNeeded());
+        for (Question each : request.questions()) {
+            poll.addQuestionsBuilder()
+                    .setTerm(each.term())
+                    .setIndex(each.index())
+                    .setPosition(each.position())
+                    .setSequence(each.sequence())
+                    .setChainDigest(each.chainDigest());
+        }
+        return PeerRequests.ask(
+                        network, request.voter(), Peer.Request.newBuilder().setFallbackPoll(poll))
                 .exceptionallyCompose(failure -> PeerException.isUnsupported(failure)
-                        ? CompletableFuture.completedFuture(new byte[0])
+                        ? CompletableFuture.completedFuture(Peer.Reply.getDefaultInstance())
                         : CompletableFuture.failedFuture(failure))
                 .thenApply(reply ->
-                        FallbackMessages.decodeReply(reply, request.questions().size()));
+                        decode(reply.getFallbackReport(), request.questions().size()));
     }
 
-    public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
-        FallbackMessages.Ask ask;
-        try {
-            ask = FallbackMessages.decodeRequest(body);
-        } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(new PeerException(e.getMessage() + ", from=" + from));
+    /** Returns the verdicts on {@code count} questions. A missing verdict is {@code UNKNOWN}. */
+    private static List<FallbackVerdict> decode(Peer.FallbackReport report, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> i < report.getVerdictsCount()
+                        ? FallbackVerdict.of((byte) report.getVerdictsValue(i))
+                        : FallbackVerdict.UNKNOWN)
+                .toList();
+    }
+
+    private static Peer.FallbackReport encode(List<FallbackVerdict> verdicts) {
+        var report = Peer.FallbackReport.newBuilder();
+        verdicts.forEach(verdict -> report.addVerdictsValue(verdict.code()));
+        return report.build();
+    }
+
+    public CompletableFuture<Peer.FallbackReport> onPoll(Peer.FallbackPoll poll) {
+        List<Question> questions = poll.getQuestionsList().stream()
+                .map(each -> new Question(
+                        each.getTerm(), each.getIndex(), each.getPosition(), each.getSequence(), each.getChainDigest()))
+                .toList();
+        if (questions.isEmpty()) {
+            throw new IllegalArgumentException("a fallback poll has no question");
         }
         return execution
                 .release()
                 .fallbacks()
-                .answer(ask.questions(), ask.isDecisionNeeded())
-                .thenApply(FallbackMessages::encode);
+                .answer(questions, poll.getDecisionNeeded())
+                .thenApply(FallbackProtocol::encode);
     }
 }

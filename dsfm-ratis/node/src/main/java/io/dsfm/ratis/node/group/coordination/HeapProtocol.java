@@ -1,12 +1,12 @@
 package io.dsfm.ratis.node.group.coordination;
 
+import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.instance.NodeHeaps;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.ratis.support.memory.HeapUsage.Pressure;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,17 +19,12 @@ import org.slf4j.LoggerFactory;
  * Finds out whether any voter's heap is full, and logs this node's heap pressure. A node with a full heap tells all
  * members, so that a new leader knows from its first request on. A group with room sends nothing.
  *
- * <p>A notice travels as a request of type {@code PROGRESS}, which older nodes reject without closing the connection. It
- * is the kind and an encoded {@link HeapUsage}.
- *
  * <p>Threading: {@link #tick} on the tick thread; the rest on any thread, non-blocking.
  */
 public final class HeapProtocol {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeapProtocol.class);
 
-    private static final byte KIND = 23;
-    private static final int NOTICE_BYTES = 1 + Long.BYTES;
     /** How long a notice counts unless it is repeated. Long enough for most full collections. */
     private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -97,12 +92,14 @@ public final class HeapProtocol {
         }
         if (nowNanos - announceUntilNanos < 0 && (isSlowTick || usage.pressure() != announced)) {
             announced = usage.pressure();
-            byte[] notice = ByteBuffer.allocate(NOTICE_BYTES)
-                    .put(KIND)
-                    .putLong(usage.encode())
-                    .array();
+            var notice = Peer.HeapUsage.newBuilder()
+                    .setPressure(
+                            Peer.HeapUsage.Pressure.valueOf(usage.pressure().name()))
+                    .setLivePercent(usage.percent())
+                    .setMaxMebibytes(usage.maxMebibytes());
             for (String node : members.others(self)) {
-                CompletableFuture<?> unused = network.ask(node, PeerMessage.PROGRESS, notice);
+                CompletableFuture<?> unused = PeerRequests.ask(
+                        network, node, Peer.Request.newBuilder().setHeapUsage(notice));
             }
         }
     }
@@ -147,13 +144,11 @@ public final class HeapProtocol {
         }
     }
 
-    public static boolean isRequest(byte[] body) {
-        return body.length >= NOTICE_BYTES && body[0] == KIND;
-    }
-
-    public CompletableFuture<byte[]> onNotice(String from, byte[] body) {
-        note(from, HeapUsage.decode(ByteBuffer.wrap(body).getLong(1)), System.nanoTime());
-        return CompletableFuture.completedFuture(new byte[0]);
+    public void onNotice(String from, Peer.HeapUsage usage) {
+        Pressure pressure = usage.getPressure() == Peer.HeapUsage.Pressure.UNRECOGNIZED
+                ? Pressure.NORMAL
+                : Pressure.valueOf(usage.getPressure().name());
+        note(from, new HeapUsage(pressure, usage.getLivePercent(), usage.getMaxMebibytes()), System.nanoTime());
     }
 
     /** A node that is down needs no protection, and may return with a larger heap. */

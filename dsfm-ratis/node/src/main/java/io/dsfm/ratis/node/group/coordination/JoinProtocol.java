@@ -3,15 +3,15 @@ package io.dsfm.ratis.node.group.coordination;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinRule;
 import io.dsfm.ratis.core.JoinState;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.FoundersReply;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.JoinPoll;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.JoinReply;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.LegacyJoinReply;
+import io.dsfm.ratis.core.JoinStatus;
+import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.membership.MembershipVersion;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -33,35 +33,41 @@ public record JoinProtocol(
     public void tick(boolean isSlowTick) {
         boolean asksForGroupId = isSlowTick && join.identity() == JoinState.NO_IDENTITY;
         if (!join.isParticipating() || asksForGroupId) {
-            JoinPoll poll = new JoinPoll(
-                    join.directoryId(), join.pollId(), log.term(), log.lastEntry(), recovery.isRecovering(), true);
-            sender.others().forEach(node -> sender.send(node, poll));
+            var poll = Peer.JoinPoll.newBuilder()
+                    .setDirectoryId(join.directoryId())
+                    .setPollId(join.pollId())
+                    .setTerm(log.term())
+                    .setLast(PeerCodec.encode(log.lastEntry()))
+                    .setRecovering(recovery.isRecovering())
+                    .setAcceptsFounders(true);
+            sender.others()
+                    .forEach(node -> sender.send(node, Peer.Notice.newBuilder().setJoinPoll(poll)));
         }
     }
 
-    void onReply(String from, JoinReply message) {
-        if (!message.reply().countedRequester() && members.isOutdated(message.version())) {
+    public void onReply(String from, Peer.JoinReply reply) {
+        if (reply.getFoundersCount() > 0) {
+            join.onFounders(Set.copyOf(reply.getFoundersList()));
+        }
+        MembershipVersion version = reply.hasMembership() ? MembershipVersion.decode(reply.getMembership()) : null;
+        if (!reply.getCountedRequester() && members.isOutdated(version)) {
             join.onOtherMembers(from);
         } else {
-            join.onReply(from, message.pollId(), message.reply(), from.equals(log.leaderId()));
+            join.onReply(from, reply.getPollId(), decode(reply), from.equals(log.leaderId()));
         }
     }
 
-    void onFounders(String from, FoundersReply message) {
-        join.onFounders(message.founders());
-        onReply(from, new JoinReply(message.pollId(), message.reply(), null));
-    }
-
-    void onLegacyReply(String from, LegacyJoinReply reply) {
-        if (reply.isLeaderReport()) {
-            join.onLegacyLeader(from, reply.header().term());
+    public void onLegacyReply(String from, Peer.LegacyJoinReply reply) {
+        Peer.Header header = reply.getHeader();
+        if (reply.getLeaderReport()) {
+            join.onLegacyLeader(from, header.getTerm());
         } else {
-            join.onLegacyReply(from, reply.pollId(), reply.header().term(), reply.last());
+            join.onLegacyReply(from, reply.getPollId(), header.getTerm(), PeerCodec.decode(header.getLast()));
         }
     }
 
-    void onPoll(String from, JoinPoll poll) {
-        if (poll.isRecovering()) {
+    public void onPoll(String from, Peer.JoinPoll poll) {
+        if (poll.getRecovering()) {
             join.onPolled(from);
         }
         // Reply as the leader only if this node led in the same term before and after it read its last entry.
@@ -70,14 +76,40 @@ public record JoinProtocol(
         long term = sender.leaderTerm();
         boolean leads = term != ProgressSender.NOT_LEADING && term == termBefore;
         JoinRule.Reply reply = join.reply(
-                poll.directoryId(), leads && hasNeverVoted.test(from), leads ? term : log.term(), last, leads);
+                poll.getDirectoryId(), leads && hasNeverVoted.test(from), leads ? term : log.term(), last, leads);
         MembershipVersion version = members.version();
-        if (poll.acceptsFounders() && join.founders().contains(poll.directoryId())) {
-            sender.send(from, new FoundersReply(poll.pollId(), reply, join.founders()));
+        var message = encode(reply).setPollId(poll.getPollId());
+        if (poll.getAcceptsFounders() && join.founders().contains(poll.getDirectoryId())) {
+            sender.send(from, Peer.Notice.newBuilder().setJoinReply(message.addAllFounders(join.founders())));
         } else if (reply.countedRequester() || version != null || members.contains(from)) {
             // Any other reply would make a node that is still being added take itself for a member that has lost its
             // data.
-            sender.send(from, new JoinReply(poll.pollId(), reply, version));
+            if (version != null) {
+                message.setMembership(version.encode());
+            }
+            sender.send(from, Peer.Notice.newBuilder().setJoinReply(message));
         }
+    }
+
+    private static Peer.JoinReply.Builder encode(JoinRule.Reply reply) {
+        return Peer.JoinReply.newBuilder()
+                .setStatus(Peer.JoinReply.Status.valueOf(reply.status().name()))
+                .setDirectoryId(reply.directoryId())
+                .setGroupId(reply.identity())
+                .setCountedRequester(reply.countedRequester())
+                .setTerm(reply.term())
+                .setLast(PeerCodec.encode(reply.last()))
+                .setLeader(reply.isLeader());
+    }
+
+    private static JoinRule.Reply decode(Peer.JoinReply reply) {
+        return new JoinRule.Reply(
+                JoinStatus.valueOf(reply.getStatus().name()),
+                reply.getDirectoryId(),
+                reply.getGroupId(),
+                reply.getCountedRequester(),
+                reply.getTerm(),
+                PeerCodec.decode(reply.getLast()),
+                reply.getLeader());
     }
 }

@@ -1,15 +1,14 @@
 package io.dsfm.ratis.node.group.coordination;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.network.message.PeerCodec;
+import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.QueryBans;
 import io.dsfm.ratis.node.release.QueryBans.Ban;
 import io.dsfm.ratis.node.release.SkipStore;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
-import java.nio.ByteBuffer;
+import io.dsfm.ratis.proto.Peer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +24,6 @@ import java.util.function.BooleanSupplier;
  */
 public final class PoisonProtocol {
 
-    private static final byte KIND = 4;
     private static final int REPEAT_TICKS = 250;
 
     private final PeerNetwork network;
@@ -54,10 +52,6 @@ public final class PoisonProtocol {
         this.bans = execution.release().queryBans();
     }
 
-    public static boolean isRequest(byte[] body) {
-        return body.length > 0 && body[0] == KIND;
-    }
-
     public synchronized void tick(List<String> others) {
         List<Ban> nowBans = bans.renewOwn();
         Skips nowSkips = skips.stored();
@@ -69,28 +63,26 @@ public final class PoisonProtocol {
         }
     }
 
-    /** The layout is the kind, the number of bans, two digests per ban, and the skips as text. */
     public void send(String node) {
         List<Ban> own = isObserver.getAsBoolean() ? List.of() : ownBans;
-        byte[] text = skips.stored().toString().getBytes(US_ASCII);
-        if (own.isEmpty() && text.length == 0) {
+        List<Skips.Skip> stored = skips.stored().all();
+        if (own.isEmpty() && stored.isEmpty()) {
             return;
         }
-        ByteBuffer out = ByteBuffer.allocate(1 + Integer.BYTES + own.size() * 2 * Long.BYTES + text.length);
-        out.put(KIND).putInt(own.size());
-        own.forEach(ban -> out.putLong(ban.query()).putLong(ban.type()));
+        var poison = Peer.Poison.newBuilder();
+        own.forEach(ban -> poison.addBansBuilder().setQueryDigest(ban.query()).setTypeDigest(ban.type()));
+        stored.forEach(skip -> poison.addSkips(PeerCodec.encode(skip)));
         CompletableFuture<?> unused =
-                network.ask(node, PeerMessage.PROGRESS, out.put(text).array());
+                PeerRequests.ask(network, node, Peer.Request.newBuilder().setPoison(poison));
     }
 
-    public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
-        ByteBuffer in = ByteBuffer.wrap(body, 1, body.length - 1);
-        for (int left = in.getInt(); left > 0; left--) {
-            bans.renew(new Ban(in.getLong(), in.getLong()));
-        }
-        Skips theirs = Skips.parse(US_ASCII.decode(in).toString());
+    /** Completes once the skips are stored. */
+    public CompletableFuture<?> onRequest(String from, Peer.Poison poison) {
+        poison.getBansList().forEach(ban -> bans.renew(new Ban(ban.getQueryDigest(), ban.getTypeDigest())));
+        Skips theirs =
+                new Skips(poison.getSkipsList().stream().map(PeerCodec::decode).toList());
         heard.put(from, theirs);
-        return skips.adopt(hasJoined.getAsBoolean() ? theirs : Skips.NONE).thenApply(done -> new byte[0]);
+        return skips.adopt(hasJoined.getAsBoolean() ? theirs : Skips.NONE);
     }
 
     public void onLinkDown(String node) {

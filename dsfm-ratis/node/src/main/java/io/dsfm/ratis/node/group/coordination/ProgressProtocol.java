@@ -2,12 +2,11 @@ package io.dsfm.ratis.node.group.coordination;
 
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Watermark;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.Designated;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.Executed;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.LeaderReport;
+import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.group.membership.FollowerTracker;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.util.List;
 import java.util.Objects;
@@ -77,21 +76,21 @@ public final class ProgressProtocol {
         sender.sendExecuted(leader, executed);
     }
 
-    void onExecuted(String follower, Executed report) {
-        followers.onExecuted(follower, report.entry().index(), report.cannotLead());
+    public void onExecuted(String follower, Peer.Executed report) {
+        followers.onExecuted(follower, report.getEntry().getIndex(), report.getCannotLead());
         if (isAcknowledging) {
-            execution.release().onExecutedAt(follower, report.term(), report.entry());
+            execution.release().onExecutedAt(follower, report.getTerm(), PeerCodec.decode(report.getEntry()));
         }
     }
 
-    void onComputed(String follower, ProgressMessage.Computed report) {
-        execution.release().onComputed(follower, report.last());
+    public void onComputed(String follower, Peer.Checkpoint last) {
+        execution.release().onComputed(follower, PeerCodec.decode(last));
     }
 
     public void announceWatermark(Watermark released, boolean isSlowTick) {
         if (sender.isLeader() && (!released.equals(announcedWatermark) || isSlowTick)) {
             announcedWatermark = released;
-            sender.broadcastAsLeader((last, header) -> new LeaderReport(ProgressMessage.NO_POLL, last, header));
+            sender.others().forEach(node -> sender.sendLeaderReport(node, ProgressSender.NO_POLL));
         }
     }
 
@@ -101,7 +100,8 @@ public final class ProgressProtocol {
         boolean hasChanged = !Objects.equals(successor, announcedSuccessor) || arrivals != announcedArrivals;
         int index = successor == null ? -1 : voters.indexOf(successor);
         if (index >= 0 && (hasChanged || isSlowTick)) {
-            sender.broadcastAsLeader((last, header) -> new Designated(index, last, header));
+            var designated = Peer.Designated.newBuilder().setVoterIndex(index);
+            sender.broadcastAsLeader(header -> Peer.Notice.newBuilder().setDesignated(designated.setHeader(header)));
         }
         announcedSuccessor = successor;
         announcedArrivals = arrivals;

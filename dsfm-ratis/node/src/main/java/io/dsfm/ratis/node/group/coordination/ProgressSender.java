@@ -1,19 +1,19 @@
 package io.dsfm.ratis.node.group.coordination;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.Executed;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.Header;
+import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
- * Sends {@link ProgressMessage}s, and ensures that a leader's message carries only a term in which this node leads.
+ * Sends the notices of {@code peer.proto}, and ensures that a leader's message carries only a term in which this node leads.
  * Delivery is best effort.
  *
  * <p>Threading: any thread; non-blocking.
@@ -22,6 +22,9 @@ public final class ProgressSender {
 
     /** Returned instead of a term when this node is not the leader. */
     static final long NOT_LEADING = -1;
+
+    /** An id below that of every poll and probe. */
+    static final long NO_POLL = 0;
 
     private final String self;
     private final Members members;
@@ -75,19 +78,34 @@ public final class ProgressSender {
         return members.others(self);
     }
 
-    /** Returns the header for a message. Read the message's entry first, so that the header is at least as new. */
-    Header header() {
-        return header(log.term());
+    /** Returns the header for a notice. Its other fields are at least as new as {@code last}. */
+    Peer.Header header(EntryId last) {
+        return header(last, log.term());
     }
 
-    private Header header(long term) {
+    private Peer.Header header(EntryId last, long term) {
         recovery.learn(execution.release().released().watermark());
         boolean isRecovering = recovery.isRecovering();
-        return new Header(term, recovery.watermark(), isRecovering);
+        return Peer.Header.newBuilder()
+                .setTerm(term)
+                .setLast(PeerCodec.encode(last))
+                .setWatermark(PeerCodec.encode(recovery.watermark()))
+                .setRecovering(isRecovering)
+                .build();
     }
 
-    void send(String node, ProgressMessage message) {
-        network.tell(node, PeerMessage.PROGRESS, message.encode());
+    void send(String node, Peer.Notice.Builder notice) {
+        network.tell(node, PeerMessage.PROGRESS, notice.build().toByteArray());
+    }
+
+    void sendLogPoll(String node, long pollId, EntryId last) {
+        var poll = Peer.LogPoll.newBuilder().setHeader(header(last)).setPollId(pollId);
+        send(node, Peer.Notice.newBuilder().setLogPoll(poll));
+    }
+
+    void sendLeaderReport(String node, long pollId) {
+        var report = Peer.LeaderReport.newBuilder().setPollId(pollId);
+        sendAsLeader(node, header -> Peer.Notice.newBuilder().setLeaderReport(report.setHeader(header)));
     }
 
     /** Reports an executed entry on the connection that brought it. */
@@ -96,21 +114,28 @@ public final class ProgressSender {
         recovery.learn(execution.release().released().watermark());
         // Leaders of all versions pass over a follower that reports this flag when they choose a successor.
         boolean cannotLead = recovery.isRecovering() || execution.isRestoring();
-        Executed report = new Executed(entry, term, recovery.watermark(), cannotLead);
-        network.tellBack(leader, PeerMessage.PROGRESS, report.encode());
+        var report = Peer.Executed.newBuilder()
+                .setEntry(PeerCodec.encode(entry))
+                .setTerm(term)
+                .setWatermark(PeerCodec.encode(recovery.watermark()))
+                .setCannotLead(cannotLead);
+        network.tellBack(
+                leader,
+                PeerMessage.PROGRESS,
+                Peer.Notice.newBuilder().setExecuted(report).build().toByteArray());
     }
 
     /** Sends a message with this node's last entry, but only if this node is the leader. */
-    void sendAsLeader(String node, BiFunction<EntryId, Header, ProgressMessage> message) {
+    void sendAsLeader(String node, Function<Peer.Header, Peer.Notice.Builder> message) {
         // Read the entry before the term: if a new leader has truncated the log meanwhile, the term has changed too.
         EntryId last = log.lastEntry();
         long term = leaderTerm();
         if (term != NOT_LEADING) {
-            send(node, message.apply(last, header(term)));
+            send(node, message.apply(header(last, term)));
         }
     }
 
-    void broadcastAsLeader(BiFunction<EntryId, Header, ProgressMessage> message) {
+    void broadcastAsLeader(Function<Peer.Header, Peer.Notice.Builder> message) {
         others().forEach(node -> sendAsLeader(node, message));
     }
 }

@@ -1,18 +1,18 @@
 package io.dsfm.ratis.node.group.coordination;
 
+import com.google.protobuf.ByteString;
 import io.dsfm.ratis.network.gateway.QueryTicket;
+import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.PinnedQuery;
 import io.dsfm.ratis.node.release.QueryPeers;
 import io.dsfm.ratis.node.release.QueryVote;
 import io.dsfm.ratis.peer.FeatureLevel;
-import io.dsfm.ratis.peer.PeerException;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.raft.RaftStatus;
-import java.nio.BufferUnderflowException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class QueryProtocol implements QueryPeers {
 
-    private static final byte[] EMPTY = {};
+    private static final Peer.QueryVote EMPTY = Peer.QueryVote.getDefaultInstance();
     private static final long POLL_MILLIS = 100;
     /** How long a query waits for its entry, and for the asker's next poll. */
     private static final long PATIENCE_NANOS = 2_000_000_000L;
@@ -52,7 +52,7 @@ public final class QueryProtocol implements QueryPeers {
     private record Key(String asker, long id) {}
 
     private static final class Running {
-        final CompletableFuture<byte[]> vote = new CompletableFuture<>();
+        final CompletableFuture<Peer.QueryVote> vote = new CompletableFuture<>();
         final long startNanos = System.nanoTime();
         volatile long polledNanos = startNanos;
         volatile boolean isForgotten;
@@ -81,67 +81,69 @@ public final class QueryProtocol implements QueryPeers {
         if (!network.featureLevel(node).orElse(FeatureLevel.LATEST).isAtLeast(FeatureLevel.DISPUTES)) {
             return CompletableFuture.completedFuture(busy("it runs a version without the majority policy"));
         }
-        return poll(node, QueryMessages.encodeAsk(new QueryMessages.Ask(ids.incrementAndGet(), query)), ticket)
+        Peer.QueryPoll request = Peer.QueryPoll.newBuilder()
+                .setId(ids.incrementAndGet())
+                .setIndex(query.index())
+                .setCaller(query.caller())
+                .setQuery(ByteString.copyFrom(query.query()))
+                .build();
+        return poll(node, request, ticket)
                 .exceptionally(failure -> busy(String.valueOf(
                         Objects.requireNonNullElse(failure.getCause(), failure).getMessage())));
     }
 
-    private CompletableFuture<QueryVote> poll(String node, byte[] request, QueryTicket ticket) {
-        return network.ask(node, PeerMessage.PROGRESS, request).thenCompose(reply -> {
-            if (reply.length > 0) {
-                return CompletableFuture.completedFuture(QueryMessages.decodeVote(reply));
-            }
-            return ticket.isCallerGone()
-                    ? CompletableFuture.completedFuture(busy("the query was cancelled"))
-                    : poll(node, request, ticket);
-        });
+    private CompletableFuture<QueryVote> poll(String node, Peer.QueryPoll request, QueryTicket ticket) {
+        return PeerRequests.ask(network, node, Peer.Request.newBuilder().setQueryPoll(request))
+                .thenCompose(reply -> {
+                    QueryVote vote = QueryMessages.decode(reply.getQueryVote());
+                    if (vote != null) {
+                        return CompletableFuture.completedFuture(vote);
+                    }
+                    return ticket.isCallerGone()
+                            ? CompletableFuture.completedFuture(busy("the query was cancelled"))
+                            : poll(node, request, ticket);
+                });
     }
 
     /** If the notice is lost, the next wrong answer causes another. */
     @Override
     public void tellOutvoted(String node, QueryVote.Answered vote) {
-        var unused = network.ask(node, PeerMessage.PROGRESS, QueryMessages.encodeOutvoted(vote));
+        var unused = PeerRequests.ask(
+                network, node, Peer.Request.newBuilder().setQueryOutvoted(QueryMessages.withoutAnswer(vote)));
     }
 
-    public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
-        try {
-            if (!QueryMessages.isOutvoted(body)) {
-                return onAsk(from, QueryMessages.decodeAsk(body));
-            }
-            if (log.isStarted()
-                    && from.equals(log.leaderId())) { // only one node may blame, or all could be outvoted at once
-                execution.release().agreement().onOutvoted(QueryMessages.decodeOutvoted(body));
-            }
-            return CompletableFuture.completedFuture(EMPTY);
-        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(new PeerException("malformed request about a query: from=" + from));
+    /** Only the leader may blame an instance, or all could be outvoted at once. */
+    public void onOutvoted(String from, Peer.QueryAnswer vote) {
+        if (log.isStarted() && from.equals(log.leaderId())) {
+            execution.release().agreement().onOutvoted(QueryMessages.decode(vote));
         }
     }
 
-    private CompletableFuture<byte[]> onAsk(String from, QueryMessages.Ask ask) {
+    public CompletableFuture<Peer.QueryVote> onPoll(String from, Peer.QueryPoll poll) {
         if (!log.isStarted() || execution.isRestoring()) {
             return refuse("it is restoring its state");
         }
-        Key key = new Key(from, ask.id());
+        Key key = new Key(from, poll.getId());
         Running query = running.get(key);
         if (query == null) {
             if (!unanswered.tryAcquire()) {
                 return refuse("it has too many unanswered queries");
             }
-            query = start(key, ask.query());
+            query = start(
+                    key,
+                    new PinnedQuery(
+                            poll.getIndex(), poll.getCaller(), poll.getQuery().toByteArray()));
         }
         query.polledNanos = System.nanoTime();
-        boolean isBehind =
-                execution.mostAdvanced().progress().index() < ask.query().index();
+        boolean isBehind = execution.mostAdvanced().progress().index() < poll.getIndex();
         if (isBehind && query.polledNanos - query.startNanos > PATIENCE_NANOS) {
-            return refuse(
-                    "it has not executed the log yet: index=" + ask.query().index());
+            return refuse("it has not executed the log yet: index=" + poll.getIndex());
         }
         return query.vote
                 .copy()
                 .completeOnTimeout(EMPTY, POLL_MILLIS, TimeUnit.MILLISECONDS)
                 .thenApply(reply -> {
-                    if (reply.length > 0) {
+                    if (!reply.equals(EMPTY)) {
                         running.remove(key);
                     }
                     return reply;
@@ -157,7 +159,7 @@ public final class QueryProtocol implements QueryPeers {
                 .vote(pinned, new QueryTicket(() -> query.isForgotten))
                 .thenAccept(vote -> {
                     unanswered.release();
-                    query.vote.complete(QueryMessages.encodeVote(vote));
+                    query.vote.complete(QueryMessages.encode(vote));
                 });
         return query;
     }
@@ -172,8 +174,8 @@ public final class QueryProtocol implements QueryPeers {
         });
     }
 
-    private static CompletableFuture<byte[]> refuse(String why) {
-        return CompletableFuture.completedFuture(QueryMessages.encodeVote(busy(why)));
+    private static CompletableFuture<Peer.QueryVote> refuse(String why) {
+        return CompletableFuture.completedFuture(QueryMessages.encode(busy(why)));
     }
 
     private static QueryVote busy(String why) {

@@ -1,12 +1,12 @@
 package io.dsfm.ratis.node.group.coordination;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.Header;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.LeaderReport;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.LogPoll;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.LogReport;
+import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.group.membership.Members;
+import io.dsfm.ratis.node.group.membership.MembershipVersion;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
 
 /**
@@ -24,25 +24,36 @@ public record RecoveryProtocol(ProgressSender sender, Members members, RaftStatu
             recovery.onAlone(log.lastEntry());
         } else {
             long pollId = recovery.pollId(log.lastEntry());
-            sender.others().forEach(node -> sender.send(node, new LogPoll(pollId, log.lastEntry(), sender.header())));
+            sender.others().forEach(node -> sender.sendLogPoll(node, pollId, log.lastEntry()));
         }
     }
 
-    void onPoll(String from, long pollId) {
-        sender.sendAsLeader(from, (last, header) -> new LeaderReport(pollId, last, header));
+    public void onPoll(String from, long pollId) {
+        sender.sendLeaderReport(from, pollId);
         boolean counts = sender.isLeader() || members.mayHoldCovered(sender.self());
         EntryId last = counts ? log.lastEntry() : EntryId.NONE;
-        sender.send(from, new LogReport(pollId, last, sender.header(), members.version()));
+        var report = Peer.LogReport.newBuilder().setHeader(sender.header(last)).setPollId(pollId);
+        MembershipVersion version = members.version();
+        if (version != null) {
+            report.setMembership(version.encode());
+        }
+        sender.send(from, Peer.Notice.newBuilder().setLogReport(report));
     }
 
-    void onLeader(LeaderReport report) {
-        Header leader = report.header();
-        recovery.onLeader(leader.term(), report.last().index(), leader.watermark(), report.pollId(), log.term());
+    public void onLeader(Peer.LeaderReport report) {
+        Peer.Header leader = report.getHeader();
+        Watermark mark = PeerCodec.decode(leader.getWatermark());
+        recovery.onLeader(leader.getTerm(), leader.getLast().getIndex(), mark, report.getPollId(), log.term());
     }
 
-    void onReply(String from, LogReport reply) {
-        if (!members.isBeyond(reply.version())) {
-            recovery.onLogOf(from, reply.pollId(), reply.last(), reply.header().watermark());
+    public void onReply(String from, Peer.LogReport reply) {
+        if (!members.isBeyond(reply.hasMembership() ? MembershipVersion.decode(reply.getMembership()) : null)) {
+            Peer.Header header = reply.getHeader();
+            recovery.onLogOf(
+                    from,
+                    reply.getPollId(),
+                    PeerCodec.decode(header.getLast()),
+                    PeerCodec.decode(header.getWatermark()));
         }
     }
 }

@@ -1,11 +1,10 @@
 package io.dsfm.ratis.node.group.coordination;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.LogPoll;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.Removed;
 import io.dsfm.ratis.node.group.election.DivisionMonitor;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.membership.MembershipTracker;
+import io.dsfm.ratis.proto.Peer;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -41,23 +40,23 @@ public final class RemovalProtocol {
 
     public void probeIfLeaderSilent(int tick) {
         if (!sender.isLeader() && tick - heardTick > Ticker.LEADERLESS_TICKS) {
-            LogPoll poll = new LogPoll(ProgressMessage.NO_POLL, EntryId.NONE, sender.header());
-            sender.others().forEach(node -> sender.send(node, poll));
+            sender.others().forEach(node -> sender.sendLogPoll(node, ProgressSender.NO_POLL, EntryId.NONE));
         }
     }
 
     /** Answers a poll if this node holds the leader lease and has removed the sender; returns whether it did. */
-    boolean tryReportRemoval(String node) {
+    public boolean tryReportRemoval(String node) {
         boolean isRemoved = membership.hasRemoved(node) && hasLease.getAsBoolean();
         if (isRemoved) {
-            long index = members.list().index();
-            sender.sendAsLeader(node, (last, header) -> new Removed(index, last, header));
+            var removed = Peer.Removed.newBuilder()
+                    .setConfigurationIndex(members.list().index());
+            sender.sendAsLeader(node, header -> Peer.Notice.newBuilder().setRemoved(removed.setHeader(header)));
         }
         return isRemoved;
     }
 
-    void onRemoved(Removed notice) {
-        if (membership.wasRemovedBy(notice.configurationIndex())) {
+    public void onRemoved(Peer.Removed notice) {
+        if (membership.wasRemovedBy(notice.getConfigurationIndex())) {
             division.onRemoved();
         }
     }

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.group.coordination;
 
+import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.StalenessTracker;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.StalenessReply;
-import io.dsfm.ratis.node.group.coordination.ProgressMessage.StalenessRequest;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.util.concurrent.ThreadLocalRandom;
@@ -36,28 +36,36 @@ public final class StalenessProtocol {
     public void request() {
         String leader = log.leaderId();
         if (leader != null) {
-            sender.send(leader, new StalenessRequest(System.nanoTime() - originNanos, sender.header()));
+            var request = Peer.StalenessRequest.newBuilder()
+                    .setSentNanos(System.nanoTime() - originNanos)
+                    .setHeader(sender.header(EntryId.NONE));
+            sender.send(leader, Peer.Notice.newBuilder().setStalenessRequest(request));
         }
     }
 
     /** Replies if this node is the leader. */
-    void onRequest(String from, StalenessRequest request) {
+    public void onRequest(String from, Peer.StalenessRequest request) {
         long term = sender.leaderTerm(); // first, because the commit index lags until a new leader is ready
         // Then the lease: everything released before its last renewal is committed in this leader's log.
         long leaseAgeNanos = lease.ageNanos(System.nanoTime());
         long index = Math.max(log.commitIndex(), execution.release().released().index());
         if (term != ProgressSender.NOT_LEADING && leaseAgeNanos != Long.MAX_VALUE) {
-            sender.send(from, new StalenessReply(request.sentNanos(), term, index, leaseAgeNanos));
+            var reply = Peer.StalenessReply.newBuilder()
+                    .setSentNanos(request.getSentNanos())
+                    .setTerm(term)
+                    .setReleasedIndex(index)
+                    .setLeaseAgeNanos(leaseAgeNanos);
+            sender.send(from, Peer.Notice.newBuilder().setStalenessReply(reply));
         }
     }
 
-    void onReply(StalenessReply reply) {
-        long sentNanos = originNanos + reply.sentNanos();
+    public void onReply(Peer.StalenessReply reply) {
+        long sentNanos = originNanos + reply.getSentNanos();
         boolean isOfAnotherRun = sentNanos - startNanos < 0 || sentNanos - System.nanoTime() > 0;
         if (isOfAnotherRun) {
             return;
         }
-        tracker.onReply(sentNanos, reply.leaseAgeNanos(), reply.releasedIndex(), log.appliedIndex());
+        tracker.onReply(sentNanos, reply.getLeaseAgeNanos(), reply.getReleasedIndex(), log.appliedIndex());
     }
 
     /**

@@ -2,13 +2,11 @@ package io.dsfm.ratis.node.group.election;
 
 import io.dsfm.ratis.config.DurationText;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.node.group.election.PriorityMessage.Hold;
-import io.dsfm.ratis.node.group.election.PriorityMessage.Offer;
+import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.lifecycle.NodeState;
 import io.dsfm.ratis.node.group.membership.FollowerTracker;
-import io.dsfm.ratis.peer.PeerException;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.Raft;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Returns leadership to the voter with the highest priority, by an ordinary {@linkplain Leadership#transfer transfer}.
  * Priorities have no effect on votes.
  *
- * <p>A voter with a priority repeats an {@link Offer}. The leader calls it <i>preferred</i> while it is stable ({@link
+ * <p>A voter with a priority repeats an offer. The leader calls it <i>preferred</i> while it is stable ({@link
  * OfferTracker}) and keeps up with the log. Preferred nodes come first as successors. The leader transfers to the best
  * of them if that node's priority is above its own. Each node states only its own priority, so no two nodes can
  * disagree about the direction. In a group without priorities, no message is sent.
@@ -40,8 +38,6 @@ public final class LeaderReturn {
 
     /** How long an operator's transfer, or a deploy, keeps the leader where it is. */
     private static final Duration HOLD = Duration.ofMinutes(10);
-
-    private static final byte[] EMPTY = {};
 
     private final String self;
     private final int priority;
@@ -82,18 +78,8 @@ public final class LeaderReturn {
         this.offers = new OfferTracker(delay);
     }
 
-    /** Answers a {@link PriorityMessage}. */
-    public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
-        try {
-            if (PriorityMessage.decode(body) instanceof Offer offer) {
-                offers.onOffer(from, offer, System.nanoTime());
-            } else {
-                hold();
-            }
-            return CompletableFuture.completedFuture(EMPTY);
-        } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(new PeerException(e.getMessage()));
-        }
+    public void onOffer(String from, Peer.LeaderOffer offer) {
+        offers.onOffer(from, offer, System.nanoTime());
     }
 
     /** Keeps this node from returning leadership for a while. */
@@ -108,7 +94,7 @@ public final class LeaderReturn {
             hold();
         } else if (hasPriorities && log.isLeader() && leadership.members().contains(node)) {
             // No need to wait for the reply: a new leader stays for the return delay in any case.
-            network.ask(node, PeerMessage.PROGRESS, new Hold().encode());
+            PeerRequests.ask(network, node, Peer.Request.newBuilder().setLeaderHold(Peer.Empty.getDefaultInstance()));
         }
         return leadership.transfer(node);
     }

@@ -1,16 +1,16 @@
 package io.dsfm.ratis.node.group.election;
 
-import io.dsfm.ratis.node.group.election.PriorityMessage.Offer;
+import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.peer.PeerException;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.Peer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Sends this node's {@link Offer} to the other voters. All of them get it, so that each knows this node's record when it
+ * Sends this node's offer to the other voters. All of them get it, so that each knows this node's record when it
  * becomes the leader, and so that the replies show whom this node could lead.
  *
  * <p>Threading: {@link #tick} on the tick thread; replies on any thread. Nothing blocks.
@@ -38,17 +38,20 @@ final class OfferPublisher {
         }
         wasHealthy = isHealthy;
         repliedNanos.values().removeIf(nanos -> nowNanos - nanos > OfferTracker.FRESH_NANOS);
-        long healthyNanos = isHealthy ? nowNanos - healthySinceNanos : Offer.UNHEALTHY;
-        byte[] offer = new Offer(priority, healthyNanos, Set.copyOf(repliedNanos.keySet())).encode();
+        Peer.LeaderOffer.Builder offer =
+                Peer.LeaderOffer.newBuilder().setPriority(priority).addAllReached(Set.copyOf(repliedNanos.keySet()));
+        if (isHealthy) {
+            offer.setHealthyNanos(nowNanos - healthySinceNanos);
+        }
         for (String node : otherVoters) {
             if (!awaited.contains(node)) {
-                send(node, offer);
+                send(node, offer.build());
             }
         }
     }
 
-    private void send(String node, byte[] offer) {
-        var reply = network.ask(node, PeerMessage.PROGRESS, offer);
+    private void send(String node, Peer.LeaderOffer offer) {
+        var reply = PeerRequests.ask(network, node, Peer.Request.newBuilder().setLeaderOffer(offer));
         awaited.add(node);
         reply.whenComplete((empty, failure) -> {
             if (failure == null || PeerException.isUnsupported(failure)) { // an older node is reachable too

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.group.election;
 
 import io.dsfm.ratis.config.DurationText;
-import io.dsfm.ratis.node.group.election.PriorityMessage.Offer;
+import io.dsfm.ratis.proto.Peer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the other voters' {@link Offer}s, and decides which of them have been stable for long enough to lead.
+ * Remembers the other voters' offers, and decides which of them have been stable for long enough to lead.
  *
  * <p>A node must be healthy for the return delay. The delay doubles, up to an hour, with each of its <i>tries</i>: a
  * transfer to it, or an election that it has won. Leading for an hour clears them. So a node that keeps failing as the
@@ -46,13 +46,13 @@ final class OfferTracker {
     private @Nullable String target;
 
     /** A node's latest offer, when it arrived, and since when its offers have arrived without a silence. */
-    private record Heard(Offer offer, long lastNanos, long sinceNanos) {}
+    private record Heard(Peer.LeaderOffer offer, long lastNanos, long sinceNanos) {}
 
     OfferTracker(Duration delay) {
         this.delay = delay;
     }
 
-    synchronized void onOffer(String node, Offer offer, long nowNanos) {
+    synchronized void onOffer(String node, Peer.LeaderOffer offer, long nowNanos) {
         Heard before = offers.get(node);
         boolean isContinued = before != null && nowNanos - before.lastNanos() <= SILENCE_NANOS;
         offers.put(node, new Heard(offer, nowNanos, isContinued ? before.sinceNanos() : nowNanos));
@@ -101,7 +101,7 @@ final class OfferTracker {
         Map<String, Integer> priorities = new TreeMap<>();
         offers.forEach((node, heard) -> {
             if (nowNanos - heard.lastNanos() <= FRESH_NANOS) {
-                priorities.put(node, heard.offer().priority());
+                priorities.put(node, heard.offer().getPriority());
             }
         });
         return priorities;
@@ -114,21 +114,21 @@ final class OfferTracker {
      */
     synchronized @Nullable String whyNot(String node, List<String> active, long nowNanos) {
         Heard heard = offers.get(node);
-        Offer offer = heard.offer();
-        if (!offer.isHealthy()) {
+        Peer.LeaderOffer offer = heard.offer();
+        if (!offer.hasHealthyNanos()) {
             return "it is not ready, low on disk space or heap, or about to be stopped";
         }
         if (!active.contains(node)) {
             return "it does not reply to the leader";
         }
         List<String> unreached = active.stream()
-                .filter(voter -> !voter.equals(node) && !offer.reached().contains(voter))
+                .filter(voter -> !voter.equals(node) && !offer.getReachedList().contains(voter))
                 .toList();
         if (!unreached.isEmpty()) {
             return "it cannot reach " + String.join(", ", unreached);
         }
         Duration backoff = backoff(node);
-        if (offer.healthyNanos() < backoff.toNanos()) {
+        if (offer.getHealthyNanos() < backoff.toNanos()) {
             return "it has not yet been healthy for " + DurationText.format(backoff);
         }
         if (nowNanos - heard.sinceNanos() < delay.toNanos()) {

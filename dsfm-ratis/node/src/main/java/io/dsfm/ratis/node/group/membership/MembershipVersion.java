@@ -1,10 +1,9 @@
 package io.dsfm.ratis.node.group.membership;
 
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.statemachine.Digest64;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the membership that a reply's sender knows. It is appended to replies once the membership has changed,
@@ -15,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param inForce a digest of the voters that may have covered results; during a change, the old voters
  */
 public record MembershipVersion(long index, long digest, long inForce) {
-
-    private static final int BYTES = 3 * Long.BYTES;
 
     static MembershipVersion of(long index, List<String> voters, List<String> inForce) {
         return new MembershipVersion(index, digest(voters), digest(inForce));
@@ -49,23 +46,16 @@ public record MembershipVersion(long index, long digest, long inForce) {
         return index > own.index && inForce != own.digest && inForce != own.inForce && inForce != digest(next);
     }
 
-    public static byte[] appendTo(byte[] message, @Nullable MembershipVersion version) {
-        return version == null
-                ? message
-                : ByteBuffer.allocate(message.length + BYTES)
-                        .put(message)
-                        .putLong(version.index)
-                        .putLong(version.digest)
-                        .putLong(version.inForce)
-                        .array();
+    public Peer.Membership encode() {
+        return Peer.Membership.newBuilder()
+                .setConfigurationIndex(index)
+                .setVotersDigest(digest)
+                .setInForceDigest(inForce)
+                .build();
     }
 
-    /** Returns the version that follows a message of {@code messageBytes} bytes, or null. */
-    public static @Nullable MembershipVersion find(byte[] body, int messageBytes) {
-        if (body.length != messageBytes + BYTES) {
-            return null;
-        }
-        ByteBuffer version = ByteBuffer.wrap(body, messageBytes, BYTES);
-        return new MembershipVersion(version.getLong(), version.getLong(), version.getLong());
+    public static MembershipVersion decode(Peer.Membership members) {
+        return new MembershipVersion(
+                members.getConfigurationIndex(), members.getVotersDigest(), members.getInForceDigest());
     }
 }

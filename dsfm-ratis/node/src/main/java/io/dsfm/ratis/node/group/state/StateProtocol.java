@@ -1,19 +1,18 @@
 package io.dsfm.ratis.node.group.state;
 
 import io.dsfm.ratis.core.StatePoint;
+import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
 import io.dsfm.ratis.node.group.election.Leadership;
-import io.dsfm.ratis.node.group.state.StateMessages.Purpose;
 import io.dsfm.ratis.node.group.state.StateMessages.Reply;
 import io.dsfm.ratis.node.group.state.StateMessages.Request;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.StateSamples.IfSlow;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.peer.FeatureLevel;
-import io.dsfm.ratis.peer.PeerException;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
-import java.nio.BufferUnderflowException;
+import io.dsfm.ratis.proto.Peer;
+import io.dsfm.ratis.proto.Peer.StatePoll.Purpose;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -114,17 +113,12 @@ public final class StateProtocol {
         if (!network.featureLevel(node).orElse(FeatureLevel.LATEST).isAtLeast(FeatureLevel.DISPUTES)) {
             return CompletableFuture.completedFuture(Reply.UNABLE);
         }
-        return network.ask(node, PeerMessage.PROGRESS, request.encode()).thenApply(Reply::decode);
+        return PeerRequests.ask(network, node, Peer.Request.newBuilder().setStatePoll(request.encode()))
+                .thenApply(reply -> Reply.decode(reply.getStateReport()));
     }
 
-    public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
-        try {
-            return CompletableFuture.completedFuture(
-                    answer(from, Request.decode(body)).encode());
-        } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-            return CompletableFuture.failedFuture(
-                    new PeerException("malformed state request: from=" + from + ", bytes=" + body.length));
-        }
+    public Peer.StateReport onPoll(String from, Peer.StatePoll poll) {
+        return answer(from, Request.decode(poll)).encode();
     }
 
     private Reply answer(String from, Request request) {
@@ -154,7 +148,7 @@ public final class StateProtocol {
                 instance.samples.unwatch(from, index);
             }
             case DISPUTE -> instance.samples.request(index, IfSlow.ALWAYS);
-            case READ -> {}
+            case READ, UNRECOGNIZED -> {}
         }
         instance.signal();
     }

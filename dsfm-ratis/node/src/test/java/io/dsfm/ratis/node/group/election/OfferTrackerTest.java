@@ -1,13 +1,10 @@
 package io.dsfm.ratis.node.group.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.dsfm.ratis.node.group.election.PriorityMessage.Hold;
-import io.dsfm.ratis.node.group.election.PriorityMessage.Offer;
+import io.dsfm.ratis.proto.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +25,14 @@ final class OfferTrackerTest {
     private void offerFor(int seconds) {
         for (int i = 0; i < seconds; i++) {
             nowNanos += SECOND;
-            tracker.onOffer("n2", new Offer(5, nowNanos - healthySinceNanos, reached), nowNanos);
+            tracker.onOffer(
+                    "n2",
+                    Peer.LeaderOffer.newBuilder()
+                            .setPriority(5)
+                            .setHealthyNanos(nowNanos - healthySinceNanos)
+                            .addAllReached(reached)
+                            .build(),
+                    nowNanos);
         }
     }
 
@@ -132,18 +136,5 @@ final class OfferTrackerTest {
         tracker.onVoters(List.of("n1", "n3"));
 
         assertThat(tracker.priorities(nowNanos)).isEmpty();
-    }
-
-    @Test
-    void theMessagesKeepTheirBytes() {
-        Offer offer = new Offer(5, 7, Set.of("n1"));
-        byte[] bytes = offer.encode();
-
-        assertThat(bytes).containsExactly(21, 1, 0, 0, 0, 5, 0, 0, 0, 0, 0, 0, 0, 7, 1, 2, 'n', '1');
-        assertThat(new Hold().encode()).containsExactly(21, 2);
-        assertThat(PriorityMessage.decode(Arrays.copyOf(bytes, bytes.length + 3)))
-                .isEqualTo(offer);
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> PriorityMessage.decode(Arrays.copyOf(bytes, bytes.length - 1)));
     }
 }

@@ -39,13 +39,9 @@ final class MembershipVersionTest {
     }
 
     @Test
-    void standsBehindAMessageAndIsMissedByNobodyWhereThereIsNone() {
-        byte[] message = {1, 2, 3};
+    void survivesEncoding() {
+        MembershipVersion version = new MembershipVersion(1, -2, 3);
 
-        byte[] marked = MembershipVersion.appendTo(message, OLD);
-
-        assertThat(MembershipVersion.find(marked, 3)).isEqualTo(OLD);
-        assertThat(MembershipVersion.appendTo(message, null)).isEqualTo(message);
-        assertThat(MembershipVersion.find(message, 3)).isNull();
+        assertThat(MembershipVersion.decode(version.encode())).isEqualTo(version);
     }
 }
