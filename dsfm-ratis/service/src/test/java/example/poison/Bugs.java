@@ -26,6 +26,7 @@ public class Bugs {
 
     /** The migration does what row 0 says. */
     @Service(application = "bugs", proto = ProbeProto.class, name = "Probe", version = 2, steps = 1_000_000)
+    @SuppressWarnings("deprecation") // the old attribute must keep working
     public static final class Second extends Bugs {
         public Second(State state) {
             super(state);
@@ -334,6 +335,7 @@ public class Bugs {
 
     /** What the benchmark runs: a transfer as a command, and a small loop as a query. */
     @Service(application = "bugs", proto = ProbeProto.class, name = "Probe", steps = Long.MAX_VALUE)
+    @SuppressWarnings("deprecation") // only the old attribute allows a limit that can overflow
     public static final class Sound {
         private final Table<Long, Note> accounts;
 

@@ -37,7 +37,7 @@ import java.lang.annotation.Target;
  * a snapshot. Take the time, ids and random numbers from the context, and do no I/O.
  *
  * <p>Failure: each call is a transaction. A {@link Rejection} undoes it. So does any other exception, which the node logs,
- * while the caller gets {@link Code#INTERNAL}. A call that recurses without end, exceeds {@link #steps} or
+ * while the caller gets {@link Code#INTERNAL}. A call that recurses without end, exceeds {@link #timeLimitMillis} or
  * {@link #memoryBytes}, or gets a {@link VirtualMachineError}, even one that it catches, is aborted. So is a call that ends
  * with a {@link LinkageError} or an {@link java.io.IOError}. These limits only detect trouble, and an aborted execution has
  * no output. The group decides once whether the call fails with {@link Code#INTERNAL}, and records that in the log, which
@@ -77,10 +77,17 @@ public @interface Service {
     int outputBytes() default 256 * 1024;
 
     /**
-     * The time that one call may take, in nanoseconds: 5 s by default. It must be at least a million, and less than 1 s
-     * counts as 1 s. A call that exceeds it is aborted, and the group decides whether it fails. Changing it needs no new
-     * {@link #version}.
+     * The time that one call may take, from 1,000 ms to a day. If it is not set, the limit is 5 s. A call that exceeds it is
+     * aborted, and the group decides whether it fails. Changing it needs no new {@link #version}.
      */
+    long timeLimitMillis() default Long.MIN_VALUE;
+
+    /**
+     * The time limit in nanoseconds. It must be at least a million, and less than 1 s counts as 1 s.
+     *
+     * @deprecated set {@link #timeLimitMillis} instead
+     */
+    @Deprecated
     long steps() default 5_000_000_000L;
 
     /**

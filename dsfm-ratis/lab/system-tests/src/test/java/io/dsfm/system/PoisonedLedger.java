@@ -10,7 +10,7 @@ import java.util.Map;
  */
 final class PoisonedLedger {
 
-    private static final long LIMIT_NANOS = 1_000_000_000;
+    private static final long LIMIT_MILLIS = 1_000;
     /** More than the three limits after which the voters give up on a call without being sure of every member. */
     private static final long SLOW_MILLIS = 4_000;
 
@@ -93,7 +93,7 @@ final class PoisonedLedger {
                 .edited(
                         1,
                         proto -> proto.replace("service Ledger {", rpcs),
-                        code -> code.replace("version = 1", "version = 1, steps = " + LIMIT_NANOS + "L")
+                        code -> code.replace("version = 1", "version = 1, timeLimitMillis = " + LIMIT_MILLIS)
                                 .replace(inTimer, inTimer + "spin();")
                                 .replace("public Ledger(", methods + "public Ledger("));
     }

@@ -16,7 +16,7 @@ public final class CallGuard {
     private record Call(Attempt attempt, KeptMemory.Rule memoryRule) {}
 
     private static final Attempt.Limit TIME =
-            new Attempt.Limit("runs too long", "fix the handler, split the work, or raise @Service(steps)");
+            new Attempt.Limit("runs too long", "fix the handler, split the work, or raise @Service(timeLimitMillis)");
 
     private final long memoryBytes;
     private final KeptMemory.Rule memoryRule;

@@ -64,7 +64,7 @@ public final class MigrationGuard {
         Attempt.Limit time = new Attempt.Limit(
                 "runs too long",
                 "accepted: " + limitNanos / 1_000_000 + " ms without a table operation, or beyond " + OPERATIONS_PER_ROW
-                        + " operations per row; fix the migration, or raise @Service(steps)");
+                        + " operations per row; fix the migration, or raise @Service(timeLimitMillis)");
         long progress = 0;
         long progressNanos = System.nanoTime();
         long runningNanos = progressNanos;

@@ -45,7 +45,10 @@ record Definition(
     private static final int OUTPUT_BYTES_MIN = 1024;
     private static final int OUTPUT_BYTES_MAX = 16 << 20;
     private static final long STEPS_MIN = 1_000_000;
-    private static final long TIME_LIMIT_NANOS_MIN = 1_000_000_000;
+    private static final long STEPS_DEFAULT = 5_000_000_000L;
+    private static final long TIME_LIMIT_UNSET = Long.MIN_VALUE;
+    private static final Duration TIME_LIMIT_MIN = Duration.ofSeconds(1);
+    private static final Duration TIME_LIMIT_MAX = Duration.ofDays(1);
     private static final long MEMORY_BYTES_MIN = 1 << 20;
 
     /** Checks a class, and throws an {@link IllegalArgumentException} that lists all its problems. */
@@ -93,7 +96,14 @@ record Definition(
     }
 
     static Duration timeLimit(Service service) {
-        return Duration.ofNanos(Math.max(service.steps(), TIME_LIMIT_NANOS_MIN));
+        return service.timeLimitMillis() == TIME_LIMIT_UNSET
+                ? Duration.ofNanos(Math.max(steps(service), TIME_LIMIT_MIN.toNanos()))
+                : Duration.ofMillis(service.timeLimitMillis());
+    }
+
+    @SuppressWarnings("deprecation") // existing services still set it
+    private static long steps(Service service) {
+        return service.steps();
     }
 
     Class<?> type() {
@@ -134,9 +144,7 @@ record Definition(
         if (service.version() < 1) {
             problems.add("invalid @Service attribute: version=" + service.version() + ", accepted: from 1");
         }
-        if (service.steps() < STEPS_MIN) {
-            problems.add("invalid @Service attribute: steps=" + service.steps() + ", accepted: from " + STEPS_MIN);
-        }
+        checkTimeLimit(service.timeLimitMillis(), steps(service), problems);
         if (service.memoryBytes() < MEMORY_BYTES_MIN) {
             problems.add("invalid @Service attribute: memoryBytes=" + service.memoryBytes() + ", accepted: from "
                     + MEMORY_BYTES_MIN);
@@ -147,6 +155,20 @@ record Definition(
         if (service.outputBytes() < OUTPUT_BYTES_MIN || service.outputBytes() > OUTPUT_BYTES_MAX) {
             problems.add("invalid @Service attribute: outputBytes=" + service.outputBytes() + ", accepted: "
                     + OUTPUT_BYTES_MIN + " to " + OUTPUT_BYTES_MAX);
+        }
+    }
+
+    private static void checkTimeLimit(long millis, long steps, List<String> problems) {
+        if (millis == TIME_LIMIT_UNSET) {
+            if (steps < STEPS_MIN) {
+                problems.add("invalid @Service attribute: steps=" + steps + ", accepted: from " + STEPS_MIN);
+            }
+        } else if (steps != STEPS_DEFAULT) {
+            problems.add("@Service sets the time limit twice: timeLimitMillis=" + millis + ", steps=" + steps
+                    + "; remove steps, which is deprecated");
+        } else if (millis < TIME_LIMIT_MIN.toMillis() || millis > TIME_LIMIT_MAX.toMillis()) {
+            problems.add("invalid @Service attribute: timeLimitMillis=" + millis + ", accepted: "
+                    + TIME_LIMIT_MIN.toMillis() + " to " + TIME_LIMIT_MAX.toMillis());
         }
     }
 

@@ -163,6 +163,37 @@ class BindingTest {
     @Service(application = "a", proto = String.class)
     abstract static class NotProto {}
 
+    @Service(application = "a", proto = ProbeProto.class, timeLimitMillis = 999)
+    static final class TooShort {}
+
+    @Service(application = "a", proto = ProbeProto.class, timeLimitMillis = 1_000_000_000)
+    static final class StillNanoseconds {}
+
+    @Service(application = "a", proto = ProbeProto.class, timeLimitMillis = 5_000, steps = 9_000_000_000L)
+    @SuppressWarnings("deprecation")
+    static final class TwoLimits {}
+
+    @Service(application = "a", proto = ProbeProto.class, name = "Probe", timeLimitMillis = 1_500)
+    static final class Timed {
+        Timed(State unused) {}
+
+        public Note run(Note request) {
+            return request;
+        }
+
+        public Note read(Note request) {
+            return request;
+        }
+    }
+
+    @Test
+    void theTimeLimitIsSetOnceAndInMilliseconds() {
+        assertThat(ServiceProvider.of(Timed.class).get(0).callTimeLimit()).hasMillis(1_500);
+        assertInvalid(TooShort.class, "timeLimitMillis=999, accepted: 1000 to 86400000");
+        assertInvalid(StillNanoseconds.class, "timeLimitMillis=1000000000, accepted");
+        assertInvalid(TwoLimits.class, "sets the time limit twice");
+    }
+
     @Test
     void reportsInvalidAttributesAndConstructors() {
         assertInvalid(String.class, "no @Service annotation");

@@ -239,7 +239,7 @@ public final class StallWatch {
         }
         return instance.provider().callTimeLimit().isZero()
                 ? "; if no node can finish it, see 'dsfm skip --help'"
-                : "; if no node can finish it, the group fails it; fix the handler, or raise @Service(steps)";
+                : "; if no node can finish it, the group fails it; fix the handler, or raise @Service(timeLimitMillis)";
     }
 
     static Fault stalled(CallMarker.Sample sample) {
