@@ -51,9 +51,9 @@ final class CallGate {
     }
 
     final LastCalls.Slot slot;
+    final EntryFeed feed;
 
     private final Instance instance;
-    private final EntryFeed feed;
     private final EarlierVotes earlierVotes;
     private final LastCalls lastCalls;
     /** The crashes of the previous process whose call this instance has yet to reach. */

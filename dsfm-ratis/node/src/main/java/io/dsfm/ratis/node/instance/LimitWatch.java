@@ -1,8 +1,14 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.SkipKind;
+import io.dsfm.ratis.wire.Envelopes;
+import io.dsfm.statemachine.Digest64;
 import java.io.IOError;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,17 +30,20 @@ final class LimitWatch {
     /** Enough for a decision. If the group does not fail a call that has stopped the instance, the instance tries once more. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private record Failure(String method, long inputDigest, long nanos) {}
+    /** A client's request. The method is empty if the input names none. */
+    private record Request(String method, long inputDigest) {}
+
+    private record Failure(Request request, long nanos) {}
 
     /** What is known about the call that the instance has yet to get past. It outlasts a rebuild. */
     private static final class Watched {
         private final MachineCall call;
         private final long sinceNanos;
         private boolean isOver;
-        /** Null until it is needed, since it takes a stack trace. */
-        private @Nullable String method;
+        /** Null until the call is slow, and for a call that no client could retry. */
+        private @Nullable Request request;
 
-        private long inputDigest;
+        private boolean isLookedUp;
         private @Nullable Fault lastStop;
         private int stops;
 
@@ -99,11 +108,35 @@ final class LimitWatch {
             return;
         }
         Watched running = watch(sample.call(), nowNanos - runningNanos);
-        if (running.method == null) {
-            running.inputDigest = sample.marker().replica().inputDigest();
-            running.method = Fault.methodOnStack(Fault.stackOf(sample.marker().thread));
+        if (!running.isLookedUp && sample.call().kind() == MachineCall.Kind.INPUT) {
+            running.isLookedUp = true;
+            running.request =
+                    findRequest(sample.call().index(), sample.marker().replica().inputDigest());
         }
         running.isOver |= runningNanos >= limitNanosOf(running);
+    }
+
+    /** Reads the method from the log, since the stack of an out-of-process instance does not show it. */
+    private @Nullable Request findRequest(long index, long inputDigest) {
+        InputBatch entry;
+        try {
+            entry = gate.feed.read(index - 1, index);
+        } catch (IOException e) {
+            return null; // the call keeps its whole limit
+        }
+        if (entry == null) {
+            return null;
+        }
+        for (Input input : entry.inputs()) {
+            if (input instanceof Input.Submit submit
+                    && Digest64.append(Digest64.EMPTY, entry.bytes(), submit.offset(), submit.length())
+                            == inputDigest) {
+                ByteBuffer envelope = ByteBuffer.wrap(entry.bytes(), submit.offset(), submit.length());
+                // A call from another group, or the reply to one, is executed once and never retried.
+                return Envelopes.isReserved(envelope) ? null : new Request(Envelopes.name(envelope), inputDigest);
+            }
+        }
+        return null;
     }
 
     private static boolean hasStoppedInstance(Fault fault) {
@@ -159,8 +192,8 @@ final class LimitWatch {
         SkipKind skip = gate.skipOf(call);
         // A failure under the reduced limit must not extend it, or sound calls would keep their method failing for
         // ever.
-        if (skip == SkipKind.FAIL && watched.method != null && limitNanosOf(watched) != REDUCED_NANOS) {
-            failures.add(new Failure(watched.method, watched.inputDigest, nowNanos));
+        if (skip == SkipKind.FAIL && watched.request != null && limitNanosOf(watched) != REDUCED_NANOS) {
+            failures.add(new Failure(watched.request, nowNanos));
         }
         boolean isPassed = instance.progress().position() >= call.position()
                 || (sample != null && sample.call().position() > call.position());
@@ -182,14 +215,14 @@ final class LimitWatch {
 
     /** Returns the reduced limit if the same request has failed recently, or its method has done so repeatedly. */
     private long limitNanosOf(Watched call) {
-        if (call.call.kind() == MachineCall.Kind.TIMER) {
-            return limitNanos(); // a timer has no caller who could try again
+        Request request = call.request;
+        if (request == null) {
+            return limitNanos();
         }
         long recent = failures.stream()
-                .filter(failure -> failure.method.equals(call.method))
+                .filter(failure -> failure.request.method.equals(request.method))
                 .count();
-        boolean isRetry =
-                call.inputDigest != 0 && failures.stream().anyMatch(failure -> failure.inputDigest == call.inputDigest);
+        boolean isRetry = failures.stream().anyMatch(failure -> failure.request.equals(request));
         return isRetry || recent >= FAILURES_TO_REDUCE ? REDUCED_NANOS : limitNanos();
     }
 }

@@ -1,6 +1,10 @@
 package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.ModelLog;
@@ -15,11 +19,13 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /** An instance whose thread never starts, so that a test can play its calls and its clock. */
 public final class IdleInstance {
 
-    final EntryFeed feed = new EntryFeed(2, new ModelLog());
+    private final ModelLog log = new ModelLog();
+    final EntryFeed feed = new EntryFeed(2, log);
     private final Replica replica = new Replica(new Machine(), 1 << 10);
     private final Instance instance;
 
@@ -51,6 +57,17 @@ public final class IdleInstance {
         instance.calls().attach(replica, null);
     }
 
+    /** Makes this request the replica's latest input, in an entry of its own. The indexes must count up from 1. */
+    void execute(long index, byte[] request) {
+        Input open = new Input.OpenSession(1, 1);
+        Input submit =
+                new Input.Submit(1, 1, index, 0, false, 0, request.length, ReleaseLevel.LOCAL, Owner.NONE, null, "");
+        InputBatch entry = InputBatch.of(1, index, 0, index == 1 ? List.of(open, submit) : List.of(submit), request);
+        if (log.entries.putIfAbsent(index, entry) == null) {
+            replica.execute(entry, outcome -> {});
+        }
+    }
+
     public Instance instance() {
         return instance;
     }
@@ -75,7 +92,7 @@ public final class IdleInstance {
     private static final class Machine implements StateMachine {
         @Override
         public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-            throw new UnsupportedOperationException();
+            outputs.reply(new byte[0]);
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.dsfm.ratis.core.SkipKind;
 import io.dsfm.ratis.core.Skips;
 import java.io.IOError;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,13 @@ final class LimitWatchTest {
         watch = new LimitWatch(idle.instance());
     }
 
-    private static MachineCall input(long number) {
+    private MachineCall input(long number) {
+        return input(number, "Pay", number);
+    }
+
+    private MachineCall input(long number, String method, long body) {
+        String envelope = "\n" + (char) method.length() + method + "\22\1" + (char) body;
+        idle.execute(number, envelope.getBytes(StandardCharsets.UTF_8));
         return new MachineCall(MachineCall.Kind.INPUT, 1, number, number, number);
     }
 
@@ -52,7 +59,7 @@ final class LimitWatchTest {
         return watch.trouble() != null;
     }
 
-    /** Lets a call run for this long, and the group fail it. All calls here count as calls of one method. */
+    /** Lets a call run for this long, and the group fail it. */
     private void failAfter(long millis, MachineCall call) {
         assertThat(after(millis, call)).isTrue();
         nowMillis += millis;
@@ -75,6 +82,29 @@ final class LimitWatchTest {
             assertThat(after(4_999, timer)).isFalse();
             failAfter(5_000, timer);
         }
+    }
+
+    @Test
+    void aCallFromAnotherGroupKeepsItsWholeLimitAfterFailures() {
+        failAfter(5_000, input(1, "$Call", 1));
+        failAfter(5_000, input(2, "$Call", 2));
+
+        assertThat(after(4_999, input(3, "$Call", 3))).isFalse();
+    }
+
+    @Test
+    void aMethodKeepsItsWholeLimitAfterAnotherHasFailed() {
+        failAfter(5_000, input(1));
+        failAfter(5_000, input(2));
+
+        assertThat(after(4_999, input(3, "Open", 3))).isFalse();
+    }
+
+    @Test
+    void aRetryHas200Milliseconds() {
+        failAfter(5_000, input(1, "Pay", 7));
+
+        assertThat(after(200, input(2, "Pay", 7))).isTrue();
     }
 
     @Test
