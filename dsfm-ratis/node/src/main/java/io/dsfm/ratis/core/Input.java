@@ -114,7 +114,17 @@ public sealed interface Input
 
     record ChangeSettings(Settings settings) implements Input {}
 
-    record ChangeKeyLimits(KeyLimits limits) implements Input {}
+    /**
+     * Sets the limits of idempotency keys, and the feature level at which they are stored.
+     *
+     * @param isLegacy whether it has the encoding that version 1.0 reads
+     */
+    record ChangeKeyLimits(KeyLimits limits, boolean isLegacy) implements Input {
+
+        public ChangeKeyLimits(KeyLimits limits) {
+            this(limits, true);
+        }
+    }
 
     /**
      * The outputs that the leader has chosen as results. None is released as final before its checkpoint is safe in the

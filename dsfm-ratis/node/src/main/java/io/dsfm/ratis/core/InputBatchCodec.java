@@ -3,6 +3,7 @@ package io.dsfm.ratis.core;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,10 @@ public final class InputBatchCodec {
     static final byte SKIP_INPUT_WITH_KEY = 15;
     static final byte FAIL_INPUT = 16;
     static final byte KEY_TEXT = 17;
+    static final byte KEY_LIMITS_AT_LEVEL = 19;
+    /** The feature level (4), then both retentions and both size limits (8 each). */
+    private static final int KEY_LIMITS_AT_LEVEL_BYTES = 1 + Integer.BYTES + 4 * Long.BYTES;
+
     static final byte DECISION = 18;
 
     /** Its own kind (1), then a sequence, a digest, and a call's term, index and position (8 each). Unused fields are 0. */
@@ -161,7 +166,9 @@ public final class InputBatchCodec {
         if (input instanceof Input.FireTimers) {
             return FIRE_TIMERS_BYTES;
         } else if (input instanceof Input.ChangeKeyLimits change) {
-            return 1 + Long.BYTES * change.limits().fields().length;
+            return change.isLegacy()
+                    ? 1 + Long.BYTES * LegacyKeyLimits.encode(change.limits()).length
+                    : KEY_LIMITS_AT_LEVEL_BYTES;
         } else if (input instanceof Input.ChangeSettings) {
             return CHANGE_SETTINGS_BYTES;
         } else if (input instanceof Input.Activate activate) {
@@ -212,10 +219,7 @@ public final class InputBatchCodec {
                     .putInt(settings.answerBytesKept())
                     .putInt(settings.digestInterval());
         } else if (input instanceof Input.ChangeKeyLimits change) {
-            out.put(change.limits().isCompact() ? CHANGE_COMPACT_KEY_LIMITS : CHANGE_KEY_LIMITS);
-            for (long field : change.limits().fields()) {
-                out.putLong(field);
-            }
+            writeKeyLimits(out, change.limits(), change.isLegacy());
         } else if (input instanceof Input.Checkpoint checkpoint) {
             out.put(CHECKPOINT).putLong(checkpoint.sequence()).putLong(checkpoint.chainDigest());
         } else if (input instanceof Input.StateCheckpoint agreed) {
@@ -241,6 +245,17 @@ public final class InputBatchCodec {
         } else if (input instanceof Input.Running running) {
             // Older versions decode this, too, as a keep-alive for an unknown session.
             out.put(KEEP_ALIVE).putLong(NO_CLIENT).putLong(running.version());
+        }
+    }
+
+    private static void writeKeyLimits(ByteBuffer out, KeyLimits limits, boolean isLegacy) {
+        if (isLegacy) {
+            out.put(limits.isCompact() ? CHANGE_COMPACT_KEY_LIMITS : CHANGE_KEY_LIMITS);
+            Arrays.stream(LegacyKeyLimits.encode(limits)).forEach(out::putLong);
+        } else {
+            out.put(KEY_LIMITS_AT_LEVEL).putInt(limits.format().featureLevel);
+            out.putLong(limits.minRetentionNanos()).putLong(limits.retentionNanos());
+            out.putLong(limits.bytesMax()).putLong(limits.softBytesMax());
         }
     }
 

@@ -200,7 +200,10 @@ final class InputReader {
             case OPEN_SESSION -> new Input.OpenSession(in.getLong(), in.getLong(), owner);
             case KEEP_ALIVE -> keepAlive(in.getLong(), in.getLong());
             case FIRE_TIMERS -> new Input.FireTimers(in.getInt());
-            case CHANGE_SETTINGS, CHANGE_KEY_LIMITS, InputBatchCodec.CHANGE_COMPACT_KEY_LIMITS -> readChange(kind);
+            case CHANGE_SETTINGS,
+                    CHANGE_KEY_LIMITS,
+                    InputBatchCodec.CHANGE_COMPACT_KEY_LIMITS,
+                    InputBatchCodec.KEY_LIMITS_AT_LEVEL -> readChange(kind);
             case CHECKPOINT -> checkpoint(in.getLong(), in.getLong());
             case InputBatchCodec.DECISION -> readDecision();
             case InputBatchCodec.EXPIRE_REPLIES -> new Input.ExpireReplies(in.getLong());
@@ -249,10 +252,15 @@ final class InputReader {
                 return new Input.ChangeSettings(
                         new Settings(in.getLong(), in.getInt(), in.getInt(), in.getInt(), in.getInt()));
             }
+            if (kind == InputBatchCodec.KEY_LIMITS_AT_LEVEL) {
+                KeyFormat format = KeyFormat.of(in.getInt());
+                return new Input.ChangeKeyLimits(
+                        new KeyLimits(in.getLong(), in.getLong(), in.getLong(), in.getLong(), format), false);
+            }
             return new Input.ChangeKeyLimits(
                     kind == CHANGE_KEY_LIMITS
                             ? new KeyLimits(in.getLong(), in.getLong(), in.getLong())
-                            : new KeyLimits(in.getLong(), in.getLong(), in.getLong(), in.getLong(), true));
+                            : LegacyKeyLimits.decodeCompact(in.getLong(), in.getLong(), in.getLong(), in.getLong()));
         } catch (IllegalArgumentException e) {
             throw damaged(e.getMessage());
         }

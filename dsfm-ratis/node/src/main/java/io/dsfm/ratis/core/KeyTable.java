@@ -129,7 +129,12 @@ final class KeyTable {
 
     void expire(long nowNanos) {
         endProtection(nowNanos);
-        oldest = skip(atOldest, oldest, oldestProtected, nowNanos - limits.retentionNanos(), limits.softBytesMax());
+        oldest = skip(
+                atOldest,
+                oldest,
+                oldestProtected,
+                nowNanos - LegacyKeyLimits.expiryNanos(limits),
+                limits.softBytesMax());
         freeEvicted();
     }
 
@@ -220,7 +225,7 @@ final class KeyTable {
     }
 
     long digest() {
-        return Digest64.append(end.digest - oldest.digest, limits.digest());
+        return Digest64.append(end.digest - oldest.digest, LegacyKeyLimits.digest(limits));
     }
 
     KeyUsage usage(long nowNanos) {
@@ -246,7 +251,7 @@ final class KeyTable {
             if (!isUsed) {
                 return;
             }
-            for (long field : limits.fields()) {
+            for (long field : LegacyKeyLimits.encode(limits)) {
                 out.writeLong(field);
             }
             out.writeLong(limits.isCompact() ? view.end() - from : keys);
@@ -286,7 +291,7 @@ final class KeyTable {
 
     private static KeyLimits readLimits(DataInputStream in, SnapshotFormat format) throws IOException {
         return format == SnapshotFormat.WITH_COMPACT_KEYS
-                ? new KeyLimits(in.readLong(), in.readLong(), in.readLong(), in.readLong(), true)
+                ? LegacyKeyLimits.decodeCompact(in.readLong(), in.readLong(), in.readLong(), in.readLong())
                 : new KeyLimits(in.readLong(), in.readLong(), in.readLong());
     }
 
@@ -341,7 +346,7 @@ final class KeyTable {
             if (!records.isUsed()) {
                 return;
             }
-            for (long field : records.limits().fields()) {
+            for (long field : LegacyKeyLimits.encode(records.limits())) {
                 out.writeLong(field);
             }
             records.view().writeShared(records.from(), files, out);

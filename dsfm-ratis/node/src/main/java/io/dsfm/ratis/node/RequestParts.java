@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.Idempotency;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.JoinState;
+import io.dsfm.ratis.core.KeyFormat;
 import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.Owner;
@@ -153,7 +154,11 @@ final class RequestParts {
     private KeyLimits keyLimits(KeyUsage usage) {
         Idempotency keys = config.sessions().idempotency();
         KeyLimits limits = new KeyLimits(
-                keys.minRetention().toNanos(), keys.retention().toNanos(), keys.maxBytes(), keys.softMaxBytes(), true);
+                keys.minRetention().toNanos(),
+                keys.retention().toNanos(),
+                keys.maxBytes(),
+                keys.softMaxBytes(),
+                KeyFormat.COMPACT);
         if (usage.limits().recordsText()) {
             return limits.recordingText();
         }

@@ -3,11 +3,13 @@ package io.dsfm.ratis.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dsfm.statemachine.Digest64;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Entries are read as they were written; whatever else comes is refused, in one way. */
@@ -97,7 +99,8 @@ final class InputBatchCodecTest {
 
     @Test
     void compactKeyLimitsHaveTheirOwnKind() {
-        byte[] bytes = encode(17, List.of(new Input.ChangeKeyLimits(new KeyLimits(5, 6, 8, 7, true))), new byte[0]);
+        byte[] bytes = encode(
+                17, List.of(new Input.ChangeKeyLimits(new KeyLimits(5, 6, 8, 7, KeyFormat.COMPACT))), new byte[0]);
 
         assertThat(java.util.HexFormat.of().formatHex(bytes, InputBatchCodec.HEADER_BYTES, bytes.length))
                 .isEqualTo("0b" + "0000000000000005" + "0000000000000006" + "0000000000000008" + "0000000000000007");
@@ -155,14 +158,46 @@ final class InputBatchCodecTest {
     }
 
     @Test
-    void limitsThatRecordTheTextOfKeysAreMarkedInTheirRetention() {
-        KeyLimits plain = new KeyLimits(5, 2_000, 8, 7, true);
-        KeyLimits marked = new KeyLimits(5, 2_001, 8, 7, true);
+    void limitsNameTheirFeatureLevelUnlessVersion1MustReadThem() {
+        KeyLimits limits = new KeyLimits(5, 0x7d0, 8, 7, KeyFormat.COMPACT_WITH_TEXT);
+        String sizes = "0000000000000008" + "0000000000000007";
 
-        assertThat(plain.recordsText()).isFalse();
-        assertThat(marked.recordsText()).isTrue();
-        assertThat(plain.recordingText()).isEqualTo(marked);
-        assertThat(new KeyLimits(5, 1_002, 8, 7, true).recordingText()).isEqualTo(marked);
+        assertEncoding(
+                new Input.ChangeKeyLimits(limits, false),
+                "13" + "00000006" + "0000000000000005" + "00000000000007d0" + sizes);
+        assertEncoding(new Input.ChangeKeyLimits(limits, true), "0b" + "0000000000000005" + "00000000000007d1" + sizes);
+        assertThat(new KeyLimits(5, 1_002, 8, 7, KeyFormat.COMPACT).recordingText())
+                .isEqualTo(limits);
+    }
+
+    @Test
+    void limitsOfVersion1KeepTheirBytesDigestAndExpiry() {
+        for (long stored = 1; stored <= 2_002; stored++) {
+            for (long least : new long[] {1, stored}) {
+                KeyLimits limits = LegacyKeyLimits.decodeCompact(least, stored, 8, 7);
+
+                assertThat(limits.recordsText()).isEqualTo(stored % 1_000 == 1);
+                assertThat(LegacyKeyLimits.encode(limits)).containsExactly(least, stored, 8, 7);
+                assertThat(LegacyKeyLimits.expiryNanos(limits)).isEqualTo(stored);
+                assertThat(LegacyKeyLimits.digest(limits))
+                        .isEqualTo(LongStream.of(stored, 8, 7).reduce(Digest64.mix(least), Digest64::append));
+            }
+        }
+    }
+
+    @Test
+    void aDecisionAboutACallNamesIt() {
+        assertEncoding(
+                Input.Decision.of(new Skips.Skip(1, 2, 3, 4, SkipKind.FAIL)),
+                "1206" + "0000000000000004" + "0000000000000000" + "0000000000000001" + "0000000000000002"
+                        + "0000000000000003");
+    }
+
+    private static void assertEncoding(Input input, String hex) {
+        byte[] bytes = encode(17, List.of(input), new byte[0]);
+        assertThat(java.util.HexFormat.of().formatHex(bytes, InputBatchCodec.HEADER_BYTES, bytes.length))
+                .isEqualTo(hex);
+        assertThat(InputBatchCodec.decode(1, 1, bytes).inputs()).containsExactly(input);
     }
 
     @Test

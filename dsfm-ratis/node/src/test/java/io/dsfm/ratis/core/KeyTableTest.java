@@ -33,7 +33,7 @@ final class KeyTableTest {
     @ValueSource(ints = {1, 2, 3, 4})
     void agreesWithAMapThroughEvictionsRollbacksAndSnapshots(int seed) throws IOException {
         Random random = new Random(seed);
-        KeyLimits limits = new KeyLimits(5, 60, 900_000, 900_000, seed % 2 == 0);
+        KeyLimits limits = new KeyLimits(5, 60, 900_000, 900_000, seed % 2 == 0 ? KeyFormat.COMPACT : KeyFormat.FIXED);
         table.limit(limits, 0);
         Map<RequestKey, Response> model = new LinkedHashMap<>();
         List<Map<RequestKey, Response>> marked = new ArrayList<>();
@@ -142,7 +142,7 @@ final class KeyTableTest {
     }
 
     private void fill(int count) {
-        table.limit(new KeyLimits(10, 10, Long.MAX_VALUE, 1, true), 0);
+        table.limit(new KeyLimits(10, 10, Long.MAX_VALUE, 1, KeyFormat.COMPACT), 0);
         byte[] output = ByteBuffer.allocate(20).putInt(8).putLong(-1).array();
         for (int i = 0; i < count; i++) {
             table.add(new KeyRecord(new RequestKey(0, i), response(1_000_000_000_000L + i, i, output)));

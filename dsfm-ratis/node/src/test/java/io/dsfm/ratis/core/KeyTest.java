@@ -244,7 +244,7 @@ final class KeyTest {
         submit(driver, 1, 1, KEY, Counters.echo(1));
         assertThat(driver.replica.keyUsage().bytes()).isEqualTo(101);
 
-        driver.execute(new Batches().add(new Input.ChangeKeyLimits(new KeyLimits(5, 6, 8, 7, true))));
+        driver.execute(new Batches().add(new Input.ChangeKeyLimits(new KeyLimits(5, 6, 8, 7, KeyFormat.COMPACT))));
 
         assertThat(driver.replica.keyUsage().bytes()).isEqualTo(65);
         byte[] snapshot = driver.snapshot();

@@ -73,7 +73,7 @@ final class RandomLog {
             long bytes = 1L + random.nextInt(1_500);
             batch.add(new Input.ChangeKeyLimits(
                     bytes % 2 == 0
-                            ? new KeyLimits(least, most, bytes, bytes / 2, true)
+                            ? new KeyLimits(least, most, bytes, bytes / 2, KeyFormat.COMPACT)
                             : new KeyLimits(least, most, bytes)));
         } else {
             addSubmit(batch, client, session == null ? new SequentialModel.ModelSession() : session, owner);

@@ -90,7 +90,7 @@ final class SequentialModel {
     }
 
     private void expireKeys() {
-        keys.values().removeIf(first -> first.timestampNanos() + keyLimits.retentionNanos() < nowNanos);
+        keys.values().removeIf(first -> first.timestampNanos() + LegacyKeyLimits.expiryNanos(keyLimits) < nowNanos);
         for (RequestKey key : List.copyOf(keys.keySet())) {
             if (keyBytes(first -> true) > keyLimits.softBytesMax() && !isProtected(keys.get(key))) {
                 keys.remove(key);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SharedKeysTest {
 
     private static final SnapshotFile.Identity IDENTITY = new SnapshotFile.Identity("group", "application", 1);
-    private static final KeyLimits LIMITS = new KeyLimits(5, 12, 1L << 30, 1L << 30, true);
+    private static final KeyLimits LIMITS = new KeyLimits(5, 12, 1L << 30, 1L << 30, KeyFormat.COMPACT);
 
     @TempDir
     private Path directory;
@@ -80,7 +80,7 @@ final class SharedKeysTest {
     @Test
     void aSnapshotWritesOnlyWhatIsNew() throws IOException {
         open(directory);
-        table.limit(new KeyLimits(1_000, 1_000, 1L << 30, 1L << 30, true), 0);
+        table.limit(new KeyLimits(1_000, 1_000, 1L << 30, 1L << 30, KeyFormat.COMPACT), 0);
         advance(40);
         takeSnapshot();
         Set<Object> before = fileKeys();

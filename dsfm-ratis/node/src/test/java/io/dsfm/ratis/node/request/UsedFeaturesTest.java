@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.Eras;
+import io.dsfm.ratis.core.KeyFormat;
 import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.SkipKind;
@@ -58,7 +59,7 @@ final class UsedFeaturesTest {
         assertThat(used.requirement()).isEqualTo(FeatureRequirement.OWNERS);
         keys = new KeyUsage(true, KeyLimits.INITIAL, 0, 0, 0, 0);
         assertThat(used.requirement()).isEqualTo(FeatureRequirement.KEYS);
-        keys = new KeyUsage(true, new KeyLimits(1, 2, 1 << 20, 1 << 20, true), 0, 0, 0, 0);
+        keys = new KeyUsage(true, new KeyLimits(1, 2, 1 << 20, 1 << 20, KeyFormat.COMPACT), 0, 0, 0, 0);
         assertThat(used.requirement()).isEqualTo(FeatureRequirement.COMPACT_KEYS);
         hasCallers = true;
         assertThat(used.requirement()).isEqualTo(FeatureRequirement.JARS_OR_CALLERS);

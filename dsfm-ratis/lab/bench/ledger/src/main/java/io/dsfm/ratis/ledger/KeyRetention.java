@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.FrozenReplica;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.KeyFormat;
 import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.LocalSnapshot;
 import io.dsfm.ratis.core.OutcomeKind;
@@ -65,7 +66,7 @@ final class KeyRetention extends LedgerBench.Benchmark {
     int run() throws Exception {
         long count = 60L * minutes * perSecond + CHANGES;
         long nanos = Duration.ofMinutes(retentionMinutes).toNanos();
-        var limits = new KeyLimits(nanos, nanos, Long.MAX_VALUE, Idempotency.DEFAULT.softMaxBytes(), true);
+        var limits = new KeyLimits(nanos, nanos, Long.MAX_VALUE, Idempotency.DEFAULT.softMaxBytes(), KeyFormat.COMPACT);
         var identity = new SnapshotFile.Identity("bench", "ledger", 1);
         Path file = LedgerBench.scratchDirectory().resolve("snapshot");
         RaftDirectory group = new RaftDirectory(LedgerBench.scratchDirectory());

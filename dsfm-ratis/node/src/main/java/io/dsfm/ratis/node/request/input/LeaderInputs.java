@@ -69,7 +69,8 @@ public final class LeaderInputs {
         boolean needsLimits = usesKeys && !reached.keys().limits().equals(keyLimits.get());
         if (needsLimits && keyLimitsChange.tryBegin(reached.index())) {
             KeyLimits changed = keyLimits.get();
-            own.add(new Input.ChangeKeyLimits(changed));
+            boolean mayGoBack = execution.decisionIndex() == 0; // a decision has already ruled out version 1.0
+            own.add(new Input.ChangeKeyLimits(changed, mayGoBack));
             hasAppendedTextLimits = changed.recordsText();
         }
         // While limits are needed, the last ones that were appended are in this entry, or not executed yet.

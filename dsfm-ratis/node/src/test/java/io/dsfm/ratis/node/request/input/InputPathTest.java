@@ -12,6 +12,7 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.KeyFormat;
 import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.Owner;
@@ -364,7 +365,7 @@ final class InputPathTest implements LogWriter {
 
     @Test
     void theLimitsAtTheAppendDecideWhetherKeysKeepTheirText() {
-        KeyLimits plain = new KeyLimits(1, 2, 3, 3, true);
+        KeyLimits plain = new KeyLimits(1, 2, 3, 3, KeyFormat.COMPACT);
         List<String> keys = List.of("a", "", "b".repeat(255), "c", "d", "e", "f", "g", "h", "i", "");
         for (boolean recordsText : new boolean[] {false, true}) {
             keyLimits = recordsText ? plain : plain.recordingText();

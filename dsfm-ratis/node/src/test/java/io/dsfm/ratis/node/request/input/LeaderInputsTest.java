@@ -31,6 +31,7 @@ final class LeaderInputsTest {
     private long deadlineNanos = Long.MAX_VALUE;
 
     private long logTimeNanos = 1_000;
+    private long decisionIndex;
 
     private final LeaderInputs inputs =
             new LeaderInputs(Settings.INITIAL, () -> KEY_LIMITS, new View(), () -> logTimeNanos);
@@ -64,7 +65,7 @@ final class LeaderInputsTest {
 
         @Override
         public long decisionIndex() {
-            return 0;
+            return decisionIndex;
         }
 
         @Override
@@ -161,6 +162,13 @@ final class LeaderInputsTest {
         inputs.onAppended(earlier, 11, true);
 
         assertThat(due()).isEmpty();
+    }
+
+    @Test
+    void keyLimitsNameTheirFeatureLevelOnceADecisionHasEndedTheWayBack() {
+        decisionIndex = 3;
+
+        assertThat(keyLimits(true)).containsExactly(new Input.ChangeKeyLimits(KEY_LIMITS, false));
     }
 
     @Test
