@@ -341,6 +341,13 @@ public class ReleaseGate {
         return level == ReleaseLevel.COMMITTED ? committed : Math.max(committed, coveredSequence);
     }
 
+    /** Returns a committed index up to which every outcome has been offered, and has a committed checkpoint. */
+    public long finalIndex() {
+        Held first = unsettled.isEmpty() ? waiting.peek() : unsettled.peek();
+        long unfinishedIndex = first == null ? settledIndex : first.run.logIndex();
+        return Math.min(commitIndex, Math.max(0, unfinishedIndex - 1));
+    }
+
     private boolean isFinal(long index, ReleaseLevel level) {
         return index <= commitIndex || level != ReleaseLevel.COMMITTED && index <= coveredIndex;
     }

@@ -9,6 +9,7 @@ import io.dsfm.ratis.node.instance.LastCalls;
 import io.dsfm.ratis.node.instance.StallWatch;
 import io.dsfm.ratis.node.release.CallStandings;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.FinalEntries;
 import io.dsfm.ratis.node.release.SkipStore;
 import io.dsfm.ratis.node.request.SkipRequests;
 import io.dsfm.ratis.peer.PeerNetwork;
@@ -106,12 +107,14 @@ final class CallWatch {
         return requests;
     }
 
-    /** Whether this node runs a service, and is working towards the entry at this index. */
-    boolean mayYetFail(long index) {
+    /** Whether this node runs a service, and expects the final results up to this index. Only a leader writes a checkpoint. */
+    boolean mayYetFail(long index, boolean hasLeader) {
+        long executedIndex = execution.executedOfLog();
+        long reachedIndex = hasLeader ? new FinalEntries(execution).archivableThrough(executedIndex) : executedIndex;
         boolean isService = !execution.mostAdvanced().provider().callTimeLimit().isZero();
         return isService
                 && execution.isFit()
-                && execution.executedOfLog() < Math.min(index, execution.feed().lastIndex());
+                && reachedIndex < Math.min(index, execution.feed().lastIndex());
     }
 
     SkipStore skips() {

@@ -21,6 +21,7 @@ import io.dsfm.ratis.node.monitoring.Readiness;
 import io.dsfm.ratis.node.monitoring.StatusReader;
 import io.dsfm.ratis.node.monitoring.StopNotices;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.FinalEntries;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.VersionArchive;
@@ -282,12 +283,13 @@ final class NodeParts {
                 execution.feed()::skips,
                 () -> status.glance().join(),
                 execution::executedOfLog,
+                new FinalEntries(execution)::archivableThrough,
                 storage.archives());
         return new BackupSender(
                 source,
                 this::backupOrigin,
                 storage::durableCommitIndex,
-                group.calls()::mayYetFail,
+                index -> group.calls().mayYetFail(index, storage.log().leaderId() != null),
                 () -> execution.release().isDisputed()
                         || execution.release().dissents().hasLostAll(),
                 BACKUP_TIMEOUT);

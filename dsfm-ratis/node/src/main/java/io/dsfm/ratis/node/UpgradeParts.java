@@ -2,6 +2,7 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.FinalEntries;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.node.upgrade.Deployment;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
@@ -73,7 +74,8 @@ final class UpgradeParts {
 
     void start() {
         InstalledBuilds builds = versions.builds();
-        shadows = Shadows.start(config, builds.shadows(), builds.of(0), execution.feed(), store);
+        shadows = Shadows.start(
+                config, builds.shadows(), builds.of(0), execution.feed(), new FinalEntries(execution)::index, store);
         deployment.start(shadows);
     }
 }

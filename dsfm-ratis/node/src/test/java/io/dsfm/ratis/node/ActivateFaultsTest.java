@@ -13,6 +13,7 @@ import io.dsfm.ratis.core.DeployedJars;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.FinalEntries;
 import io.dsfm.ratis.node.upgrade.VersionTrial;
 import io.dsfm.ratis.node.upgrade.VersionedReplicas;
 import io.dsfm.ratis.proto.Activated;
@@ -229,7 +230,13 @@ final class ActivateFaultsTest extends VersionedGroup {
             VersionTrial trial = VersionedReplicas.of(instance)
                     .tryOut(
                             instance,
-                            new VersionTrial.Request(2, DeployedJars.NONE, false, execution.feed(), directory));
+                            new VersionTrial.Request(
+                                    2,
+                                    DeployedJars.NONE,
+                                    false,
+                                    execution.feed(),
+                                    new FinalEntries(execution)::index,
+                                    directory));
 
             eventually(
                     "the trial names the call",

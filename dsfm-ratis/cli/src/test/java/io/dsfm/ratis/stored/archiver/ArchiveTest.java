@@ -19,7 +19,10 @@ import io.dsfm.ratis.stored.archive.ArchivedJars;
 import io.dsfm.ratis.stored.archive.ArchivedSnapshot;
 import io.dsfm.ratis.stored.archive.LogChunk;
 import io.dsfm.ratis.stored.backup.RestorePoint;
+import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.BackupReader;
+import io.dsfm.ratis.stored.history.History;
+import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.restore.LostHistory;
 import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.verify.ArchiveCheck;
@@ -29,6 +32,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -73,6 +77,31 @@ final class ArchiveTest extends ArchivedNodeFixture {
         assertThat(restore(0, "first")).contains("sequence=2,");
         once("--snapshot");
         assertThat(verify(0)).containsPattern("to sequence 2, .*as in the next snapshot");
+    }
+
+    @Test
+    void aDecisionAppliesToACallThatWasArchivedBeforeIt() throws Exception {
+        start("first");
+        submit("one").get();
+        once();
+        InputBatch call = archivedCall();
+        Input decision = Input.Decision.of(new Skips.Skip(call.term(), call.index(), 2, 1, SkipKind.FAIL));
+        InputBatch later = InputBatch.of(call.term(), call.index() + 9, 0, List.of(decision), new byte[0]);
+
+        archive.addDecisions(List.of(new BackupEntry(later.term(), later.index(), later.bytes())));
+
+        assertThat(archivedCall().inputs()).contains(new Input.Skip(2, SkipKind.FAIL));
+    }
+
+    private InputBatch archivedCall() throws Exception {
+        List<InputBatch> entries = new ArrayList<>();
+        try (History history = History.open(folder.toString(), null, RestorePoint.END)) {
+            history.readEntries(entries::add);
+        }
+        return entries.stream()
+                .filter(entry -> ReplayEngine.changes(entry) > 0)
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test

@@ -46,6 +46,7 @@ public final class CheckpointAgent {
 
     private volatile CheckpointAt decided = CheckpointAt.NONE;
     private volatile long finalSequence;
+    private volatile long finalIndex;
     private volatile long committedSequence;
     private volatile Consumer<CheckpointAt> computed = last -> {};
 
@@ -114,6 +115,7 @@ public final class CheckpointAgent {
     /** Ends a turn. */
     void publish(List<String> voters, boolean isSuspended) {
         finalSequence = gate.finalSequence(ReleaseLevel.COMMITTED);
+        finalIndex = gate.finalIndex();
         committedSequence = check.lastCommitted().sequence();
         if (!check.decided().equals(decided)) {
             decided = check.decided();
@@ -166,6 +168,16 @@ public final class CheckpointAgent {
     /** The last result that has a committed checkpoint, and matches it. */
     public long finalSequence() {
         return finalSequence;
+    }
+
+    /** The gate's {@link ReleaseGate#finalIndex}, as of the last turn. */
+    long finalIndex() {
+        return finalIndex;
+    }
+
+    /** Whether the results through {@code sequence} are final, and so are any later ones. */
+    boolean areAllFinal(long sequence) {
+        return Math.max(sequence, decided.sequence()) <= finalSequence;
     }
 
     /** Whether a committed checkpoint covers this result, as of the last turn. This node need not have computed it. */
@@ -238,7 +250,7 @@ public final class CheckpointAgent {
                     + known.haltedSequence() + REMEDY;
         }
         if (rule.needsReplay()) {
-            return "waiting for a replay of the log, because the group has chosen other outputs";
+            return "waiting for a replay of the log, because the group has chosen other outputs, or has failed or skipped a call";
         }
         if (arbitration.isHalted()) {
             return "halted: instances disagree and none has a majority" + REMEDY;

@@ -93,7 +93,7 @@ public final class GroupFeatures {
         return whyNot(calls);
     }
 
-    /** Returns why no decision about a dispute may be written, or null if one may. */
+    /** Returns why no decision may be written, or null if one may. */
     public @Nullable String whyNoDecisions() {
         return whyNot(decisions);
     }

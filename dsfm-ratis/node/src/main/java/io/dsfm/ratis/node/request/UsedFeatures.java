@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * @param excludesLegacyNodes whether the group was created without nodes of version 0.1
  * @param owners whether the log records the senders of inputs
  * @param calls whether the service is founded, as a shard or for calls
- * @param decisions whether the log has a decision about a dispute
+ * @param decisions whether the log has a decision about a dispute or a call
  */
 public record UsedFeatures(
         LongSupplier term,

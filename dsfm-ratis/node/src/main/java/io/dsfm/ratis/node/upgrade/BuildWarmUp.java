@@ -39,12 +39,14 @@ final class BuildWarmUp {
     private static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private final EntryFeed feed;
+    private final long finalIndex;
     private final Output output;
     private final TrialFile.Watcher watcher;
     private long sequence;
 
-    BuildWarmUp(EntryFeed feed, int outputBytesMax, TrialFile.Watcher watcher) {
+    BuildWarmUp(EntryFeed feed, long finalIndex, int outputBytesMax, TrialFile.Watcher watcher) {
         this.feed = feed;
+        this.finalIndex = finalIndex;
         this.output = new Output(outputBytesMax, Output.Timers.IGNORED);
         this.watcher = watcher;
     }
@@ -71,10 +73,9 @@ final class BuildWarmUp {
 
     private List<InputBatch> latestEntries() {
         List<InputBatch> entries = new ArrayList<>();
-        long last = feed.decidedIndex();
         long bytes = 0;
         try {
-            for (long index = last; index > Math.max(0, last - ENTRIES_MAX) && bytes < BYTES_MAX; index--) {
+            for (long index = finalIndex; index > Math.max(0, finalIndex - ENTRIES_MAX) && bytes < BYTES_MAX; index--) {
                 InputBatch batch = feed.read(index - 1, index);
                 if (batch != null && isUseful(batch)) {
                     entries.add(0, batch);

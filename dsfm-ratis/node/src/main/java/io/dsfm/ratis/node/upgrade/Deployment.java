@@ -13,6 +13,7 @@ import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.preflight.ExposureCheck;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.FinalEntries;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.node.upgrade.shadow.ShadowAgent;
 import io.dsfm.ratis.node.upgrade.shadow.Shadows;
@@ -332,6 +333,7 @@ public final class Deployment {
                 .filter(build ->
                         Builds.executes(build.provider(), version) && Builds.isAdmitted(build.provider(), jars))
                 .toList();
-        shadows.deploy(new ShadowAgent(config, next, baselines, execution.feed(), keeper.snapshots));
+        shadows.deploy(new ShadowAgent(
+                config, next, baselines, execution.feed(), new FinalEntries(execution)::index, keeper.snapshots));
     }
 }

@@ -7,6 +7,7 @@ import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.FinalEntries;
 import io.dsfm.ratis.node.request.input.InputPath;
 import io.dsfm.ratis.node.snapshot.DataVersion;
 import io.dsfm.ratis.node.snapshot.Snapshots;
@@ -169,7 +170,15 @@ public final class VersionChange implements Runnable {
         }
         DeployedJars jars = jarsAfter(version, jar);
         try {
-            tryInstances(new VersionTrial.Request(version, jars, keepStandby, execution.feed(), directory), tried);
+            tryInstances(
+                    new VersionTrial.Request(
+                            version,
+                            jars,
+                            keepStandby,
+                            execution.feed(),
+                            new FinalEntries(execution)::index,
+                            directory),
+                    tried);
         } catch (IOException | RuntimeException | Error e) {
             tried.clearMethod().setProblem(problem(version, e));
         }

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,9 +94,16 @@ public final class VersionTrial {
      * What to try.
      *
      * @param shouldKeep whether a standby or a prepared machine stays for the activation
+     * @param finalIndex how far a copy may execute the log, since it cannot roll back
      * @param scratch a directory with room for a snapshot
      */
-    public record Request(int version, DeployedJars jars, boolean shouldKeep, EntryFeed feed, Path scratch) {}
+    public record Request(
+            int version,
+            DeployedJars jars,
+            boolean shouldKeep,
+            EntryFeed feed,
+            LongSupplier finalIndex,
+            Path scratch) {}
 
     /**
      * A successful trial.
@@ -208,7 +216,7 @@ public final class VersionTrial {
                 && !Builds.executes(target.provider(), from);
         if (mayHandOver) {
             phase = "warming up the new version";
-            new BuildWarmUp(request.feed(), live.outputBytesMax(), this::onStep)
+            new BuildWarmUp(request.feed(), request.finalIndex().getAsLong(), live.outputBytesMax(), this::onStep)
                     .run(copies.of(live.of(from).build()), from, copies.of(target), request.version());
             prepared = copies.of(target).machine(request.version());
             Takeover takeover = planOnInstance(prepared);
@@ -350,7 +358,7 @@ public final class VersionTrial {
     private void catchUp(Replica copy, LogPins.Pin pin) throws IOException {
         long leastLag = Long.MAX_VALUE;
         long gainedNanos = System.nanoTime();
-        while (executeNext(copy, request.feed().decidedIndex())) {
+        while (executeNext(copy, request.finalIndex().getAsLong())) {
             onStep();
             pin.moveTo(copy.lastIndex());
             long lag = request.feed().committed().index() - copy.lastIndex();
@@ -387,7 +395,7 @@ public final class VersionTrial {
                 // After the activation entry, wait for the instance to get there.
                 isBusy = !isEnded
                         && copy.version() != request.version()
-                        && executeNext(copy, request.feed().decidedIndex());
+                        && executeNext(copy, request.finalIndex().getAsLong());
                 standby = copy;
             } finally {
                 executing.unlock();

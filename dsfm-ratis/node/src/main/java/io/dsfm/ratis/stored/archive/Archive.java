@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.PathText;
+import io.dsfm.ratis.core.DecisionKind;
 import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.EntryMark;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
@@ -30,6 +32,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -232,7 +235,7 @@ public record Archive(ObjectStore store, UnaryOperator<InputStream> meter) {
     public void addDecisions(List<BackupEntry> entries) throws IOException {
         for (BackupEntry entry : entries) {
             Input.Decision decision = InputBatchCodec.decision(entry.inputs());
-            if (decision != null) {
+            if (decision != null && decision.kind() != DecisionKind.VOID) {
                 put(new ArchivedDecision(entry.index(), decision).key(), entry.inputs());
             }
         }
@@ -250,6 +253,12 @@ public record Archive(ObjectStore store, UnaryOperator<InputStream> meter) {
             all = all.with(each.index(), each.decision());
         }
         return all;
+    }
+
+    Skips skips() throws IOException {
+        return new Skips(listDecisions().stream()
+                .flatMap(each -> Stream.ofNullable(each.decision().skip()))
+                .toList());
     }
 
     /** Lists the snapshots that no choice has revoked, oldest first. */

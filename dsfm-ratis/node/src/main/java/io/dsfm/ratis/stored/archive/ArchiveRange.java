@@ -1,7 +1,7 @@
 package io.dsfm.ratis.stored.archive;
 
-import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.EntryMark;
+import io.dsfm.ratis.stored.backup.LoggedDecisions;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.BackupHeader;
@@ -212,7 +212,7 @@ public record ArchiveRange(
 
     private void writeLog(EntryMark start, long identity, BackupWriter writer) throws IOException {
         EntryMark last = start;
-        Decisions decisions = archive.decisions();
+        LoggedDecisions decisions = new LoggedDecisions(archive.decisions(), archive.skips());
         try (ChunkReader reader = new ChunkReader(archive, identity, chunks)) {
             for (int i = 0; i < chunks.size() && chunks.get(i).afterIndex() <= last.index(); i++) {
                 ChunkContent content = reader.next();

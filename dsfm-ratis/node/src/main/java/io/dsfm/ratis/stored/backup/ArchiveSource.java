@@ -24,12 +24,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /**
  * Gives an archiver this node's log, snapshots and jars.
  *
  * <p>Threading: any thread that may block.
+ *
+ * @param finalThrough lowers an executed index to before the first call that the group may still fail or skip
  */
 public record ArchiveSource(
         RaftDirectory group,
@@ -37,6 +40,7 @@ public record ArchiveSource(
         Supplier<Skips> skips,
         Supplier<Status> status,
         LongSupplier executedIndex,
+        LongUnaryOperator finalThrough,
         ArchiveHolds holds) {
 
     /** A chunk ends with the entry that reaches this size. */
@@ -62,7 +66,7 @@ public record ArchiveSource(
             purgedIndex++; // a gap of one entry, rather than an unchecked join
         }
         return ArchiveOffer.newBuilder()
-                .setStatus(now)
+                .setStatus(now.toBuilder().setCommitIndex(readyIndex(now))) // an archiver asks for no more
                 .setTimeMillis(nowMillis)
                 .setForeign(isForeign)
                 .setPurgedIndex(purgedIndex)
@@ -162,10 +166,14 @@ public record ArchiveSource(
         return position.getEntryDigest();
     }
 
-    /** An archived entry cannot change, so it must be executed as well as committed: until then, an operator may skip an input. */
+    /** An archived entry cannot change, so it must have its final results. */
+    private long readyIndex(Status now) {
+        return finalThrough.applyAsLong(Math.min(now.getCommitIndex(), now.getAppliedIndex()));
+    }
+
     private void writeLog(long afterIndex, Status now, BackupWriter writer) throws IOException {
+        long throughIndex = readyIndex(now);
         Skips known = skips.get();
-        long throughIndex = Math.min(now.getCommitIndex(), now.getAppliedIndex());
         for (long index = afterIndex + 1, bytes = 0; index <= throughIndex && bytes < CHUNK_BYTES; index++) {
             InputBatch entry = log.read(index);
             if (entry != null) {

@@ -1,7 +1,6 @@
 package io.dsfm.ratis.stored.backup;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
@@ -40,10 +39,11 @@ final class SnapshotAndLog implements Closeable {
     private final @Nullable FileChannel snapshotFile;
     private final int snapshotVersion;
     private final OpenSegments log;
-    private final Decisions decisions;
+    private final LoggedDecisions logged;
 
-    private SnapshotAndLog(@Nullable SnapshotName snapshot, OpenSegments log, Decisions decisions) throws IOException {
-        this.decisions = decisions;
+    private SnapshotAndLog(@Nullable SnapshotName snapshot, OpenSegments log, LoggedDecisions logged)
+            throws IOException {
+        this.logged = logged;
         this.snapshot = snapshot;
         this.log = log;
         if (snapshot != null) {
@@ -134,15 +134,13 @@ final class SnapshotAndLog implements Closeable {
         SnapshotAndLog opened = null;
         try {
             if (isUsable) {
-                Decisions decisions =
+                LoggedDecisions logged =
                         LoggedDecisions.in(log, snapshot == null ? 0 : snapshot.index() + 1, Long.MAX_VALUE);
                 boolean isRevoked = snapshot != null
-                        && decisions.lastChoiceIndex() > 0
-                        && LoggedDecisions.revoke(
-                                decisions,
-                                snapshot,
-                                DataIdentity.read(group.storage().resolve("..")));
-                opened = isRevoked ? null : new SnapshotAndLog(snapshot, log, decisions);
+                        && logged.decisions().lastChoiceIndex() > 0
+                        && logged.revoke(
+                                snapshot, DataIdentity.read(group.storage().resolve("..")));
+                opened = isRevoked ? null : new SnapshotAndLog(snapshot, log, logged);
             }
             return opened;
         } finally {
@@ -187,9 +185,9 @@ final class SnapshotAndLog implements Closeable {
     }
 
     /** Returns the decisions after the snapshot, through an entry. */
-    Decisions decisions(long throughIndex) throws IOException {
-        return decisions.lastIndex() <= throughIndex
-                ? decisions
+    LoggedDecisions decisions(long throughIndex) throws IOException {
+        return logged.decisions().lastIndex() <= throughIndex
+                ? logged
                 : LoggedDecisions.in(log, covered().index() + 1, throughIndex);
     }
 

@@ -2,7 +2,6 @@ package io.dsfm.ratis.stored.backup;
 
 import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.DeployedJars;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.SnapshotHeader;
@@ -117,15 +116,14 @@ public final class StoredBackup {
 
     private static void writeLog(SnapshotAndLog stored, Skips skips, long throughIndex, BackupWriter writer)
             throws IOException, DamagedDataException, DamagedSegmentException {
-        // A backup is read in one pass, so its entries carry the effect of later choices.
-        Decisions decisions = stored.decisions(throughIndex);
+        // A backup is read in one pass, so its entries carry the effect of later decisions.
+        LoggedDecisions decisions = stored.decisions(throughIndex).with(skips);
         long[] last = {stored.covered().index()};
         stored.read(entry -> {
             last[0] = entry.index();
             if (entry.hasInputs()) {
                 byte[] inputs = decisions.apply(entry.term(), entry.index(), entry.inputs());
-                writer.entry(
-                        new BackupEntry(entry.term(), entry.index(), skips.apply(entry.term(), entry.index(), inputs)));
+                writer.entry(new BackupEntry(entry.term(), entry.index(), inputs));
             }
             return entry.index() < throughIndex;
         });

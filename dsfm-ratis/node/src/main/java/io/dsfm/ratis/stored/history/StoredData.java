@@ -3,7 +3,6 @@ package io.dsfm.ratis.stored.history;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.raft.segment.OpenSegments;
@@ -61,11 +60,11 @@ public record StoredData(
                 List<SnapshotName> snapshots = snapshots(storage);
                 Skips skips = SkipFile.read(storage.path());
                 OpenSegments segments = OpenSegments.in(storage.segments());
-                Decisions decisions = decisions(segments);
+                LoggedDecisions decisions = decisions(segments).with(skips);
                 List<SnapshotName> valid = snapshots.stream()
-                        .filter(each -> !LoggedDecisions.revoke(decisions, each, identity))
+                        .filter(each -> !decisions.revoke(each, identity))
                         .toList();
-                return new StoredData(directory, identity, valid, new StoredLog(skips, decisions, segments), streamed);
+                return new StoredData(directory, identity, valid, new StoredLog(decisions, segments), streamed);
             } catch (NoSuchFileException e) {
                 if (attempt == OPEN_ATTEMPTS) {
                     throw e;
@@ -74,7 +73,7 @@ public record StoredData(
         }
     }
 
-    private static Decisions decisions(OpenSegments segments) throws IOException {
+    private static LoggedDecisions decisions(OpenSegments segments) throws IOException {
         try {
             return LoggedDecisions.in(segments, StoredLog.BEGINNING, Long.MAX_VALUE);
         } catch (IOException e) {

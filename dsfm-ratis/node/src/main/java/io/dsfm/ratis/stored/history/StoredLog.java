@@ -1,15 +1,14 @@
 package io.dsfm.ratis.stored.history;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.OpenSegments;
 import io.dsfm.ratis.raft.segment.SegmentFile.SegmentEnd;
 import io.dsfm.ratis.raft.segment.StoredEntry;
+import io.dsfm.ratis.stored.backup.LoggedDecisions;
 import java.io.Closeable;
 import java.io.IOException;
 
@@ -25,13 +24,11 @@ public final class StoredLog implements Closeable {
     public static final long BEGINNING = 0;
 
     private final OpenSegments segments;
-    private final Skips skips;
-    private final Decisions decisions;
+    private final LoggedDecisions decisions;
 
-    StoredLog(Skips skips, Decisions decisions, OpenSegments segments) {
+    StoredLog(LoggedDecisions decisions, OpenSegments segments) {
         this.decisions = decisions;
         this.segments = segments;
-        this.skips = skips;
     }
 
     @FunctionalInterface
@@ -93,7 +90,7 @@ public final class StoredLog implements Closeable {
         } catch (IllegalArgumentException e) {
             throw StoredData.damaged(segments.lastRead(), String.valueOf(e.getMessage()));
         }
-        return reader.onBatch(skips.apply(decisions.apply(batch)));
+        return reader.onBatch(decisions.apply(batch));
     }
 
     @Override

@@ -76,7 +76,7 @@ final class DeploymentTest extends JarFixture {
     private void resumeAndTick() throws InterruptedException {
         deployment.stop();
         deployment = new Deployment(config, keeper, snapshots, () -> isCaughtUp);
-        deployment.start(Shadows.start(config, List.of(), List.of(), running.feed, keeper.snapshots));
+        deployment.start(Shadows.start(config, List.of(), List.of(), running.feed, () -> 0, keeper.snapshots));
         send(DeployAction.DEPLOY_STATUS); // queues behind the tick
     }
 

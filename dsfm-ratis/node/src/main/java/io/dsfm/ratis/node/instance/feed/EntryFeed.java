@@ -499,15 +499,6 @@ public final class EntryFeed {
         return rollbackIndex[reader] == NOT_TRUNCATED && rollingBackTo[reader] == NOT_TRUNCATED ? epoch : NOT_TRUNCATED;
     }
 
-    /**
-     * The last committed index that an instance has executed. A reader without a say in the group's decisions must stop here,
-     * because a later entry may have a call that never ends, and is yet to be skipped.
-     */
-    public synchronized long decidedIndex() {
-        long byAny = Arrays.stream(executed, 0, executed.length - 1).max().orElse(0);
-        return Math.min(byAny, committed.index());
-    }
-
     /** The last entry with inputs that is known to be committed. */
     public EntryId committed() {
         return committed;

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +67,7 @@ public final class ShadowAgent {
     private final String label;
     private final List<Build> installed;
     private final EntryFeed feed;
+    private final LongSupplier finalIndex;
     private final SnapshotStore store;
     private final CounterexampleSearch search;
     private final RateLimitedWarning warning = new RateLimitedWarning();
@@ -105,11 +107,18 @@ public final class ShadowAgent {
      * Creates a shadow of {@code next}, which is compared with whichever of the {@code installed} builds the group
      * runs.
      */
-    public ShadowAgent(NodeConfig config, Build next, List<Build> installed, EntryFeed feed, SnapshotStore store) {
+    public ShadowAgent(
+            NodeConfig config,
+            Build next,
+            List<Build> installed,
+            EntryFeed feed,
+            LongSupplier finalIndex,
+            SnapshotStore store) {
         this.config = config;
         this.next = next;
         this.installed = installed;
         this.feed = feed;
+        this.finalIndex = finalIndex;
         this.store = store;
         this.label = next.profile().label();
         this.search = new CounterexampleSearch(next.profile());
@@ -312,7 +321,7 @@ public final class ShadowAgent {
         while (!isStopped) {
             long index = pair.replica().lastIndex();
             pin.moveTo(index);
-            long decided = feed.decidedIndex();
+            long decided = finalIndex.getAsLong();
             InputBatch batch;
             try {
                 batch = index < decided ? feed.read(index, decided) : null;

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,12 @@ public final class Shadows {
 
     /** Starts the shadows, with the {@code installed} builds as baselines. The log must be readable. */
     public static Shadows start(
-            NodeConfig config, List<Build> shadows, List<Build> installed, EntryFeed feed, SnapshotStore store) {
+            NodeConfig config,
+            List<Build> shadows,
+            List<Build> installed,
+            EntryFeed feed,
+            LongSupplier finalIndex,
+            SnapshotStore store) {
         try {
             if (config.snapshots().erasure() != null) {
                 FindingsFile.keepOnlyCounts(config.dataDirectory());
@@ -41,7 +47,7 @@ public final class Shadows {
             throw new UncheckedIOException("cannot erase the samples of earlier shadows", e);
         }
         List<ShadowAgent> agents = shadows.stream()
-                .map(next -> new ShadowAgent(config, next, installed, feed, store))
+                .map(next -> new ShadowAgent(config, next, installed, feed, finalIndex, store))
                 .toList();
         agents.forEach(ShadowAgent::start);
         return new Shadows(agents);
