@@ -3,6 +3,7 @@ package io.dsfm.ratis.core;
 import io.dsfm.ratis.core.CallAnswer.Standing;
 import io.dsfm.ratis.core.CallAnswer.Trace;
 import io.dsfm.ratis.core.Skips.Skip;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -78,10 +79,13 @@ public final class CallPoll {
 
     public void tick(List<String> voters, long nowNanos) {
         proposals.values().removeIf(open -> nowNanos - open.proposedNanos > PROPOSAL_NANOS);
+        // The earliest call goes first, because its decision may change the later ones.
+        proposals.entrySet().stream()
+                .filter(each -> isDue(each.getKey(), each.getValue(), voters))
+                .map(Map.Entry::getKey)
+                .min(Comparator.comparingLong(Skip::position))
+                .ifPresent(first -> effects.decide(Input.Decision.of(first)));
         proposals.forEach((proposal, open) -> {
-            if (isDue(proposal, open, voters)) {
-                effects.decide(Input.Decision.of(proposal));
-            }
             for (String voter : voters) {
                 if (open.asked.add(voter)) {
                     effects.ask(voter, proposal);

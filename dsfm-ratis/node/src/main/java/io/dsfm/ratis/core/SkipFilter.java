@@ -65,14 +65,16 @@ public final class SkipFilter {
 
     /** Whether an offered fallback is the failure that the group has decided on. */
     public boolean isFailedByGroup(Outcome fallback) {
-        return skips.kindOf(fallback.term(), fallback.position()) == SkipKind.FAIL;
+        return skips.kindOf(fallback.term(), fallback.logIndex(), fallback.position()) == SkipKind.FAIL;
     }
 
     /** Returns the first position of a run that must not be offered, or 0. */
     public long firstForbidden(int instance, OutcomeRun run) {
         long position = run.firstPosition();
         boolean isOwnFallback = run.isFallback() && failedPosition[instance] != position;
-        return isOwnFallback && skips.kindOf(run.term(), position) != null ? position : skips.firstForbidden(run);
+        return isOwnFallback && skips.kindOf(run.term(), run.logIndex(), position) != null
+                ? position
+                : skips.firstForbidden(run);
     }
 
     /** All instances continue after the entry at {@code index}, and will honor these skips. */

@@ -24,7 +24,12 @@ public final class Skips {
     private static final Pattern LINE =
             Pattern.compile("([a-z-]+) term=(\\d{1,18}) index=(\\d{1,18}) position=(\\d{1,18}) sequence=(\\d{1,18})");
 
-    /** One call. A term and a position identify it in every log, whereas a truncation may give its sequence to another. */
+    /**
+     * One call. A term, an index and a position identify it in every log, whereas a truncation may give its sequence to another.
+     *
+     * <p>A later decision about an earlier call can move the positions. The skip then applies to the call that has this position
+     * in this entry, if there is one.
+     */
     public record Skip(long term, long index, long position, long sequence, SkipKind kind) {
 
         public static Skip of(MachineCall call, SkipKind kind) {
@@ -45,7 +50,7 @@ public final class Skips {
         }
     }
 
-    private record Id(long term, long position) {}
+    private record Id(long term, long index, long position) {}
 
     private final List<Skip> all;
     private final Map<Id, Skip> byId = new LinkedHashMap<>();
@@ -55,7 +60,7 @@ public final class Skips {
 
     public Skips(List<Skip> all) {
         this.all = List.copyOf(all);
-        all.forEach(skip -> byId.put(new Id(skip.term, skip.position), skip));
+        all.forEach(skip -> byId.put(new Id(skip.term, skip.index, skip.position), skip));
         lastIndex = all.stream().mapToLong(Skip::index).max().orElse(0);
         lastPosition = all.stream().mapToLong(Skip::position).max().orElse(0);
     }
@@ -96,14 +101,14 @@ public final class Skips {
     }
 
     /** Returns null unless the call is skipped. */
-    public @Nullable SkipKind kindOf(long term, long position) {
-        Skip known = byId.get(new Id(term, position));
+    public @Nullable SkipKind kindOf(long term, long index, long position) {
+        Skip known = byId.get(new Id(term, index, position));
         return known == null ? null : known.kind;
     }
 
     /** Whether the call of {@code skip} is skipped in any way. */
     public boolean covers(Skip skip) {
-        return kindOf(skip.term, skip.position) != null;
+        return kindOf(skip.term, skip.index, skip.position) != null;
     }
 
     /** Adds a skip, unless its call has one. */
@@ -128,16 +133,12 @@ public final class Skips {
     public long firstForbidden(OutcomeRun run) {
         long through = Math.min(run.lastPosition(), lastPosition);
         for (long position = run.firstPosition(); position <= through; position++) {
-            Skip skip = byId.get(new Id(run.term(), position));
-            if (skip != null && !isOutcomeOf(skip, run)) {
+            Skip skip = byId.get(new Id(run.term(), run.logIndex(), position));
+            if (skip != null && run.isNewResult() && !(skip.kind == SkipKind.FAIL && run.isFallback())) {
                 return position;
             }
         }
         return 0;
-    }
-
-    private static boolean isOutcomeOf(Skip skip, OutcomeRun run) {
-        return skip.kind == SkipKind.FAIL ? run.isFallback() : run.kind() == OutcomeKind.SKIPPED;
     }
 
     /** Returns the entry with an {@link Input.Skip} for each of its skips. */

@@ -106,6 +106,18 @@ final class CallPollTest implements CallPoll.Effects {
     }
 
     @Test
+    void theEarliestCallIsDecidedFirst() {
+        Skip earlier = new Skip(1, 2, 1, 1, SkipKind.FAIL);
+        stuck(DECISION_INDEX, Trace.NONE, "a");
+        poll.onProposal(earlier, 0);
+        poll.onAnswer("a", earlier, new CallAnswer(DECISION_INDEX, Standing.STUCK, true, Trace.NONE));
+
+        poll.tick(List.of("a"), 0);
+
+        assertThat(decided).containsExactly(Input.Decision.of(earlier));
+    }
+
+    @Test
     void onlyCurrentVotersCount() {
         stuck(DECISION_INDEX, Trace.NONE, "a", "b");
 

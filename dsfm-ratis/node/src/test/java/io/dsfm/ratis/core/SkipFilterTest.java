@@ -58,6 +58,14 @@ final class SkipFilterTest implements ArbiterEffects {
     }
 
     @Test
+    void aSkipWhosePositionHasNoCallAnyMoreForbidsNothing() {
+        filter.onSkips(FAILED, index -> 1);
+
+        assertThat(filter.firstForbidden(0, Outcomes.refused(1, 1))).isZero();
+        assertThat(filter.firstForbidden(0, Outcomes.executed(1, 2, 1))).isZero();
+    }
+
+    @Test
     void aSkipAffectsNoCallOfAnotherTerm() {
         Outcome other = Outcomes.inTerm(2, 1, "ok", false);
         arbiter.offer(0, other, 0);

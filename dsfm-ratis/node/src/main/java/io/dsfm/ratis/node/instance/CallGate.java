@@ -191,7 +191,7 @@ final class CallGate {
 
     @Nullable
     SkipKind skipOf(MachineCall call) {
-        return call.isSkippable() ? feed.skips().kindOf(call.term(), call.position()) : null;
+        return call.isSkippable() ? feed.skips().kindOf(call.term(), call.index(), call.position()) : null;
     }
 
     boolean isTruncated(MachineCall call) {

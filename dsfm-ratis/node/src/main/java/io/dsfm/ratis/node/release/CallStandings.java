@@ -63,7 +63,9 @@ public record CallStandings(
         if (execution.release().checkpoints().needsReplay() || execution.feed().termAt(call.index()) != call.term()) {
             return Standing.RUNNING;
         }
-        boolean canLead = execution.isFit() || execution.stuckCall() != null;
+        // A rebuilt instance may hang in a call that the node has finished before. No leader transfers to such a node.
+        MachineCall stuck = execution.stuckCall();
+        boolean canLead = stuck == null ? execution.isFit() : stuck.position() > call.position();
         return canLead && offeredPosition >= call.position() ? Standing.FINISHED : ofInstances(call);
     }
 

@@ -46,10 +46,10 @@ public record EarlierVotes(Skips kept, Skips blocked) {
     }
 
     public boolean isKept(MachineCall call) {
-        return kept.kindOf(call.term(), call.position()) != null;
+        return kept.kindOf(call.term(), call.index(), call.position()) != null;
     }
 
     public boolean isBlocked(MachineCall call) {
-        return blocked.kindOf(call.term(), call.position()) != null;
+        return blocked.kindOf(call.term(), call.index(), call.position()) != null;
     }
 }
