@@ -57,6 +57,7 @@ final class Checker {
     int answers;
 
     final SimModel model = new SimModel();
+    final DecisionChecker decisions = new DecisionChecker();
 
     private final long[] lastShown;
     private long maxCommitIndex;
@@ -92,6 +93,9 @@ final class Checker {
 
     /** Equal entries have equal logs before them, so there is one state after an entry. */
     void onExecuted(EntryId id, long digest) {
+        if (simulation.scenario.hasStuckCalls()) {
+            return; // a later decision changes the state
+        }
         Long known = digests.putIfAbsent(id, digest);
         require(known == null || known == digest || areDisksBroken, "one log, two states", id);
     }
@@ -102,8 +106,7 @@ final class Checker {
 
     /** A result is final only if a majority has its entry on disk, or has executed it. */
     private void requireCommittedOrCovered(SimNode node, EntryId id) {
-        if (simulation.scenario.rules.faults() == Rules.FaultProfile.MEMBERS
-                || simulation.scenario.rules.faults() == Rules.FaultProfile.EMPTIED) {
+        if (simulation.scenario.changesMembers || simulation.scenario.rules.faults() == Rules.FaultProfile.EMPTIED) {
             return; // the majority that counted may no longer exist
         }
         int flushedBy = 0;
@@ -266,6 +269,7 @@ final class Checker {
         if (answer == null || answer.isSkipped() || isWeak || isBeforeChoice(node)) {
             return;
         }
+        decisions.onFinal(outcome);
         long sequence = answer.sequence();
         if (!outcome.isNewResult()) {
             Long first = sequences.get(key(outcome));
@@ -317,7 +321,8 @@ final class Checker {
 
     /** A node may show revoked results until it learns of the choice. */
     private boolean isBeforeChoice(SimNode node) {
-        return choiceIndex > 0 && node.host.checkpoints.decisionIndex() < choiceIndex;
+        return choiceIndex > 0
+                && (node.host.checkpoints.needsReplay() || node.host.checkpoints.rule.decisionIndex() < choiceIndex);
     }
 
     // Elections
@@ -379,7 +384,9 @@ final class Checker {
 
     /** What left is what the log says, by the version that the group ran there. */
     private void checkModel() {
-        if (simulation.scenario.rules.faults() == Rules.FaultProfile.UPGRADE || simulation.scenario.needsMajority()) {
+        if (simulation.scenario.rules.faults() == Rules.FaultProfile.UPGRADE
+                || simulation.scenario.needsMajority()
+                || simulation.scenario.hasStuckCalls()) {
             model.chainDigests().forEach((sequence, digest) -> {
                 Final left = shown.get(sequence);
                 require(left == null || left.outputDigest == digest, "a result is by the wrong rules", sequence);
@@ -396,6 +403,7 @@ final class Checker {
     /** A majority has lost its memory at once: what was covered and not committed may be gone. */
     void onMajorityLost() {
         wasMajorityLost = true;
+        decisions.onMajorityLost();
         for (Iterator<Map.Entry<Long, Final>> all = finals.entrySet().iterator(); all.hasNext(); ) {
             Final result = all.next().getValue();
             if (result.id.index() > maxCommitIndex) {

@@ -2,6 +2,7 @@ package io.dsfm.ratis.core.sim;
 
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinState;
+import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.Watermark;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ final class Disk {
     int votedFor = NO_NODE;
     SimSnapshot snapshot = SimSnapshot.INITIAL;
     final SimLog log;
+    Skips skips = Skips.NONE;
     /** Written on a graceful shutdown, and cleared at startup. */
     @Nullable
     Watermark stopped = Watermark.NONE;

@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.ArbiterEffects;
 import io.dsfm.ratis.core.CoverTracker;
 import io.dsfm.ratis.core.DisputePolicy;
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.JoinRule;
 import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.KeyStorage;
@@ -44,7 +45,11 @@ public class Rules {
         /** Nodes restart often and take long to restore their snapshots, while they store entries and vote. */
         RESTORE,
         /** One variant gives a wrong reply, and may win the race. A node may restart with another variant. */
-        VARIANTS
+        VARIANTS,
+        /** Calls hang on some instances, and may finish at any time. Leaders fail or skip them. */
+        CALLS,
+        /** Like {@link #CALLS}, but there are four voters, and each such call hangs on two. */
+        SPLIT
     }
 
     private FaultProfile faults = FaultProfile.ANY;
@@ -53,7 +58,7 @@ public class Rules {
     /** The rules that must survive a profile. Without checkpoints, results leave sooner, which tries the other rules harder. */
     static List<Rules> soundIn(FaultProfile faults) {
         Rules current = new Rules().in(faults);
-        return faults == FaultProfile.VARIANTS
+        return faults == FaultProfile.VARIANTS || faults == FaultProfile.CALLS || faults == FaultProfile.SPLIT
                 ? List.of(current)
                 : List.of(current, new Rules().withoutCheckpoints().in(faults));
     }
@@ -206,6 +211,39 @@ public class Rules {
     /** Whether an answer fails that was given from a state that is undone, or to be undone. */
     public boolean failsTruncatedAnswers() {
         return true;
+    }
+
+    /** The checkpoint whose calls a leader does not fail or skip. */
+    Input.Checkpoint checkpointToSpare(Input.Checkpoint lastInLog, Input.Checkpoint lastCommitted) {
+        return lastInLog;
+    }
+
+    /** Whether a leader applies its decision before it writes another checkpoint. */
+    boolean awaitsOwnDecision() {
+        return true;
+    }
+
+    /** Whether a leader applies the entries of earlier terms before it writes a checkpoint or a decision. */
+    boolean awaitsInheritedEntries() {
+        return true;
+    }
+
+    /** Whether a call's outcome is dropped if it arrives after the decision. */
+    boolean filtersLateOutcomes() {
+        return true;
+    }
+
+    /** Whether a skip takes effect as soon as a later checkpoint is appended. */
+    boolean infersCommitOfSkip() {
+        return true;
+    }
+
+    boolean campaignsWhileStuck() {
+        return true;
+    }
+
+    ReleasePolicy policyOfPoll(ReleasePolicy policy) {
+        return policy;
     }
 
     /** Executes. */

@@ -1,7 +1,10 @@
 package io.dsfm.ratis.core.sim;
 
+import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.ReleasePolicy;
+import io.dsfm.ratis.core.SkipKind;
+import io.dsfm.statemachine.Digest64;
 import java.util.SplittableRandom;
 
 /** What one run is like: the group, and how much goes wrong in it. */
@@ -9,6 +12,12 @@ final class Scenario {
 
     final Rules rules;
     final int nodes;
+    final boolean changesMembers;
+    private final int initialVoters;
+
+    /** Determines which calls hang where. */
+    private final long hangSeed;
+
     final ReleaseLevel level;
     final int instances;
     final ReleasePolicy policy;
@@ -50,29 +59,46 @@ final class Scenario {
         isRestoreSlow = faults == Rules.FaultProfile.RESTORE;
         isStormy = faults == Rules.FaultProfile.STORM || (isAny || isRestoreSlow) && random.nextInt(4) == 0;
         boolean isSmall = random.nextInt(10) < 7;
-        nodes = isSmall && faults != Rules.FaultProfile.MEMBERS ? 3 : 5;
+        boolean hasDecisions = hasVariants() || hasStuckCalls();
+        if (faults == Rules.FaultProfile.SPLIT) {
+            changesMembers = false;
+            initialVoters = 4;
+        } else if (hasDecisions) {
+            changesMembers = !isSmall;
+            initialVoters = 2 + random.nextInt(4);
+        } else {
+            changesMembers = faults == Rules.FaultProfile.MEMBERS;
+            initialVoters = isSmall || changesMembers ? 3 : 5;
+        }
+        nodes = changesMembers ? 5 : initialVoters;
+        hangSeed = hasStuckCalls() ? random.nextLong() : 0;
         int kind = random.nextInt(10);
         if (isAny) {
             level = kind < 2 ? ReleaseLevel.COMMITTED : kind < 6 ? ReleaseLevel.COVERED : ReleaseLevel.LOCAL;
         } else {
             boolean isCommitted = faults == Rules.FaultProfile.BAD_DISKS
                     || isStormy && kind < 2
-                    || (isRestoreSlow || hasVariants()) && kind < 5
+                    || (isRestoreSlow || hasDecisions) && kind < 5
                     || faults == Rules.FaultProfile.EMPTIED && kind < 6;
             level = isCommitted ? ReleaseLevel.COMMITTED : ReleaseLevel.COVERED;
         }
-        int shape = isAny || isRestoreSlow || hasVariants() ? random.nextInt(10) : 0;
-        instances = shape < 3 ? 1 : shape < 8 ? 2 : 3;
-        if (hasVariants()) {
-            policy = instances == 1 && random.nextBoolean() ? new ReleasePolicy.Majority() : ReleasePolicy.EARLIEST;
+        int shape = isAny || isRestoreSlow || hasDecisions ? random.nextInt(10) : 0;
+        instances = shape < (hasStuckCalls() ? 6 : 3) ? 1 : shape < 8 ? 2 : 3;
+        if (hasDecisions) {
+            // Under that policy, two voters that disagree wait for a repair.
+            boolean allowsMajority = instances == 1 && (hasStuckCalls() || nodes > 2 && !changesMembers);
+            policy = allowsMajority && random.nextBoolean() ? new ReleasePolicy.Majority() : ReleasePolicy.EARLIEST;
         } else {
             policy = shape < 6
                     ? ReleasePolicy.EARLIEST
                     : shape < 8 ? new ReleasePolicy.Sticky(4) : new ReleasePolicy.Agree(2);
         }
-        faultyNodes = hasVariants() && instances > 1 ? 1 + random.nextInt(nodes) : nodes / 2;
-        liar = instances == 3 || hasVariants() ? random.nextInt(instances) : -1;
-        thrower = instances == 2 && random.nextBoolean() ? random.nextInt(2) : -1;
+        int votersMin = changesMembers ? 2 : nodes;
+        faultyNodes = hasVariants() && instances > 1
+                ? 1 + random.nextInt(nodes)
+                : (needsMajority() ? votersMin - 1 : votersMin) / 2;
+        liar = instances == 3 && !hasStuckCalls() || hasVariants() ? random.nextInt(instances) : -1;
+        thrower = instances == 2 && !hasStuckCalls() && random.nextBoolean() ? random.nextInt(2) : -1;
         wrongAt = 1L + random.nextInt(24);
         reverting = random.nextInt(instances + 1);
         slowness = 1 + random.nextInt(6);
@@ -80,7 +106,7 @@ final class Scenario {
         duplicatePercent = random.nextInt(10);
         int faultsMax = random.nextInt(5) == 0 ? 1 : isStormy ? 90 : 40;
         faultsPerMille =
-                (isAny || hasVariants()) && !isStormy ? random.nextInt(faultsMax) : 15 + random.nextInt(faultsMax);
+                (isAny || hasDecisions) && !isStormy ? random.nextInt(faultsMax) : 15 + random.nextInt(faultsMax);
         boolean isSlowDisk = isStormy
                 || faults == Rules.FaultProfile.AMNESIA
                 || faults == Rules.FaultProfile.TORN
@@ -94,7 +120,27 @@ final class Scenario {
 
     /** Bits of the nodes that vote when the group begins: all, where that does not change. */
     int voters() {
-        return rules.faults() == Rules.FaultProfile.MEMBERS ? 0b111 : (1 << nodes) - 1;
+        return (1 << initialVoters) - 1;
+    }
+
+    boolean hasStuckCalls() {
+        return rules.faults() == Rules.FaultProfile.CALLS || rules.faults() == Rules.FaultProfile.SPLIT;
+    }
+
+    boolean hangs(int node, int ordinal, MachineCall call) {
+        long bits = Digest64.mix(Digest64.append(hangSeed + call.term(), call.position())) >>> 1;
+        if (bits % 13 != 0) {
+            return false;
+        }
+        if (rules.faults() == Rules.FaultProfile.SPLIT) {
+            return (bits % 4 + node) % 4 < 2;
+        }
+        return bits % 3 == 0 || (bits >> 2 * (node * instances + ordinal) & 3) != 0;
+    }
+
+    /** Whether a stuck node proposes to fail the call, or an operator to skip it. */
+    SkipKind skipKind(MachineCall call) {
+        return call.position() % 3 == 0 ? SkipKind.SKIP_WITH_KEY : SkipKind.FAIL;
     }
 
     boolean hasVariants() {

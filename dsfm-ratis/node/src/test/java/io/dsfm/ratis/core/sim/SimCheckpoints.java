@@ -1,164 +1,170 @@
 package io.dsfm.ratis.core.sim;
 
+import io.dsfm.ratis.core.AppendRule;
 import io.dsfm.ratis.core.Arbiter;
 import io.dsfm.ratis.core.CheckpointAt;
-import io.dsfm.ratis.core.DecisionKind;
+import io.dsfm.ratis.core.CheckpointRule;
 import io.dsfm.ratis.core.Decisions;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.core.MajorityTracker;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.ReleaseGate;
 import io.dsfm.ratis.core.ResultCheck;
+import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.Stance;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
-/** Connects a node's gate and arbiter to the checkpoints and decisions in its log, as {@code CheckpointAgent} does. */
-final class SimCheckpoints {
+/** Runs a node's {@link CheckpointRule} and {@link AppendRule} on its simulated log and instances. */
+final class SimCheckpoints implements CheckpointRule.Instances, AppendRule.View {
 
     private final SimNode node;
     private final ReleaseGate gate;
     private final ResultCheck check;
     private final Arbiter arbiter;
-    private final MajorityTracker majority;
+    final CheckpointRule rule;
+    final AppendRule appends = new AppendRule(this);
     /** By instance: the result that it contradicts, until the group has upheld that result. */
     private final Map<Integer, CheckpointAt> dissents = new TreeMap<>();
 
-    Decisions decisions = Decisions.NONE;
-    boolean needsReplay;
-    private long restoredIndex;
-    /** The last result that this node has chosen as the leader. */
-    private long chosenSequence;
-    /** The leader writes no checkpoint before it has applied this entry: its first one, or its last decision. */
-    private long barrierIndex;
-
-    private Input.Checkpoint written = Input.Checkpoint.NONE;
+    /** The first entry of this node's term as the leader. */
+    private long termStartIndex;
 
     SimCheckpoints(SimNode node, ReleaseGate gate, Arbiter arbiter) {
         this.node = node;
         this.gate = gate;
         this.check = gate.check();
         this.arbiter = arbiter;
-        majority = new MajorityTracker(check);
+        rule = new CheckpointRule(gate, arbiter, this, node.scenario.policy, false);
         gate.waiveCheckpoints(node.scenario.rules.hasCheckpoints() ? 0 : Long.MAX_VALUE);
     }
 
     void restart(SimSnapshot snapshot) {
-        restoredIndex = snapshot.last().index();
-        needsReplay = false;
-        chosenSequence = 0;
         dissents.clear();
-        majority.clear();
-        if (decisions.isHalted()) { // a later snapshot contains the end of the halt
-            decisions = decisions.with(restoredIndex, new Input.Decision(DecisionKind.UPHOLD, 0, 0));
-        }
+        long index = snapshot.last().index();
+        rule.restart(index, snapshot.sequence(), implied -> decisions().with(index, implied));
+        arbiter.onChoosing(!node.scenario.rules.hasCheckpoints());
     }
 
-    /** The next entry begins this node's term, or is a decision. */
-    void raiseBarrier() {
-        barrierIndex = node.disk.log.last().index() + 1;
-        written = Input.Checkpoint.NONE;
-        majority.clear();
+    void onElected() {
+        termStartIndex = node.disk.log.last().index() + 1;
+        appends.onTerm(node.disk.term);
+    }
+
+    void onFollower() {
+        if (rule.isLeader()) {
+            rule.onLeader(node.disk.term, false);
+        }
     }
 
     void onCommitted(EntryId id, byte[] entry) {
-        Input.Checkpoint checkpoint = InputBatchCodec.checkpoint(entry);
-        if (checkpoint != null) {
-            gate.onCheckpointCommitted(new CheckpointAt(id, checkpoint));
+        Decisions through = decisions().after(id.index(), entry);
+        Input.Checkpoint checkpoint =
+                Objects.requireNonNullElse(InputBatchCodec.checkpoint(entry), Input.Checkpoint.NONE);
+        if (through.lastChoiceIndex() == id.index()) {
+            node.checker.onChosen(through.choices().get(through.choices().size() - 1));
         }
-        decisions = decisions.after(id.index(), entry);
-        if (decisions.lastChoiceIndex() == id.index()) {
-            Decisions.Choice choice =
-                    decisions.choices().get(decisions.choices().size() - 1);
-            node.checker.onChosen(choice);
-            gate.onChosen(new CheckpointAt(id, choice.chosen()));
-            needsReplay = true;
-        }
+        rule.onCommitted(new CheckpointAt(id, checkpoint), through, through);
     }
 
-    /** This node's state reflects the decisions through this entry. */
-    long decisionIndex() {
-        return needsReplay ? 0 : Math.max(decisions.lastIndex(), restoredIndex);
+    Decisions decisions() {
+        return rule.decisions();
     }
 
-    boolean isLeaderReady() {
-        return node.role == SimNode.Role.LEADER
-                && node.commitIndex >= barrierIndex
-                && node.host.hasApplied(barrierIndex)
-                && !needsReplay;
+    boolean needsReplay() {
+        return rule.needsReplay();
     }
 
-    private boolean mayChoose() {
-        return isLeaderReady() && check.hasComputedAll() && !decisions.isHalted();
-    }
-
-    /** Call it before and after the arbiter gets outcomes. */
-    void follow() {
+    /** Runs a turn of the release pipeline, in which {@code arbitration} gives the arbiter outcomes. */
+    void turn(Runnable arbitration) {
         if (!node.scenario.rules.hasCheckpoints()) {
+            arbitration.run();
             return;
         }
-        arbiter.onChoosing(mayChoose());
-        CheckpointAt next = needsReplay ? null : check.next();
-        while (next != null
-                && arbiter.tryFollow(next, next.sequence() - check.decided().sequence())) {
-            next = check.next();
+        if (node.role == SimNode.Role.LEADER && !rule.isLeader() && hasAppliedEarlierTerms()) {
+            rule.onLeader(node.disk.term, true);
         }
-        arbiter.onChoosing(mayChoose());
-        chosenSequence = mayChoose() ? check.decided().sequence() : chosenSequence;
-        CheckpointAt contradicted = check.contradicted();
-        if (contradicted != null && !needsReplay) {
-            needsReplay = chosenSequence > check.checked().sequence() && node.scenario.instances > 1;
-            for (int i = 0; i < node.scenario.instances && !needsReplay; i++) {
-                onContradicted(i, contradicted);
-            }
-        }
+        rule.beginTurn();
+        arbitration.run();
+        rule.follow();
+        rule.endTurn(node.scenario.needsMajority() ? node.voters.names() : List.of(), node.host.isLoading());
     }
 
-    // The leader's checkpoints
-
-    boolean isDue() {
-        return node.scenario.rules.hasCheckpoints()
-                && due().sequence()
-                        > Math.max(written.sequence(), check.lastCommitted().sequence());
+    private boolean hasAppliedEarlierTerms() {
+        return node.commitIndex >= termStartIndex && node.host.hasApplied(termStartIndex)
+                || !node.scenario.rules.awaitsInheritedEntries();
     }
 
-    private CheckpointAt due() {
-        if (!mayChoose()) {
-            return CheckpointAt.NONE;
-        }
-        return node.scenario.needsMajority() ? majority.agreed(voters(), 0) : check.decided();
+    @Override
+    public boolean hasSeveralInstances() {
+        return node.scenario.instances > 1;
     }
 
-    private List<String> voters() {
-        return IntStream.range(0, node.scenario.nodes).mapToObj(String::valueOf).toList();
+    @Override
+    public long decidedIndex() {
+        return 0;
     }
 
-    /** Gives the entry that is being appended its checkpoint. */
-    void complete(EntryId id, byte[] entry) {
-        if (isDue()) {
-            written = due().checkpoint();
-            gate.onCheckpointAppended(new CheckpointAt(id, written));
-        }
-        InputBatchCodec.replaceCheckpoint(entry, written);
+    // The leader's entries
+
+    @Override
+    public Input.Checkpoint dueCheckpoint(long term, long decisionIndex) {
+        return rule.due(term, node.scenario.rules.awaitsOwnDecision() ? decisionIndex : 0);
     }
 
-    void onComputed(int follower, CheckpointAt last) {
-        if (node.scenario.needsMajority() && isLeaderReady()) {
-            majority.onComputed(String.valueOf(follower), last);
-        }
+    @Override
+    public void onCheckpointAppended(CheckpointAt checkpoint) {
+        gate.onCheckpointAppended(checkpoint);
     }
 
-    boolean isOutvoted() {
-        return node.scenario.needsMajority()
-                && 2 * voters().stream().filter(majority::differs).count() > node.scenario.nodes;
+    @Override
+    public long decisionIndex() {
+        return decisions().lastIndex();
+    }
+
+    @Override
+    public boolean admits(Skips.Skip skip) {
+        SimLog log = node.disk.log;
+        return !node.disk.skips.covers(skip)
+                && skip.index() > log.base().index()
+                && log.termAt(skip.index()) == skip.term()
+                && decisions()
+                        .admits(
+                                skip,
+                                node.scenario.rules.checkpointToSpare(
+                                        log.lastCheckpoint(),
+                                        check.lastCommitted().checkpoint()));
     }
 
     // Dissent
+
+    @Override
+    public OptionalLong firstDissent() {
+        return dissents.isEmpty()
+                ? OptionalLong.empty()
+                : dissents.values().stream().mapToLong(CheckpointAt::sequence).min();
+    }
+
+    @Override
+    public boolean hasDissentFromOwnResult() {
+        return dissents.values().stream().anyMatch(this::isOwnResult);
+    }
+
+    private boolean isOwnResult(CheckpointAt result) {
+        return result.sequence() > check.checked().sequence() && result.equals(check.resultAt(result.sequence()));
+    }
+
+    @Override
+    public void onResultsContradict(CheckpointAt checkpoint) {
+        for (int i = 0; i < node.scenario.instances; i++) {
+            onContradicted(i, checkpoint);
+        }
+    }
 
     void onContradicted(int instance, CheckpointAt result) {
         if (arbiter.isTrusted(instance)
@@ -169,6 +175,9 @@ final class SimCheckpoints {
     }
 
     void onDissent(int instance, CheckpointAt result) {
+        if (node.scenario.hasStuckCalls()) {
+            throw new AssertionError("a correct instance dissents: node=" + node.id + ", " + result);
+        }
         if (node.scenario.hasDisputes()) {
             dissents.putIfAbsent(instance, result);
         }
@@ -192,7 +201,7 @@ final class SimCheckpoints {
 
     /** Whether this node could lead only as a caretaker. */
     boolean isContradicting() {
-        return needsReplay || hasDissent() && arbiter.trustedCount() == 0;
+        return needsReplay() || hasDissent() && arbiter.trustedCount() == 0;
     }
 
     List<Stance> stances() {
@@ -206,7 +215,8 @@ final class SimCheckpoints {
             return new Stance(Math.min(offered, check.checked().sequence()), null, arbiter.isTrusted(instance.ordinal));
         }
         boolean isCommitted = node.host.committedIndex() >= result.entry().index()
-                && check.lastCommitted().sequence() >= result.sequence();
+                && check.lastCommitted().sequence() >= result.sequence()
+                && !isOwnResult(result);
         return new Stance(0, isCommitted ? result : null, !isCommitted);
     }
 }

@@ -125,7 +125,7 @@ final class SimClient {
 
     void onOutcome(Outcome outcome, byte newStatus) {
         switch (outcome.kind()) {
-            case EXECUTED, REPEATED -> {
+            case EXECUTED, REPEATED, SKIPPED -> {
                 int number = (int) outcome.number();
                 if (status[number] != FINAL) {
                     status[number] = newStatus;

@@ -2,18 +2,25 @@ package io.dsfm.ratis.core.sim;
 
 import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.DecisionKind;
-import io.dsfm.ratis.core.DisputeCount;
+import io.dsfm.ratis.core.DisputeJudge;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Hold;
 import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.Stance;
-import java.util.Comparator;
+import io.dsfm.ratis.core.NodeStance;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** The leader's count of a dispute, and an operator who knows the correct output. A poll takes no time, but partitions limit it. */
+/** The leader's {@link DisputeJudge}, and an operator who knows the correct output. A poll takes no time, but partitions limit it. */
 final class SimDisputes {
 
+    private static final long TOLERANCE_NANOS = 10 * SimNode.TICK_NANOS;
+
     private final SimNode leader;
+    private @Nullable DisputeJudge judge;
+    private long judgedTerm;
+    private long judgedSince;
 
     SimDisputes(SimNode leader) {
         this.leader = leader;
@@ -21,49 +28,66 @@ final class SimDisputes {
 
     void tick() {
         SimCheckpoints own = leader.host.checkpoints;
-        if (!leader.scenario.hasDisputes() || !own.isLeaderReady()) {
+        if (!leader.scenario.hasDisputes() || !own.rule.isLeader()) {
             return;
         }
-        if (own.decisions.isHalted() || leader.host.isTied()) {
-            askOperator();
-            return;
+        long nowNanos = leader.clock * SimNode.TICK_NANOS;
+        if (judge == null
+                || judgedTerm != leader.disk.term
+                || !judge.decisions().equals(own.decisions())) {
+            judge = new DisputeJudge(
+                    String.valueOf(leader.id),
+                    leader.scenario.policy,
+                    false,
+                    own.decisions(),
+                    own.rule::differs,
+                    TOLERANCE_NANOS,
+                    nowNanos);
+            judgedTerm = leader.disk.term;
+            judgedSince = leader.clock;
         }
-        List<SimCheckpoints> polled = leader.simulation
+
+        List<SimNode> polled = leader.simulation
                 .reachableFrom(leader)
                 .filter(node -> node.disk.term == leader.disk.term)
-                .map(node -> node.host.checkpoints)
-                .filter(node -> !node.needsReplay && node.decisionIndex() >= own.decisions.lastIndex())
                 .toList();
-        List<CheckpointAt> disputed = polled.stream()
-                .flatMap(node -> node.stances().stream())
-                .map(Stance::dissent)
-                .filter(Objects::nonNull)
-                .sorted(Comparator.comparingLong(CheckpointAt::sequence))
-                .toList();
-        for (CheckpointAt result : disputed) {
-            if (judge(result, polled) != DisputeCount.Verdict.UPHELD) {
-                return;
+        Hold hold = judge.judge(reports(polled), leader.voters.names(), nowNanos);
+        for (SimNode node : polled) {
+            if (node.host.checkpoints.rule.onVerdict(own.rule.decisionIndex(), hold)) {
+                node.host.checkpoints.onUpheld(judge.upheldSequence());
             }
+        }
+
+        if (judge.isHaltDue()) {
+            leader.decide(new Input.Decision(
+                    DecisionKind.HALT,
+                    judge.disputed().sequence(),
+                    judge.disputed().chainDigest()));
+        } else if (judge.successor() != null) {
+            leader.election.transferTo(leader.simulation.nodes[Integer.parseInt(judge.successor())]);
+        } else if (own.decisions().isHalted() || hold.kind() == Hold.Kind.HALTED || leader.host.isTied()) {
+            askOperator();
+        } else if (judge.upheldSequence() > 0
+                && polled.stream().noneMatch(node -> node.host.checkpoints.hasDissent())) {
+            judge = null; // the trouble is over
         }
     }
 
-    private DisputeCount.Verdict judge(CheckpointAt disputed, List<SimCheckpoints> polled) {
-        long sequence = disputed.sequence();
-        List<List<Stance>> stances =
-                polled.stream().map(SimCheckpoints::stances).toList();
-        DisputeCount count = DisputeCount.of(sequence, stances, leader.scenario.nodes, true);
-        DisputeCount.Verdict verdict = count.verdict(sequence <= leader.host.checkpoints.decisions.settledSequence());
-        switch (verdict) {
-            case UPHELD -> polled.forEach(node -> node.onUpheld(sequence));
-            case HALT -> leader.decide(new Input.Decision(DecisionKind.HALT, sequence, disputed.chainDigest()));
-            case IRREPRODUCIBLE -> askOperator();
-            case OPEN -> {}
+    private Map<String, DisputeJudge.Report> reports(List<SimNode> polled) {
+        Map<String, DisputeJudge.Report> reports = new TreeMap<>();
+        for (SimNode node : polled) {
+            SimCheckpoints other = node.host.checkpoints;
+            NodeStance stance = other.rule.stance(other.stances(), node.host.isTied());
+            if (stance.decisionIndex() >= leader.host.checkpoints.decisionIndex()) {
+                reports.put(String.valueOf(node.id), new DisputeJudge.Report(stance, EntryId.NONE));
+            }
         }
-        return verdict;
+        return reports;
     }
 
     private void askOperator() {
-        if (!leader.simulation.isSoon()) {
+        boolean isPremature = leader.clock - judgedSince < 2; // the members have yet to apply the last decision
+        if (isPremature || !leader.simulation.isSoon() || leader.host.checkpoints.needsReplay()) {
             return;
         }
         CheckpointAt released = leader.host.gate.check().lastCommitted();

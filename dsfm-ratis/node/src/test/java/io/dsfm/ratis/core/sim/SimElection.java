@@ -58,7 +58,8 @@ final class SimElection {
             return;
         }
         EntryId last = disk.log.last();
-        isCaretaker = node.host.checkpoints.isContradicting() && ticksWithoutLeader() > 3 * ELECTION_TICKS_MIN;
+        isCaretaker = node.host.checkpoints.isContradicting() && ticksWithoutLeader() > 3 * ELECTION_TICKS_MIN
+                || node.host.calls.mayCampaignStuck();
         claimedIndex =
                 node.votes.candidacyIndex(isCaretaker ? last.index() : node.host.candidacyIndex(), node.lastLog());
         executedAtCampaign = node.host.trulyExecutedIndex();
@@ -73,6 +74,15 @@ final class SimElection {
         }
         votesFor = 1L << node.id;
         node.broadcast(new Wire.VoteRequest(disk.term + (preVoteFirst ? 1 : 0), preVoteFirst, last, claimedIndex));
+    }
+
+    /** As the leader, lets a successor campaign at once if it has the whole log. */
+    void transferTo(SimNode successor) {
+        if (successor.disk.term == disk.term && successor.disk.log.last().equals(disk.log.last())) {
+            successor.election.campaign(false);
+            node.becomeFollower(disk.term, Disk.NO_NODE);
+            resetTimer();
+        }
     }
 
     void onVoteRequest(int from, Wire.VoteRequest request) {

@@ -44,6 +44,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
     private long truncations;
     final SimQueries queries;
     final SimCheckpoints checkpoints;
+    final SimCalls calls;
     private boolean isTied;
     /** A snapshot that was installed and is not loaded yet. */
     private @Nullable SimSnapshot loading;
@@ -62,6 +63,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         gate = rules.gate(this);
         arbiter = rules.arbiter(scenario.instances, scenario.policy, this);
         checkpoints = new SimCheckpoints(node, gate, arbiter);
+        calls = new SimCalls(node, gate, arbiter);
         tail = rules.tail();
         instances = new SimInstance[scenario.instances];
         for (int i = 0; i < instances.length; i++) {
@@ -155,6 +157,8 @@ final class SimHost implements ArbiterEffects, EachRelease {
         arbiter.restart(snapshot.position(), truncations);
         gate.restart(snapshot.executed(), snapshot.sequence(), snapshot.position(), instances[0].replica.chainDigest());
         checkpoints.restart(snapshot);
+        calls.restart(snapshot);
+        written = scenario.hasStuckCalls() ? null : written;
         checker.onRestart(node.id, snapshot.position());
     }
 
@@ -163,6 +167,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         InputBatch batch = entry.batch();
         if (batch != null && loading == null) {
             truncate(tail.append(entry.id(), disk.log::termAt));
+            calls.onAppended(batch);
             for (SimInstance instance : instances) {
                 instance.work.add(batch);
             }
@@ -193,7 +198,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
 
     /** This node leads from now on. */
     void onLeader() {
-        checkpoints.raiseBarrier();
+        checkpoints.onElected();
         if (scenario.rules.asksLogAsLeader()) {
             verify();
         }
@@ -201,7 +206,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
 
     /** This node, the leader, knows that entries up to here are committed, whatever of them it was given to apply. */
     void onDurable(long index) {
-        if (!isLoading() && !checkpoints.needsReplay) {
+        if (!isLoading() && !checkpoints.needsReplay()) {
             gate.onCommitted(index);
         }
     }
@@ -219,9 +224,10 @@ final class SimHost implements ArbiterEffects, EachRelease {
             }
             checker.onCommitted(batch);
             commit(entry);
+            calls.onCommitted(batch);
             checkpoints.onCommitted(entry.id(), batch.bytes());
         }
-        if (isRestoring || checkpoints.needsReplay) {
+        if (isRestoring || checkpoints.needsReplay()) {
             return;
         }
         // As on a node: of what carries inputs; of others nothing is seen.
@@ -253,14 +259,18 @@ final class SimHost implements ArbiterEffects, EachRelease {
 
     /** Takes some of what an instance has given. */
     void release(int ordinal, int atMost) {
-        SimInstance instance = instances[ordinal];
         gate.onLease(node.hasLease());
-        checkpoints.follow();
-        for (int left = atMost; left > 0 && !instance.out.isEmpty(); ) {
+        checkpoints.turn(() -> arbitrate(ordinal, atMost));
+    }
+
+    private void arbitrate(int ordinal, int atMost) {
+        SimInstance instance = instances[ordinal];
+        for (int left = atMost;
+                left > 0 && !instance.out.isEmpty() && !gate.check().isOverruled(); ) {
             Object next = instance.poll(left);
             left -= next instanceof OutcomeRun taken ? taken.size() : 1;
             if (next instanceof OutcomeRun run) {
-                arbiter.offer(ordinal, run, node.clock);
+                calls.offer(ordinal, run);
             } else if (next instanceof SimInstance.Reverted reverted) {
                 arbiter.onReverted(ordinal, reverted.truncation());
             } else if (next instanceof QuarantineReason reason) {
@@ -269,7 +279,6 @@ final class SimHost implements ArbiterEffects, EachRelease {
                 checkpoints.onContradicted(ordinal, contradicted);
             }
         }
-        checkpoints.follow();
     }
 
     /** Lets an instance execute all that it has, and takes its outcomes. */
@@ -281,16 +290,15 @@ final class SimHost implements ArbiterEffects, EachRelease {
     }
 
     void tick() {
-        checkpoints.follow();
+        checkpoints.turn(() -> arbiter.tick(node.clock, STALL_TICKS));
         isTied &= arbiter.isDisputed();
-        arbiter.tick(node.clock, STALL_TICKS);
         gate.onLease(node.hasLease());
     }
 
     /** Rebuilds an instance that is not trusted, from the snapshot and the log behind it. */
     void rebuild(int ordinal) {
         boolean hasLostAll = scenario.hasDisputes() && !isFit() && !checkpoints.hasDissent();
-        if (!isLoading() && (checkpoints.needsReplay || hasLostAll)) {
+        if (!isLoading() && (checkpoints.needsReplay() || hasLostAll)) {
             replayAll(hasLostAll);
         }
         boolean awaitsVerdict = checkpoints.dissents(ordinal) || gate.check().contradicted() != null;
@@ -347,7 +355,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         for (long index = disk.snapshot.last().index() + 1; index <= last; index++) {
             InputBatch batch = disk.log.get(index).batch();
             if (batch != null) {
-                replica.execute(batch, outcome -> {});
+                replica.execute(disk.skips.apply(batch), outcome -> {});
             }
         }
     }
@@ -387,7 +395,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         } else if (snapshot.position() <= arbiter.decidedPosition() && hasCheckpoint(waiting)) {
             written = null;
             if (snapshot.last().index() > disk.snapshot.last().index()
-                    && !checkpoints.decisions.isRevoked(snapshot.last().index(), snapshot.sequence())) {
+                    && !checkpoints.decisions().isRevoked(snapshot.last().index(), snapshot.sequence())) {
                 disk.snapshot = snapshot;
                 disk.log.rebase(snapshot.last());
             }
@@ -395,7 +403,8 @@ final class SimHost implements ArbiterEffects, EachRelease {
     }
 
     private boolean hasCheckpoint(Written waiting) {
-        boolean isDisputed = checkpoints.needsReplay || checkpoints.decisions.isHalted();
+        boolean isDisputed =
+                checkpoints.needsReplay() || checkpoints.decisions().isHalted();
         boolean isChecked = waiting.snapshot.sequence() <= gate.finalSequence(ReleaseLevel.COMMITTED)
                 && hasOffered(waiting.by.ordinal, waiting.snapshot.position());
         return !scenario.rules.hasCheckpoints() || isChecked && !isDisputed;
@@ -441,7 +450,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         if (isRestoring) {
             return scenario.rules.appliedIndexWhileRestoring(disk.snapshot.last(), disk.log.last());
         }
-        return isFit() && !checkpoints.needsReplay ? appliedIndex() : VoteRule.UNFIT;
+        return isFit() && !checkpoints.needsReplay() ? appliedIndex() : VoteRule.UNFIT;
     }
 
     /** Tells the checker that an instance of this node has executed an entry. */
@@ -522,6 +531,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
     @Override
     public void quarantine(int instance, QuarantineReason reason) {
         queries.onQuarantined(instance);
+        written = scenario.hasStuckCalls() ? null : written; // it may reflect a skipped call
         if (!scenario.hasVariants() && reason == QuarantineReason.DISAGREED && instances[instance].machine.isHonest()) {
             throw new AssertionError("an honest instance is quarantined for another: node=" + node.id);
         }

@@ -32,6 +32,7 @@ final class SimInstance implements OutcomeListener {
     SimMachine machine;
     Replica replica;
     boolean isDead;
+    final SimLimits limits;
 
     SimInstance(int ordinal, SimHost host, Checker checker, SimMachine machine, Replica replica) {
         this.ordinal = ordinal;
@@ -39,22 +40,44 @@ final class SimInstance implements OutcomeListener {
         this.checker = checker;
         this.machine = machine;
         this.replica = replica;
+        this.limits = host.calls.limitsOf(this);
     }
 
     /** Does the next piece of work; gives whether there was one. */
     boolean step() {
+        if (!isDead && !host.isLoading() && limits.stuck() != null) {
+            return tryResume();
+        }
         Object next = isDead || host.isLoading() ? null : work.poll();
         if (next instanceof InputBatch batch) {
-            execute(batch);
+            execute(limits.read(host.checkpoints.decisions().apply(batch)));
         } else if (next instanceof Revert revert) {
             revert(replica.canRevertTo(revert.toIndex) ? revert : withThoseAfter(revert));
         }
         return next != null;
     }
 
+    private boolean tryResume() {
+        if (limits.tryGiveUp()) {
+            isDead = true;
+            out.add(QuarantineReason.SKIPPED);
+            return true;
+        }
+        InputBatch resumed = limits.tryResume();
+        if (resumed != null) {
+            execute(resumed);
+        }
+        return resumed != null;
+    }
+
     @Override
     public void onResult(ResultRun start, long position) {
-        long from = position > start.firstPosition() && out.pollLast() instanceof ResultRun before
+        if (limits.isRepeated(position)) {
+            return;
+        }
+        long from = position > start.firstPosition()
+                        && !limits.isRepeated(position - 1)
+                        && out.pollLast() instanceof ResultRun before
                 ? before.firstPosition()
                 : position;
         out.add(start.slice(from, position));
@@ -62,7 +85,9 @@ final class SimInstance implements OutcomeListener {
 
     @Override
     public void onOutcome(Outcome outcome) {
-        out.add(outcome);
+        if (!limits.isRepeated(outcome.position())) {
+            out.add(outcome);
+        }
     }
 
     /** Takes the next item of {@link #out}, and splits a run that has more than {@code atMost} outcomes. */
@@ -81,7 +106,7 @@ final class SimInstance implements OutcomeListener {
         }
         host.onExecuted(new EntryId(batch.term(), batch.index())); // even in part: earlier inputs have outcomes
         try {
-            CheckpointMismatch mismatch = replica.executePacked(host.checkpoints.decisions.apply(batch), this);
+            CheckpointMismatch mismatch = limits.execute(batch);
             if (mismatch != null) {
                 isDead = true;
                 out.add(new CheckpointAt(
@@ -144,6 +169,7 @@ final class SimInstance implements OutcomeListener {
         replica = newReplica;
         from.restore(replica);
         work.clear();
+        limits.clear();
         out.clear();
         isDead = false;
     }

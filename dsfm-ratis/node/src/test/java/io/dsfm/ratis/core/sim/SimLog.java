@@ -1,6 +1,9 @@
 package io.dsfm.ratis.core.sim;
 
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.UncommittedTail;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +56,18 @@ final class SimLog {
 
     SimEntry get(long index) {
         return entries.get((int) (index - base.index() - 1));
+    }
+
+    /** Returns the last checkpoint after the snapshot, committed or not. */
+    Input.Checkpoint lastCheckpoint() {
+        for (int i = entries.size() - 1; i >= 0; i--) {
+            InputBatch batch = entries.get(i).batch();
+            Input.Checkpoint found = batch == null ? null : InputBatchCodec.checkpoint(batch.bytes());
+            if (found != null && found.sequence() > 0) {
+                return found;
+            }
+        }
+        return Input.Checkpoint.NONE;
     }
 
     void append(SimEntry entry) {

@@ -79,6 +79,18 @@ class SimMachine implements StateMachine {
         set(register, registers[register] + 1);
     }
 
+    @Override
+    public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
+        outputs.markFailed(new IllegalStateException("over a limit"));
+        outputs.reply(new byte[0]);
+    }
+
+    /** Has the same output as {@link #onTimer}, so no checkpoint tells them apart. */
+    @Override
+    public void failTimer(InputContext context, long timerId, Outputs outputs) {
+        outputs.markFailed(new IllegalStateException("over a limit"));
+    }
+
     void set(int register, long value) {
         registers[register] = value;
     }

@@ -1,7 +1,10 @@
 package io.dsfm.ratis.core.sim;
 
+import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.Skips;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -9,9 +12,14 @@ import java.util.TreeMap;
 final class SimModel {
 
     private final TreeMap<Long, InputBatch> log = new TreeMap<>();
+    private Skips skips = Skips.NONE;
 
     void onCommitted(InputBatch batch) {
         log.putIfAbsent(batch.index(), batch);
+        Input.Decision decision = InputBatchCodec.decision(batch.bytes());
+        if (decision != null && decision.skip() != null) {
+            skips = skips.with(decision.skip());
+        }
     }
 
     /** Returns the digest of all outputs up to each sequence. */
@@ -25,7 +33,7 @@ final class SimModel {
             if (batch.index() <= next) {
                 continue;
             }
-            replica.execute(batch, outcome -> {
+            replica.execute(skips.apply(batch), outcome -> {
                 if (outcome.isNewResult() && outcome.response() != null) {
                     digests.put(outcome.response().sequence(), outcome.chainDigest());
                 }

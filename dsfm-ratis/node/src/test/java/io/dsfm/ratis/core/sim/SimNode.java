@@ -27,6 +27,7 @@ final class SimNode {
         LEADER
     }
 
+    static final long TICK_NANOS = 100_000_000L;
     static final int ELECTION_TICKS_MIN = 5;
     private static final int LEASE_TICKS = 3;
     private static final int ENTRIES_PER_APPEND = 4;
@@ -142,8 +143,9 @@ final class SimNode {
         }
         enrolment.onLog();
         voters.follow();
+        host.calls.tick();
         if (role == Role.LEADER) {
-            if (!host.isFit() && !host.checkpoints.isContradicting() || host.checkpoints.isOutvoted()) {
+            if (!host.isFit() && !host.checkpoints.isContradicting()) {
                 becomeFollower(disk.term, Disk.NO_NODE);
                 return;
             }
@@ -223,6 +225,7 @@ final class SimNode {
         leader = newLeader;
         voters.onTerm(disk.term, false);
         host.gate.onLeader(disk.term, false);
+        host.checkpoints.onFollower();
     }
 
     boolean hasLease() {
@@ -236,7 +239,9 @@ final class SimNode {
 
     /** Takes requests of a client; gives whether they are in the log now. */
     boolean submit(List<Input> inputs, byte[] bytes) {
-        if (role != Role.LEADER || !host.hasRoom() || !host.isFit() || host.checkpoints.decisions.isHalted()) {
+        boolean isHeld = host.checkpoints.decisions().isHalted()
+                || host.checkpoints.rule.hold().refusesRequests();
+        if (role != Role.LEADER || !host.hasRoom() || !host.isFit() || isHeld) {
             return false;
         }
         if (scenario.rules.hasCheckpoints()) {
@@ -250,7 +255,7 @@ final class SimNode {
 
     /** Appends a checkpoint in an entry of its own, if results wait for one. */
     void writeCheckpoint() {
-        if (host.checkpoints.isDue()) {
+        if (host.checkpoints.appends.isDue()) {
             appendWithCheckpoint(List.of(), new byte[0]);
             sendToAll();
         }
@@ -271,12 +276,15 @@ final class SimNode {
         if (simulation.random.nextBoolean()) {
             host.drain(simulation.random.nextInt(scenario.instances));
         }
-        host.checkpoints.complete(entry, batch.bytes());
+        host.checkpoints.appends.complete(entry, batch.bytes());
     }
 
     void decide(Input.Decision decision) {
-        host.checkpoints.raiseBarrier();
-        append(nextBatch(List.of(decision), new byte[0]));
+        if (host.checkpoints.appends.admits(decision, host.checkpoints.decisionIndex())) {
+            append(nextBatch(List.of(decision), new byte[0]));
+            host.checkpoints.appends.onDecisionLogged(disk.log.last().index());
+            checker.decisions.onAppended(this, decision);
+        }
     }
 
     private InputBatch nextBatch(List<Input> inputs, byte[] bytes) {
@@ -517,7 +525,7 @@ final class SimNode {
             onAppended(from, reply);
         } else if (message instanceof Wire.Executed executed) {
             voters.onExecuted(from, executed.term(), executed.last());
-            host.checkpoints.onComputed(from, executed.computed());
+            host.checkpoints.rule.onComputed(String.valueOf(from), executed.computed());
             onCover();
         } else if (message instanceof Wire.VoteRequest request) {
             election.onVoteRequest(from, request);
@@ -539,6 +547,8 @@ final class SimNode {
                             disk.log.membersIndex()));
         } else if (message instanceof Wire.Answer answer) {
             onAnswer(from, answer);
+        } else {
+            host.calls.receive(from, message);
         }
     }
 

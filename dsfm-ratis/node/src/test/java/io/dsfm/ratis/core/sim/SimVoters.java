@@ -3,6 +3,8 @@ package io.dsfm.ratis.core.sim;
 import io.dsfm.ratis.core.CoverTracker;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.RecoveryPoll;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Which nodes one node counts, as {@code MemberWatch} sees to it: by what the log names, once that is in force. */
@@ -46,6 +48,14 @@ final class SimVoters {
     /** What the log names, committed or not. */
     SimMembers members() {
         return node.disk.log.members();
+    }
+
+    List<String> names() {
+        int voters = members().voters();
+        return IntStream.range(0, node.scenario.nodes)
+                .filter(id -> (voters >> id & 1) != 0)
+                .mapToObj(String::valueOf)
+                .toList();
     }
 
     private boolean isInForce() {

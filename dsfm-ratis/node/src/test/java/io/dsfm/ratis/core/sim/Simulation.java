@@ -104,7 +104,7 @@ final class Simulation {
     private void step() {
         now++;
         if (scenario.rules.faults() == Rules.FaultProfile.MEMBERS && random.nextInt(3) == 0
-                || scenario.hasVariants() && random.nextInt(15) == 0) {
+                || (scenario.hasVariants() || scenario.hasStuckCalls()) && random.nextInt(15) == 0) {
             live();
             return;
         }
@@ -160,7 +160,7 @@ final class Simulation {
             if (random.nextInt(100) < scenario.flushPercent) {
                 node.flush();
             }
-            if (!scenario.hasVariants() && node.role == SimNode.Role.LEADER && random.nextInt(8) == 0) {
+            if (scenario.changesMembers && node.role == SimNode.Role.LEADER && random.nextInt(8) == 0) {
                 node.changeVote(random.nextInt(nodes.length));
             }
         }
@@ -384,7 +384,7 @@ final class Simulation {
     /** A node has links to the members that it knows, and answers on the connection on which it was asked. */
     private boolean hasWay(int from, int to, Wire message) {
         SimNode sender = nodes[from];
-        boolean isLinked = scenario.rules.faults() != Rules.FaultProfile.MEMBERS
+        boolean isLinked = !scenario.changesMembers
                 || sender == null
                 || sender.role == SimNode.Role.LEADER // it has added those without a vote
                 || (sender.disk.log.members().all() >> to & 1) != 0;
@@ -424,6 +424,11 @@ final class Simulation {
     /** Whether what takes its time is done at once. */
     boolean isSoon() {
         return isCalm || random.nextInt(3) == 0;
+    }
+
+    /** Is true once in so many times, until the faults end. */
+    boolean isFault(int oneIn) {
+        return !isCalm && random.nextInt(oneIn) == 0;
     }
 
     /** Whether a restore ends at this tick. Most outlast an election timeout. */
@@ -474,7 +479,7 @@ final class Simulation {
      * that was cut short may lack a majority; and one who has forgotten the change does not know whom to ask.
      */
     private boolean isChangeCutShort() {
-        return scenario.rules.faults() == Rules.FaultProfile.MEMBERS
+        return scenario.changesMembers
                 && (checker.isLossPossible()
                         || Arrays.stream(nodes)
                                 .anyMatch(node -> node.voters.members().isJoint()
@@ -515,7 +520,7 @@ final class Simulation {
         }
         for (SimNode node : nodes) {
             if (node.host.gate.unsettled() > 0
-                    || scenario.hasDisputes() && !hasRecovered(node.host)
+                    || (scenario.hasDisputes() || scenario.hasStuckCalls()) && !hasRecovered(node.host)
                     || node.host.isRestoring()
                     || node.disk.membership.status() != JoinStatus.FULL) {
                 return false;
@@ -527,7 +532,7 @@ final class Simulation {
     private boolean hasRecovered(SimHost host) {
         return host.isFit()
                 && !host.checkpoints.hasDissent()
-                && !host.checkpoints.decisions.isHalted()
+                && !host.checkpoints.decisions().isHalted()
                 && host.gate.releasedSequence() >= checker.lastFinal();
     }
 
@@ -548,8 +553,9 @@ final class Simulation {
                 text.append(", unsettled=").append(node.host.gate.unsettled());
                 text.append(", isRestoring=").append(node.host.isRestoring());
                 text.append(", isFit=").append(node.host.isFit());
+                text.append(", stuck=").append(node.host.instances[0].limits.stuck());
                 text.append(", stances=").append(node.host.checkpoints.stances());
-                text.append(", ").append(node.host.checkpoints.decisions);
+                text.append(", ").append(node.host.checkpoints.decisions());
             }
         }
         for (SimClient client : clients) {

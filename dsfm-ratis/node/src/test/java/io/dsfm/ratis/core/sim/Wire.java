@@ -1,8 +1,10 @@
 package io.dsfm.ratis.core.sim;
 
+import io.dsfm.ratis.core.CallAnswer;
 import io.dsfm.ratis.core.CheckpointAt;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinRule;
+import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.Watermark;
 import java.util.List;
 
@@ -14,7 +16,10 @@ sealed interface Wire {
 
     /** Whether it is for one who has spoken before. */
     default boolean isTold() {
-        return this instanceof Answer || this instanceof Enrolled || this instanceof Executed;
+        return this instanceof Answer
+                || this instanceof Enrolled
+                || this instanceof Executed
+                || this instanceof CallAnswered;
     }
 
     /** Raft's entries, or none; and, on the link, what the leader has and has released. */
@@ -44,6 +49,14 @@ sealed interface Wire {
 
     /** The last entry that the sender holds and has executed, and its last result. */
     record Executed(long term, EntryId last, CheckpointAt computed) implements Wire {}
+
+    /** Asks the leader to fail or skip a call. */
+    record CallProposal(long term, Skips.Skip call) implements Wire {}
+
+    /** The leader asks how far a voter has come with a call. */
+    record CallQuestion(long term, Skips.Skip call) implements Wire {}
+
+    record CallAnswered(long term, Skips.Skip call, CallAnswer answer) implements Wire {}
 
     /** A question by a node without data, in the life that it has now. */
     record Enrol(long term, long number, long life) implements Wire {}
