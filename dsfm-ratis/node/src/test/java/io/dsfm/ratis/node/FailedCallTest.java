@@ -88,8 +88,8 @@ final class FailedCallTest {
     }
 
     @Test
-    void aReleasedCallIsKeptWhenOnlyNodesThatCannotFinishItAreLeft() throws Exception {
-        try (TestGroup group = group("able", "able", "limited").start()) {
+    void aNodeThatCannotFinishAReleasedCallPassesItOnToOneThatCan() throws Exception {
+        try (TestGroup group = group("able", "able", "able").start()) {
             group.lead("n1");
             group.awaitCaughtUp();
             group.stop("n3");
@@ -99,14 +99,13 @@ final class FailedCallTest {
             group.stop("n2");
             group.stop("n1");
             group.start("n2", group.config("n2").withInstances(List.of(InstanceProfile.of("limited"))));
-            group.start("n3");
             Execution stuck = group.node("n2").parts().execution();
             eventually("n2 gives up", () -> !stuck.isFit() && stuck.stuckCall() != null);
 
             assertThat(stuck.feed().admits(Skips.Skip.of(stuck.stuckCall(), SkipKind.FAIL)))
                     .isFalse();
 
-            group.start("n1");
+            group.start("n3");
             awaitOneState(group);
             assertThat(skipsOf(group, "n2").stored().all()).isEmpty();
         }

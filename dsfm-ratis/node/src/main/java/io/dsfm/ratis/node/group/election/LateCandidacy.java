@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>One that is stuck in a call after the last checkpoint. It campaigns as soon as it has compared that checkpoint.
- *   <li>One that contradicts a checkpoint. If no other node wins, it becomes a <i>caretaker</i>, which serves nothing.
+ *   <li>One that contradicts a checkpoint, or is stuck before one. If no other node wins, it becomes a
+ *       <i>caretaker</i>, which serves nothing.
  * </ul>
  *
  * <p>Safety does not depend on this class: no leader adds a result before it has computed those of all checkpoints.
@@ -67,8 +68,7 @@ final class LateCandidacy {
     /** The instance has compared the checkpoints of the entries before the call's. The rest may need a commit, and so a leader. */
     private void allowIfUnreleased(MachineCall stuck, EntryId lastLog, boolean isOverdue) {
         Input.Checkpoint last = execution.feed().lastCheckpoint(stuck.index());
-        if (last.sequence() >= stuck.sequence()) {
-            allowed = null;
+        if (last.sequence() >= stuck.sequence()) { allowed = isOverdue ? lastLog : null;
         } else {
             execution
                     .release()
