@@ -8,6 +8,7 @@ import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ final class CallGate {
     private static final long ABORTED_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** Enough for {@code dsfm skip}. The cause of a crash may also pass, so the call is then tried again. */
     private static final long CRASHED_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    /** Enough for a commit. Without a leader, the call must go ahead so that this node can be elected. */
+    private static final long COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** Why the instance waits. */
     enum Reason {
@@ -60,6 +64,10 @@ final class CallGate {
     private final List<LastCalls.Crash> crashes;
 
     private final long lastCrashPosition;
+
+    /** The input in which the previous process ended, until it comes again. */
+    private OptionalLong fatalInput;
+
     private volatile @Nullable Wait waiting;
 
     CallGate(Instance instance, EntryFeed feed, EarlierVotes earlierVotes, LastCalls lastCalls) {
@@ -68,6 +76,7 @@ final class CallGate {
         this.earlierVotes = earlierVotes;
         this.lastCalls = lastCalls;
         this.slot = lastCalls.slot(instance.ordinal());
+        this.fatalInput = lastCalls.fatalInput();
         this.crashes = new ArrayList<>(lastCalls.crashes());
         crashes.removeIf(crash -> !crash.call().isSkippable());
         this.lastCrashPosition = crashes.stream()
@@ -86,6 +95,22 @@ final class CallGate {
         return position > earlierVotes.blocked().lastPosition()
                 && position > feed.skips().lastPosition()
                 && position > lastCrashPosition;
+    }
+
+    /**
+     * Notes the input of the next call. If the previous process ended in that input, lets its entry commit first. A crash can
+     * be quicker than an append. Each resend would then crash another leader, and leave no entry to decide about.
+     */
+    void beforeInput(long digest, long index, boolean isReplay) {
+        slot.onInput(digest);
+        if (fatalInput.isEmpty() || fatalInput.getAsLong() != digest || isReplay) {
+            return;
+        }
+        fatalInput = OptionalLong.empty();
+        long startNanos = System.nanoTime();
+        while (feed.committed().index() < index && System.nanoTime() - startNanos < COMMIT_NANOS) {
+            LockSupport.parkNanos(this, POLL_NANOS);
+        }
     }
 
     /** Precedes the first attempt, and returns whether the group has failed the call. */

@@ -103,6 +103,8 @@ final class CallMarker implements MachineCall.Listener {
             requireOwned();
             isFailed = gate.afterAbort(used.call(kind), aborted, used.context().isReplay());
         } else {
+            gate.beforeInput(
+                    used.inputDigest(), used.lastIndex(), used.context().isReplay());
             isFailed = !gate.isOpenAt(position) && gate.beforeCall(used.call(kind));
         }
         if (isFailing != isFailed) { // a volatile store costs a fence

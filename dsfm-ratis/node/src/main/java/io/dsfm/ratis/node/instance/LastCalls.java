@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +37,13 @@ public final class LastCalls {
     private static final int POSITION = 16;
     private static final int SEQUENCE = 24;
 
-    // A slot: its state, three calls and a flag.
+    // A slot: its state, three calls, a flag, and the digest of the current input.
     private static final int STATE = 0;
     private static final int CURRENT = 8;
     private static final int FINISHED = 40;
     private static final int CRASHED_BEFORE = 72;
     private static final int IS_SUSPECT = 104;
+    private static final int INPUT_DIGEST = 112;
 
     /** Tells version 1.0, after a downgrade, that its record of finished calls has a gap. */
     private static final long INCOMPLETE = Long.MAX_VALUE;
@@ -67,6 +69,7 @@ public final class LastCalls {
     private final int instances;
     private final List<Slot> slots = new ArrayList<>();
     private final List<Crash> crashes = new ArrayList<>();
+    private OptionalLong fatalInput = OptionalLong.empty();
 
     /** The record of one instance, or of one long query at a time. */
     public static final class Slot {
@@ -81,6 +84,15 @@ public final class LastCalls {
             put(CURRENT, term, index, position, sequence);
             bytes.putLong(IS_SUSPECT, 0);
             bytes.putLong(STATE, kind == MachineCall.Kind.INPUT ? INPUT : TIMER);
+        }
+
+        /** A timer has the digest 0. */
+        void onInput(long digest) {
+            bytes.putLong(INPUT_DIGEST, digest);
+        }
+
+        long inputDigest() {
+            return bytes.getLong(INPUT_DIGEST);
         }
 
         void onQuery(long digest) {
@@ -173,6 +185,9 @@ public final class LastCalls {
             if (crash != null) {
                 crashes.add(crash);
             }
+            if (crash != null && crash.call.isSkippable()) {
+                fatalInput = OptionalLong.of(slot.inputDigest());
+            }
         }
         file.putLong(PID, CrashReport.OF_THIS_PROCESS.pid());
         file.putLong(START_MILLIS, CrashReport.OF_THIS_PROCESS.startMillis());
@@ -190,6 +205,11 @@ public final class LastCalls {
     /** Returns the calls in which the previous process ended. */
     public List<Crash> crashes() {
         return crashes;
+    }
+
+    /** Returns the digest of an input in which the previous process ended. */
+    OptionalLong fatalInput() {
+        return fatalInput;
     }
 
     /** Returns the furthest call that any instance finished under version 1.0. Its kind is not recorded. */
