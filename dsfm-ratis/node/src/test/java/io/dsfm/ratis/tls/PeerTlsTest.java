@@ -156,7 +156,7 @@ final class PeerTlsTest {
                         .write(ByteBuffer.allocate(14).putInt(10).put((byte) 2).array()); // welcome
                 first.await("up n2");
                 for (int i = 0; i < 16; i++) {
-                    n1.tell("n2", PeerMessage.PROGRESS, new byte[1 << 20]); // more than sockets hold
+                    n1.tell("n2", PeerMessage.APPEND_ENTRIES, new byte[1 << 20]); // more than sockets hold
                 }
                 CompletableFuture<byte[]> answer = n1.ask("n2", PeerMessage.REQUEST_VOTE, new byte[0]);
 
