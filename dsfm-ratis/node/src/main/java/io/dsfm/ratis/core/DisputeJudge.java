@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class DisputeJudge {
 
     /** How long results wait for a count before requests are refused. */
-    private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long COUNT_NANOS = 1_000_000_000L;
 
     /** A member's stance. {@code notAuthorOf} repeats the disputed entry if another node certainly wrote it. */
     public record Report(NodeStance stance, EntryId notAuthorOf) {
