@@ -10,9 +10,6 @@ import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.LockSupport;
 
@@ -20,28 +17,13 @@ import java.util.concurrent.locks.LockSupport;
  * Gives a variant of the store a bug, a delay, or both. The bug strikes in recurring ranges of sequences, so a replay repeats it, and
  * a rebuilt instance is right for a while. The variant is reduced to a plain {@link StateMachine}.
  */
-record FaultyVariant(StateMachineProvider provider, Kind kind, boolean isSlow) implements StateMachineProvider {
+record FaultyVariant(StateMachineProvider provider, Kind kind, boolean isSlow) implements ForwardingProvider {
 
     private static final int PERIOD_INPUTS = 60;
     private static final int CORRECT_INPUTS = 40;
     private static final long DELAY_NANOS = 2_000_000;
     /** JSON that no client writes. */
     private static final byte[] WRONG_VALUE = {'-', '1'};
-
-    @Override
-    public String application() {
-        return provider.application();
-    }
-
-    @Override
-    public String variant() {
-        return provider.variant();
-    }
-
-    @Override
-    public int specificationVersion() {
-        return provider.specificationVersion();
-    }
 
     @Override
     public StateMachine create() {
@@ -66,13 +48,12 @@ record FaultyVariant(StateMachineProvider provider, Kind kind, boolean isSlow) i
                         .toList());
     }
 
-    private final class Machine implements StateMachine {
+    private final class Machine extends ForwardingMachine {
 
-        private final StateMachine machine;
         private long sequence;
 
         Machine(StateMachine machine) {
-            this.machine = machine;
+            super(machine);
         }
 
         /** Every other range spares the inputs, or a wrong output would stop the instance before it could answer a query. */
@@ -82,9 +63,9 @@ record FaultyVariant(StateMachineProvider provider, Kind kind, boolean isSlow) i
             boolean isSpared = kind != Kind.STATE && sequence / PERIOD_INPUTS % 2 == 0;
             delay();
             switch (isSpared ? Kind.NONE : activeFault()) {
-                case NONE -> machine.execute(context, input, outputs);
-                case REPLY -> machine.execute(context, input, new Denying(outputs));
-                case STATE -> machine.execute(context, corrupt(input), outputs);
+                case NONE -> super.execute(context, input, outputs);
+                case REPLY -> super.execute(context, input, new Denying(outputs));
+                case STATE -> super.execute(context, corrupt(input), outputs);
                 case EXCEPTION -> throw injected();
             }
         }
@@ -101,8 +82,8 @@ record FaultyVariant(StateMachineProvider provider, Kind kind, boolean isSlow) i
         public byte[] query(ByteBuffer query) {
             delay();
             return switch (activeFault()) {
-                case NONE, STATE -> machine.query(query);
-                case REPLY -> withWrongValues(machine.query(query));
+                case NONE, STATE -> super.query(query);
+                case REPLY -> withWrongValues(super.query(query));
                 case EXCEPTION -> throw injected();
             };
         }
@@ -119,21 +100,6 @@ record FaultyVariant(StateMachineProvider provider, Kind kind, boolean isSlow) i
             if (isSlow) {
                 LockSupport.parkNanos(DELAY_NANOS);
             }
-        }
-
-        @Override
-        public void writeSnapshot(OutputStream out) throws IOException {
-            machine.writeSnapshot(out);
-        }
-
-        @Override
-        public void restoreSnapshot(InputStream in) throws IOException {
-            machine.restoreSnapshot(in);
-        }
-
-        @Override
-        public long digest() {
-            return machine.digest();
         }
     }
 

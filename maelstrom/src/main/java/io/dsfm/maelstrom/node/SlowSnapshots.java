@@ -1,8 +1,6 @@
 package io.dsfm.maelstrom.node;
 
 import io.dsfm.statemachine.Freezable;
-import io.dsfm.statemachine.InputContext;
-import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -10,7 +8,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -22,22 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * @param maxDelay each write and each restore takes a random time up to this much longer
  */
-record SlowSnapshots(StateMachineProvider provider, Duration maxDelay) implements StateMachineProvider {
-
-    @Override
-    public String application() {
-        return provider.application();
-    }
-
-    @Override
-    public String variant() {
-        return provider.variant();
-    }
-
-    @Override
-    public int specificationVersion() {
-        return provider.specificationVersion();
-    }
+record SlowSnapshots(StateMachineProvider provider, Duration maxDelay) implements ForwardingProvider {
 
     @Override
     public StateMachine create() {
@@ -56,38 +38,22 @@ record SlowSnapshots(StateMachineProvider provider, Duration maxDelay) implement
         }
     }
 
-    private class Plain implements StateMachine {
-        private final StateMachine machine;
+    private class Plain extends ForwardingMachine {
 
         Plain(StateMachine machine) {
-            this.machine = machine;
-        }
-
-        @Override
-        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-            machine.execute(context, input, outputs);
-        }
-
-        @Override
-        public byte[] query(ByteBuffer query) {
-            return machine.query(query);
+            super(machine);
         }
 
         @Override
         public void writeSnapshot(OutputStream out) throws IOException {
             delay();
-            machine.writeSnapshot(out);
+            super.writeSnapshot(out);
         }
 
         @Override
         public void restoreSnapshot(InputStream in) throws IOException {
             delay();
-            machine.restoreSnapshot(in);
-        }
-
-        @Override
-        public long digest() {
-            return machine.digest();
+            super.restoreSnapshot(in);
         }
     }
 

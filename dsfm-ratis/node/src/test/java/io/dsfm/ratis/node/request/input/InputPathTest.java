@@ -3,16 +3,10 @@ package io.dsfm.ratis.node.request.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.CheckpointAt;
-import io.dsfm.ratis.core.DecisionKind;
-import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.core.KeyFormat;
 import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.Owner;
@@ -26,73 +20,15 @@ import io.dsfm.ratis.network.gateway.Submits;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.Submit;
-import io.dsfm.ratis.raft.LogWriter;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The limits on entries and bytes in flight. */
-final class InputPathTest implements LogWriter {
-
-    private static final int INPUT_BYTES = 64 << 10;
-
-    private final ArrayDeque<CompletableFuture<Appended>> underWay = new ArrayDeque<>();
-    private final RecordingSink sink = new RecordingSink();
-    private NodeConfig.Limits limits = NodeConfig.Limits.DEFAULT;
-    private boolean isLeader = true;
-    private boolean wasUrgent;
-    private Runnable afterProgress = () -> {};
-    private long underWayBytes;
-    private long lastIndex = 10;
-    private long releasableIndex = Long.MAX_VALUE;
-    private long term = 1;
-    private int ended;
-    private long logTime = 1;
-    private long nanos;
-    private KeyLimits keyLimits = KeyLimits.INITIAL;
-    private Input.Checkpoint due = Input.Checkpoint.NONE;
-    /** What the instances decide while an append waits for them. */
-    private Input.Checkpoint dueAfterWait = Input.Checkpoint.NONE;
-
-    private InputPath created;
-    private byte[] lastEntry = {};
-    private Progress mostAdvanced = progress(1, Versions.ANY);
-    private @Nullable Progress level = progress(0, Versions.ANY);
-
-    @Override
-    public boolean isLeader() {
-        return isLeader;
-    }
-
-    @Override
-    public long term() {
-        return term;
-    }
-
-    @Override
-    public boolean isLeaderReady() {
-        return isLeader;
-    }
-
-    @Override
-    public CompletableFuture<Appended> append(byte[] entry, boolean isUrgent) {
-        CompletableFuture<Appended> appended = new CompletableFuture<>();
-        underWay.add(appended);
-        underWayBytes += entry.length;
-        if (created.isIncomplete(entry)) {
-            created.complete(new EntryId(term, lastIndex + 1), entry);
-        }
-        lastEntry = entry;
-        wasUrgent = isUrgent;
-        lastIndex++;
-        return appended;
-    }
+final class InputPathTest extends InputPathFixture {
 
     /** More than Ratis keeps for a stalled disk would stop the thread that appends, under the log's lock. */
     @Test
@@ -253,142 +189,6 @@ final class InputPathTest implements LogWriter {
     }
 
     @Test
-    void aQuickCallsCheckpointIsInItsOwnEntry() {
-        InputPath path = path();
-        dueAfterWait = new Input.Checkpoint(1, 77);
-        offer(path, input(1));
-
-        path.drain();
-
-        assertThat(underWay).hasSize(1);
-        assertThat(InputBatchCodec.checkpoint(lastEntry)).isEqualTo(dueAfterWait);
-    }
-
-    @Test
-    void aSlowCallsCheckpointGetsAnEntryWithoutAnotherInput() {
-        InputPath path = path();
-        offer(path, input(1));
-        path.drain();
-        assertThat(InputBatchCodec.checkpoint(lastEntry)).isEqualTo(Input.Checkpoint.NONE);
-
-        due = new Input.Checkpoint(1, 77);
-        assertThat(path.mayAppend()).isTrue();
-        path.drain();
-
-        assertThat(underWay).hasSize(2);
-        assertThat(InputBatchCodec.decode(1, 1, lastEntry).inputs()).containsExactly(due);
-    }
-
-    @Test
-    void aDecisionThatAnotherHasOvertakenIsRefused() {
-        InputPath path = path();
-        Input.Decision first = new Input.Decision(DecisionKind.UPHOLD, 5, 0);
-        path.decide(first, 0);
-        CompletableFuture<Appended> second = path.decide(new Input.Decision(DecisionKind.HALT, 5, 0), 0);
-
-        path.drain();
-
-        assertThat(InputBatchCodec.decision(lastEntry)).isEqualTo(first);
-        assertThat(second).isCompletedWithValue(new Appended(Fate.REFUSED, 0));
-    }
-
-    /** One that has yet to undo what was cut off the log may be of a version that the group has never had. */
-    @Test
-    void onlyWhoHasExecutedTheWholeLogSaysWhichVersionRuns() {
-        InputPath path = path();
-        mostAdvanced = progress(lastIndex, 2);
-        level = null;
-        offer(path, input(1));
-        assertThat(path.doWork()).as("no input comes before it").isFalse();
-
-        path.activate(3, 0);
-        assertThat(path.doWork()).as("the change waits").isFalse();
-
-        level = progress(lastIndex, 1);
-        assertThat(path.doWork()).isTrue();
-        assertThat(versions()).containsExactly(new Input.Activate(1, 3));
-    }
-
-    /** Nor does anything come between the change and what has become of it, which does not wait for an input. */
-    @Test
-    void whatHasBecomeOfAChangeIsSaidNext() {
-        InputPath path = path();
-        level = progress(lastIndex, 1);
-        offer(path, input(1));
-        assertThat(path.doWork()).isTrue();
-        path.activate(3, 0);
-        assertThat(path.doWork()).isTrue();
-        level = null;
-        offer(path, input(2));
-        assertThat(path.doWork()).isFalse();
-
-        level = progress(lastIndex, 3);
-
-        assertThat(path.doWork()).isTrue();
-        assertThat(versions()).containsExactly(new Input.Running(3));
-        offer(path, input(3));
-        assertThat(path.doWork()).isTrue();
-        assertThat(versions()).as("once is enough").isEmpty();
-    }
-
-    /** A timer executes by the rules of a version too. */
-    @Test
-    void noTimerFiresBeforeTheLogSaysWhichVersionRuns() {
-        InputPath path = path();
-        mostAdvanced =
-                new Progress(lastIndex, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, KeyUsage.NONE, 0, 2);
-        level = null;
-        assertThat(path.doWork()).isFalse();
-
-        level = mostAdvanced;
-
-        assertThat(path.doWork()).isTrue();
-        assertThat(InputBatchCodec.decode(1, 1, lastEntry).inputs())
-                .startsWith(new Input.Running(2))
-                .hasAtLeastOneElementOfType(Input.FireTimers.class);
-    }
-
-    @Test
-    void theLimitsForKeysEnterTheLogJustAheadOfTheFirstKey() {
-        keyLimits = new KeyLimits(1, 2, 3);
-        InputPath path = path();
-        offer(path, input(1, 0));
-        assertThat(path.doWork()).isTrue();
-        assertThat(InputBatchCodec.decode(1, 1, lastEntry).inputs())
-                .doesNotHaveAnyElementsOfTypes(Input.ChangeKeyLimits.class);
-
-        offer(path, input(2, 0).toBuilder().setIdempotencyKey("key").build());
-
-        assertThat(path.doWork()).isTrue();
-        assertThat(withoutCheckpoint()).hasSize(2).startsWith(new Input.ChangeKeyLimits(keyLimits));
-    }
-
-    @Test
-    void theLimitsAtTheAppendDecideWhetherKeysKeepTheirText() {
-        KeyLimits plain = new KeyLimits(1, 2, 3, 3, KeyFormat.COMPACT);
-        List<String> keys = List.of("a", "", "b".repeat(255), "c", "d", "e", "f", "g", "h", "i", "");
-        for (boolean recordsText : new boolean[] {false, true}) {
-            keyLimits = recordsText ? plain : plain.recordingText();
-            InputPath path = path();
-            keys.forEach(key ->
-                    offer(path, input(1, 3).toBuilder().setIdempotencyKey(key).build()));
-            keyLimits = recordsText ? plain.recordingText() : plain;
-
-            assertThat(path.doWork()).isTrue();
-
-            List<Input.Submit> logged = InputBatchCodec.decode(1, 1, lastEntry).inputs().stream()
-                    .filter(Input.Submit.class::isInstance)
-                    .map(Input.Submit.class::cast)
-                    .toList();
-            assertThat(logged).zipSatisfy(keys, (submit, key) -> {
-                assertThat(submit.keyText()).isEqualTo(recordsText ? key : "");
-                assertThat(submit.key()).isEqualTo(key.isEmpty() ? null : RequestKey.of("", key));
-                assertThat(submit.length()).isEqualTo(3);
-            });
-        }
-    }
-
-    @Test
     void aRequestReachesTheEntryWithAllItsFields() {
         InputPath path = path();
         Owner owner = new Owner(5, 6);
@@ -513,122 +313,5 @@ final class InputPathTest implements LogWriter {
                 .extracting(Refusal::getClientId, Refusal::getCorrelationId, Refusal::getRequestNumber)
                 .containsExactly(tuple(2L, 9L, 0L), tuple(1L, 0L, 8L));
         assertThat(path.waiting()).isZero();
-    }
-
-    @Test
-    void anInputThatArrivesDuringAStepDoesNotPrecedeTheVersionMarker() {
-        InputPath path = path();
-        level = progress(lastIndex, 1);
-        afterProgress = () -> {
-            afterProgress = () -> {};
-            offer(path, input(1, 1));
-        };
-
-        path.drain();
-        path.drain();
-
-        assertThat(underWay).hasSize(1);
-        assertThat(versions()).containsExactly(new Input.Running(1));
-    }
-
-    private List<Input> withoutCheckpoint() {
-        return InputBatchCodec.decode(1, 1, lastEntry).inputs().stream()
-                .filter(input -> !(input instanceof Input.Checkpoint))
-                .toList();
-    }
-
-    /** What the last entry says of versions. */
-    private List<Input> versions() {
-        return InputBatchCodec.decode(1, 1, lastEntry).inputs().stream()
-                .filter(input -> input instanceof Input.Running || input instanceof Input.Activate)
-                .toList();
-    }
-
-    private static Progress progress(long index, int version) {
-        return new Progress(
-                index, 1, 0, 0, 0, 0, Long.MAX_VALUE, 0, Settings.INITIAL, false, false, KeyUsage.NONE, 0, version);
-    }
-
-    private InputPath path() {
-        ExecutionView view = new ExecutionView() {
-            @Override
-            public void onAppendEnded() {
-                ended++;
-            }
-
-            @Override
-            public Progress progress() {
-                afterProgress.run();
-                return mostAdvanced;
-            }
-
-            @Override
-            public Input.Checkpoint dueCheckpoint(long term, long decisionIndex) {
-                return due;
-            }
-
-            @Override
-            public void onCheckpointAppended(CheckpointAt checkpoint) {}
-
-            @Override
-            public long decisionIndex() {
-                return 0;
-            }
-
-            @Override
-            public boolean canAwaitDecided() {
-                return true;
-            }
-
-            @Override
-            public boolean awaitDecided(long index, long timeoutNanos) {
-                due = dueAfterWait;
-                return true;
-            }
-
-            @Override
-            public long lastIndex() {
-                return lastIndex;
-            }
-
-            @Override
-            public @Nullable Progress executedAll() {
-                return level;
-            }
-
-            @Override
-            public long releasableIndex() {
-                return releasableIndex;
-            }
-        };
-        created = new InputPath(
-                limits,
-                new LeaderInputs(Settings.INITIAL, () -> keyLimits, view, () -> logTime),
-                this,
-                view,
-                () -> nanos,
-                Refusal::getDefaultInstance,
-                new MetricRegistry(),
-                (what, cause) -> {
-                    throw new AssertionError(what, cause);
-                });
-        return created;
-    }
-
-    private void offer(InputPath path, Submit request) {
-        path.offer(Submits.requests(request), 1, Owner.NONE, sink);
-    }
-
-    private static Submit input(long number) {
-        return input(number, INPUT_BYTES);
-    }
-
-    private static Submit input(long number, int bytes) {
-        return Submit.newBuilder()
-                .setClientId(1)
-                .setSessionId(1)
-                .setRequestNumber(number)
-                .setInput(ByteString.copyFrom(new byte[bytes]))
-                .build();
     }
 }
