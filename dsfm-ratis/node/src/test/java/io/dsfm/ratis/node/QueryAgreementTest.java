@@ -97,12 +97,12 @@ final class QueryAgreementTest {
             for (int i = 0; i < 8; i++) {
                 keepWriting(writer, written);
             }
+            eventually("the writes have begun", () -> written.get() > 0);
             for (int i = 0; i < 60; i++) {
                 long before = written.get();
                 assertThat(count(reader.query(i % 4 == 0 ? LONG : SHORT))).isGreaterThanOrEqualTo(before);
             }
 
-            assertThat(written).hasPositiveValue();
             assertThat(execution(group, "n1").alarm().count()).isZero();
             eventually("all views are released", () -> openViews.get() == 0);
         }

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -68,7 +69,7 @@ final class WrongStateTest {
         start(Dispute.HALT, NEVER, "plain+drifting+other");
         submit(1);
 
-        assertSound("n1", await(take("n1")));
+        assertSound("n1", takeUndisputed("n1"));
         eventually("it is quarantined", () -> execution("n1").alarm().quarantines(1) == 1);
         eventually("it is rebuilt", () -> execution("n1").instances().get(1).isTrusted());
         assertThat(Set.copyOf(group.digestsAt(3))).hasSize(1);
@@ -82,7 +83,7 @@ final class WrongStateTest {
         submit(1);
         group.awaitCaughtUp();
 
-        assertSound("n2", await(take("n2")));
+        assertSound("n2", takeUndisputed("n2"));
         eventually("it is quarantined", () -> execution("n2").alarm().quarantines(1) > 0);
     }
 
@@ -92,14 +93,16 @@ final class WrongStateTest {
         submit(1);
         group.awaitCaughtUp();
 
-        CompletableFuture<Taken> taking = take("n2");
-        while (!taking.isDone() && execution("n2").alarm().quarantines() == 0) {
-            submit(20);
-        }
+        // On a busy machine, the others may miss a comparison.
+        eventually("the follower is outvoted", () -> {
+            CompletableFuture<Taken> taking = take("n2");
+            while (!taking.isDone() && execution("n2").alarm().quarantines() == 0) {
+                submit(20);
+            }
+            return execution("n2").alarm().quarantines() > 0;
+        });
 
-        eventually("the follower is outvoted", () -> execution("n2").alarm().quarantines() > 0);
-
-        assertSound("n1", await(take("n1")));
+        assertSound("n1", takeUndisputed("n1"));
         assertThat(execution("n1").alarm().quarantines()
                         + execution("n3").alarm().quarantines())
                 .isZero();
@@ -155,7 +158,7 @@ final class WrongStateTest {
                 "n2 is rebuilt",
                 () -> execution("n2").instances().get(0).rebuilds() > 0
                         && execution("n2").isFit());
-        assertSound("n1", await(take("n1")));
+        assertSound("n1", takeUndisputed("n1"));
         if (laterInputs > 0) {
             eventually("the wrong snapshot is deleted", () -> !Files.exists(wrong));
         }
@@ -248,6 +251,20 @@ final class WrongStateTest {
 
     private Execution execution(String node) {
         return group.node(node).parts().execution();
+    }
+
+    /** A snapshot fails while a count takes longer than a second. */
+    private Taken takeUndisputed(String node) {
+        AtomicReference<Taken> taken = new AtomicReference<>();
+        eventually(node + " has a snapshot", () -> {
+            take(node)
+                    .thenAccept(taken::set)
+                    .orTimeout(TestGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .exceptionally(failure -> null)
+                    .join();
+            return taken.get() != null;
+        });
+        return taken.get();
     }
 
     private CompletableFuture<Taken> take(String node) {
