@@ -17,6 +17,7 @@ public final class StateHistory {
     private final ChainHistory chain;
     private final TreeMap<Long, Sample> periodic = new TreeMap<>();
     private volatile @Nullable Sample atHalt;
+    private long matchedSequence;
     private ObjLongConsumer<StatePoint> listener = (point, digest) -> {};
 
     private record Sample(StatePoint point, long digest) {}
@@ -50,6 +51,16 @@ public final class StateHistory {
         return last != null && last.point.index() == index ? last.digest : 0;
     }
 
+    /** Returns the last sequence at which the state has matched a digest in the log, or 0. */
+    public long matchedSequence() {
+        return matchedSequence;
+    }
+
+    /** Compares a recent state with a digest from an entry that is not executed. */
+    public @Nullable CheckpointMismatch compare(Input.StateCheckpoint agreed) {
+        return compare(agreed, null);
+    }
+
     void forgetAfter(long sequence) {
         periodic.tailMap(sequence, false).clear();
     }
@@ -73,7 +84,11 @@ public final class StateHistory {
     }
 
     private @Nullable CheckpointMismatch compare(@Nullable Sample own, long sequence, long recorded) {
-        if (own == null || own.digest == recorded) {
+        if (own == null) {
+            return null;
+        }
+        if (own.digest == recorded) {
+            matchedSequence = Math.max(matchedSequence, sequence);
             return null;
         }
         chain.unmatch(sequence);

@@ -21,6 +21,7 @@ import io.dsfm.ratis.stored.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.stored.backup.format.BackupWriter;
 import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.restore.Restore.Restored;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -43,6 +44,7 @@ final class RestoredResultsTest {
     private final List<InputBatch> log = new ArrayList<>();
     private long requests;
     private int restores;
+    private boolean isStateChecked;
 
     @TempDir
     Path directory;
@@ -87,6 +89,38 @@ final class RestoredResultsTest {
 
         append(new Input.Decision(DecisionKind.CHOOSE, 2, checkpoint("plain", 2).chainDigest()));
         assertThat(restore("plain", archive(), RestorePoint.END).sequence()).isEqualTo(2);
+    }
+
+    @Test
+    void aRestoreIsCheckedAgainstTheNextRecordedState() throws Exception {
+        append(new Input.ChangeSettings(new Settings(100 * SECOND_NANOS, 10, 10, 1 << 10, 2)));
+        submit("one", "two");
+        recordState();
+        submit("three");
+        cover("plain");
+        restore("drifting", backup(), RestorePoint.END);
+        assertThat(isStateChecked).isFalse();
+        submit("four", "differ", "throw");
+        recordState();
+
+        for (RestorePoint until : List.of(RestorePoint.at(3), RestorePoint.at(4), RestorePoint.at(6), atEntry(5))) {
+            assertThatThrownBy(() -> restore("drifting", backup(), until))
+                    .hasMessageContainingAll("state there differs", "--until 2 stops");
+            restore("plain", archive(), until);
+            assertThat(isStateChecked).isTrue();
+        }
+        assertThat(restore("drifting", backup(), RestorePoint.at(2)).sequence()).isEqualTo(2);
+        for (String failsLater : List.of("deviant", "broken")) {
+            assertThat(restore(failsLater, backup(), RestorePoint.at(3)).sequence())
+                    .isEqualTo(3);
+            assertThat(isStateChecked).isFalse();
+        }
+    }
+
+    private void recordState() throws Exception {
+        cover("plain");
+        Restored state = restore("plain", backup(), RestorePoint.END);
+        append(new Input.StateCheckpoint(state.sequence(), state.digest()));
     }
 
     @Test
@@ -229,8 +263,12 @@ final class RestoredResultsTest {
     private Restored restore(String variant, InputStream backup, RestorePoint until) throws Exception {
         try (backup;
                 TestGroup group = new TestGroup(directory.resolve("new-" + ++restores), variant)) {
-            return new Restore(group.config("n1"), "test.yaml", LedgerMachine.provider(variant), List.of(), until)
-                    .run(backup, Path.of("test.backup"));
+            StateMachineProvider provider =
+                    variant.equals("drifting") ? new DriftingLedger(3) : LedgerMachine.provider(variant);
+            Restore restore = new Restore(group.config("n1"), "test.yaml", provider, List.of(), until);
+            Restored restored = restore.run(backup, Path.of("test.backup"));
+            isStateChecked = restore.isStateChecked();
+            return restored;
         }
     }
 }

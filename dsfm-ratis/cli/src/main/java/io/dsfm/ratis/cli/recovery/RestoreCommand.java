@@ -73,6 +73,10 @@ public final class RestoreCommand extends DsfmCommand {
                 new Restore(config, configFile.toString(), chosen.full().get(0), chosen.shadows(), until);
         try (InputStream backup = open()) {
             report(config, restore.run(backup, Path.of(file)));
+            if (!restore.isStateChecked()) {
+                print(
+                        "The state is unchecked, because the replay reached no recorded state digest at or after this sequence. If you have several variants, restore with another one too, and compare the digests.");
+            }
             return ExitCode.OK.code();
         } catch (NoSuchFileException e) {
             throw new CommandException(ExitCode.USAGE, "no such file: " + e.getFile(), e);

@@ -2,6 +2,7 @@ package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.application.version.ProviderVersions;
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.Replica;
@@ -13,6 +14,7 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rebuilds the state that the group had at a point of its {@link History}. Restores, proofs of an archive and questions
@@ -39,6 +41,8 @@ public final class GroupReplay implements AutoCloseable {
     private final Replica replica;
     private final ReleasedResultsCheck check;
     private final ReplayEngine engine;
+    private @Nullable CoveringState laterState;
+    private long startSequence;
 
     /** Creates a replay in which the first build that executes a version runs it. The caller closes the history. */
     public GroupReplay(
@@ -55,6 +59,7 @@ public final class GroupReplay implements AutoCloseable {
     /** Restores the history's snapshot, if it has one. */
     public void restoreSnapshot() throws IOException {
         history.readSnapshot(replica::restoreSnapshot);
+        startSequence = replica.sequence();
     }
 
     /** Whether the snapshot that was just restored is after a point, which the replay therefore cannot reach. */
@@ -73,7 +78,24 @@ public final class GroupReplay implements AutoCloseable {
      */
     public void confirm() throws IOException {
         replica.calls(new MachineCall.Listener() {});
+        laterState = checkedStateSequence() < replica.sequence() ? engine.watchForState() : null;
         check.confirm(engine);
+    }
+
+    /**
+     * Executes on to the next state digest in the history, if there is one. Call it after {@link #confirm} and
+     * {@link ReplayEngine#haltedSequence}, which read those entries.
+     */
+    public void confirmState() {
+        CheckpointMismatch mismatch = laterState == null ? null : laterState.compare(replica);
+        if (mismatch != null) {
+            check.onMismatch(mismatch);
+        }
+    }
+
+    /** Returns the last sequence at which the state was the snapshot's, or matched a digest in the log. */
+    public long checkedStateSequence() {
+        return Math.max(startSequence, replica.states.matchedSequence());
     }
 
     /** Advises an end that needs no further checkpoint, as the end of a message. It is empty if there is none. */

@@ -8,12 +8,23 @@ public final class MismatchException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final long sequence;
+    private final boolean isOfState;
     private final @Nullable String suspect;
 
     MismatchException(long sequence, @Nullable String suspect) {
+        this(sequence, suspect, false);
+    }
+
+    MismatchException(long sequence, @Nullable String suspect, boolean isOfState) {
         super("the replay does not reproduce the released results: sequence=" + sequence);
         this.sequence = sequence;
+        this.isOfState = isOfState;
         this.suspect = suspect;
+    }
+
+    /** Whether the outputs match, and only the state differs. */
+    public boolean isOfState() {
+        return isOfState;
     }
 
     /** Returns the sequence of the checkpoint. The difference is at or before it. */

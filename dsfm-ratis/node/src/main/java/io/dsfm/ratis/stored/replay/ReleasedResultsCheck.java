@@ -37,7 +37,8 @@ final class ReleasedResultsCheck implements EntryListener {
         if (mismatch.isOfState()) {
             throw new MismatchException(
                     mismatch.sequence(),
-                    "its state there differs from the digest that the group agreed on; use a variant whose state was agreed or chosen");
+                    "its state there differs from the digest that the group agreed on; use a variant whose state was agreed or chosen",
+                    true);
         }
         throw new MismatchException(
                 mismatch.sequence(), limits.suspect(mismatch.sequence()).orElse(null));

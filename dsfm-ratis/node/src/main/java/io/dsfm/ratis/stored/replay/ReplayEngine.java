@@ -67,6 +67,9 @@ public final class ReplayEngine {
     /** Null until a change is omitted. */
     private @Nullable CoveringCheckpoint amongOmitted;
 
+    /** Sees the entries after the end, whoever reads them. */
+    private @Nullable CoveringState laterState;
+
     private Decisions decisions = Decisions.NONE;
 
     public ReplayEngine(History history, RestorePoint until, Extent extent) {
@@ -112,7 +115,12 @@ public final class ReplayEngine {
     private void readOn(StoredLog.BatchReader reader) throws IOException {
         try {
             if (!isDamaged) {
-                read(reader);
+                read(entry -> {
+                    if (laterState != null) {
+                        laterState.onBatch(entry);
+                    }
+                    return reader.onBatch(entry);
+                });
             }
         } catch (DamagedBackupException | DamagedDataException | IllegalArgumentException e) {
             isDamaged = true;
@@ -129,6 +137,16 @@ public final class ReplayEngine {
             readOn(covering);
         }
         return covering;
+    }
+
+    /** After the replay, starts to look for the next state digest in the entries that are read from now on. */
+    CoveringState watchForState() {
+        CoveringState state = new CoveringState(sequence());
+        if (lastEntry != null) {
+            state.onBatch(lastEntry);
+        }
+        laterState = state;
+        return state;
     }
 
     /** Reads the rest of the history, and returns the sequence of the dispute that has halted it, or 0. Call it last. */

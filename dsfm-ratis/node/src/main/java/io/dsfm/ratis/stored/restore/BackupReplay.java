@@ -102,6 +102,16 @@ final class BackupReplay implements AutoCloseable {
         }
     }
 
+    /** Rejects a state that leads to another digest than the group's, and returns whether it could be checked. Call it last. */
+    boolean checkState(long sequence) throws RestoreException {
+        try {
+            group.confirmState();
+        } catch (MismatchException e) {
+            throw differs(e);
+        }
+        return group.checkedStateSequence() >= sequence;
+    }
+
     /** The new group is not halted, so only an operator who names the sequence gets a disputed state. */
     void requireUndisputed(long sequence) throws IOException, RestoreException {
         long disputed = group.engine().haltedSequence();
@@ -172,6 +182,9 @@ final class BackupReplay implements AutoCloseable {
     }
 
     private RestoreException differs(MismatchException e) {
+        long checked = group.checkedStateSequence();
+        String checkedPart =
+                checked == 0 ? "" : "; --until " + checked + " stops at the last state that is known to be the group's";
         return new RestoreException(
                 Kind.DIFFERENCE,
                 "variant " + provider.variant()
@@ -179,7 +192,7 @@ final class BackupReplay implements AutoCloseable {
                         + "; "
                         + e.suspectOr(
                                 "put the variant that computed them first in 'variants'; 'dsfm replay --compare' on a node's data finds the input")
-                        + group.confirmedPart("--until"));
+                        + (e.isOfState() ? checkedPart : group.confirmedPart("--until")));
     }
 
     /** Counts the fallbacks that the log does not record, since another variant may have had an output for them. */

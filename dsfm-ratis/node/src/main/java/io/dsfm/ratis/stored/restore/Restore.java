@@ -56,6 +56,7 @@ public final class Restore {
     private final StateMachineProvider provider;
     private final List<StateMachineProvider> configured;
     private final RestorePoint until;
+    private boolean isStateChecked;
 
     /**
      * Creates a restore.
@@ -99,6 +100,11 @@ public final class Restore {
         }
     }
 
+    /** After {@link #run}: whether the state is the snapshot's, or leads to a state digest that the group has recorded. */
+    public boolean isStateChecked() {
+        return isStateChecked;
+    }
+
     private Restored restore(BackupReader backup, Path name)
             throws IOException, ConfigException, DamagedDataException, RestoreException {
         requireNewName(backup.header().origin());
@@ -125,6 +131,7 @@ public final class Restore {
             replay.requireConfirmed("--until");
             replay.requireUndisputed(restored.sequence());
             replay.warnOfUnchecked(restored.sequence());
+            isStateChecked = replay.checkState(restored.sequence());
             directory.finish(version);
             return restored;
         }
