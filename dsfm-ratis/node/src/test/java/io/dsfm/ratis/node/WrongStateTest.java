@@ -10,6 +10,7 @@ import io.dsfm.ratis.config.NodeConfig.Dispute;
 import io.dsfm.ratis.core.DecisionKind;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.StateSamples;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Snapshots.Taken;
@@ -18,6 +19,7 @@ import io.dsfm.ratis.stored.replay.Difference;
 import io.dsfm.ratis.stored.replay.Replay;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -162,6 +164,69 @@ final class WrongStateTest {
         if (laterInputs > 0) {
             eventually("the wrong snapshot is deleted", () -> !Files.exists(wrong));
         }
+    }
+
+    @Test
+    void anUncomparedSnapshotDoesNotBreakATie() throws Exception {
+        leaveN3BehindAnUncomparedSnapshot("drifting");
+        group.start("n3");
+
+        eventually("the group halts", () -> execution("n1").feed().decisions().isHalted());
+        assertThat(group.node("n3").parts().storage().store().files()).isEmpty();
+
+        long haltIndex = execution("n1").feed().decisions().lastIndex();
+        StateSamples plain = execution("n2").instances().get(0).samples;
+        eventually("the halt is executed", () -> plain.atHalt(haltIndex) != 0);
+        await(group.node("n1")
+                .parts()
+                .group()
+                .disputes()
+                .decide(new Input.Decision(DecisionKind.CHOOSE_STATE, 3, plain.atHalt(haltIndex)), haltIndex));
+        eventually("n3 catches up", () -> execution("n3").executedOfLog() > haltIndex);
+    }
+
+    @Test
+    void anUncomparedSnapshotIsSentIfNobodyContradicts() throws Exception {
+        leaveN3BehindAnUncomparedSnapshot("other");
+        group.stop("n2");
+        group.start("n3");
+
+        submit(1);
+
+        assertThat(Set.copyOf(group.digestsAt(4))).hasSize(1);
+    }
+
+    private void leaveN3BehindAnUncomparedSnapshot(String leader) throws Exception {
+        start(Dispute.HALT, NEVER, leader, "plain", "plain");
+        group.stop("n3");
+        Instance late = execution("n2").instances().get(0);
+        late.pause();
+        await(late.execute(replica -> true));
+        submit(1);
+        NodeParts n1 = group.node("n1").parts();
+        var snapshots = n1.snapshotParts().snapshots();
+        long missedIndex = execution("n1").feed().lastIndex();
+        n1.log().closeSegment();
+        group.client().close(); // adds an entry to the next segment
+        eventually("n1 has purged its log", () -> {
+            try {
+                if (snapshots.newest().index() > 0) {
+                    snapshots.deleteBefore(snapshots.newest().index());
+                }
+                if (!execution("n1").feed().continuesFrom(missedIndex - 1)) {
+                    return true;
+                }
+                if (snapshots.isIdle()) {
+                    n1.log().closeSegment();
+                    snapshots.pause(0, false);
+                }
+                return false;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        late.resume();
+        group.awaitCaughtUp();
     }
 
     @Test

@@ -50,6 +50,7 @@ final class JobSteps {
     private final @Nullable StateProtocol states;
     private final WriteControl control;
     private final long neededIndex;
+    private volatile CompletableFuture<@Nullable StatePoll> lastPoll = CompletableFuture.completedFuture(null);
     private volatile Supplier<CommandProgress> progress = () -> working("starting a snapshot");
 
     /** The attempt has been overtaken by events. Nothing is wrong with this node, and another attempt can succeed. */
@@ -126,6 +127,12 @@ final class JobSteps {
                         : Standing.VOID);
     }
 
+    /** Returns the comparison of the state that was last written, or null if there is none. */
+    @Nullable
+    StatePoll lastPoll() {
+        return lastPoll.getNow(null);
+    }
+
     /** The comparison starts with the digest that the snapshot takes anyway, because a second one could be slow. */
     private Supplier<Standing> compare(Instance instance, StatePoint point) {
         StateProtocol protocol = states;
@@ -134,6 +141,7 @@ final class JobSteps {
         }
         CompletableFuture<@Nullable StatePoll> started =
                 instance.samples.nextDigest().thenApply(taken -> taken.equals(point) ? protocol.compare(point) : null);
+        lastPoll = started;
         return () -> {
             StatePoll poll = started.getNow(null);
             if (poll != null

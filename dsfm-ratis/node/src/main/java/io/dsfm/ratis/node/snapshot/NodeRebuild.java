@@ -273,7 +273,7 @@ public final class NodeRebuild {
             loader.reload(() -> isStopped, reload -> {
                 if (!isPointless() && copy.stored().index() >= store.latestIndex()) {
                     boolean hasLost = execution.release().dissents().hasLostAll();
-                    reload.run(copy.file(), () -> snapshots.adopt(copy, sealed));
+                    reload.run(copy.file(), () -> snapshots.adopt(copy, sealed, null));
                     if (hasLost) {
                         snapshots.deleteSuspect(copy.stored().index());
                     }

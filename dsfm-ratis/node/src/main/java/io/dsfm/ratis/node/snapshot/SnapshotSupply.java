@@ -31,7 +31,7 @@ final class SnapshotSupply {
         boolean isIdle = taking.isDone(); // read first, so that its snapshot is visible below
         EntryId newest = snapshots.newest();
         if (newest.index() >= index) {
-            return CompletableFuture.completedFuture(newest);
+            return CompletableFuture.completedFuture(snapshots.maySend(newest) ? newest : EntryId.NONE);
         }
         if (execution.isStalled()) {
             return refuse("its instances are stalled");

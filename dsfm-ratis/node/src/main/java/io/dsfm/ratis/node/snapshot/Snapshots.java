@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.node.group.state.StatePoll;
 import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
@@ -114,7 +115,12 @@ public final class Snapshots {
 
     /** Makes each later snapshot wait for a comparison of its state. */
     public void compareWith(StateProtocol protocol) {
+        store.sendIf(protocol::maySend);
         states = protocol;
+    }
+
+    boolean maySend(EntryId snapshot) {
+        return store.maySend(snapshot);
     }
 
     /** Counts a committed entry, and asks for a snapshot if one is due. */
@@ -356,6 +362,7 @@ public final class Snapshots {
     }
 
     private Taken publish(SnapshotJob running, SnapshotJob.Draft draft) throws IOException {
+        StatePoll comparison = running.steps().lastPoll(); // before the local snapshot starts its own
         Taken taken;
         try {
             // First, so that the node is never left with a local snapshot that this one has made stale.
@@ -366,7 +373,7 @@ public final class Snapshots {
             beforeSeal.run();
             var sealed = running.seal(draft);
             synchronized (directoryLock) {
-                SnapshotName stored = adopt(draft.file(), sealed);
+                SnapshotName stored = adopt(draft.file(), sealed, comparison);
                 taken = new Taken(stored, draft.sequence(), Files.size(stored.file()), false);
             }
         } finally {
@@ -383,11 +390,16 @@ public final class Snapshots {
         return taken;
     }
 
-    /** Makes a sealed file one of this node's snapshots. */
-    SnapshotName adopt(SnapshotStore.Temporary file, SnapshotHandle sealed) throws IOException {
+    /** Makes a sealed file one of this node's snapshots. A fetched file has no comparison. */
+    SnapshotName adopt(SnapshotStore.Temporary file, SnapshotHandle sealed, @Nullable StatePoll comparison)
+            throws IOException {
         synchronized (directoryLock) {
             if (isClosed) {
                 throw new JobSteps.ObsoleteException("the node is shutting down");
+            }
+            StateProtocol protocol = states;
+            if (protocol != null) {
+                protocol.onSnapshot(comparison);
             }
             SnapshotName stored = store.publish(file, sealed);
             version.update();

@@ -26,6 +26,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ public final class SnapshotStore {
     private volatile @Nullable SnapshotName knownDamaged;
 
     private volatile Supplier<Decisions> decisions = () -> Decisions.NONE;
+    private volatile LongPredicate isSendable = index -> true;
 
     public record Temporary(Path file, SnapshotName stored) {}
 
@@ -243,6 +245,16 @@ public final class SnapshotStore {
     /** Sets the source of the decisions that can revoke a snapshot. */
     public void revokeBy(Supplier<Decisions> committed) {
         decisions = committed;
+    }
+
+    /** Sets a further condition for {@link #maySend}, on the snapshot's last index. */
+    public void sendIf(LongPredicate condition) {
+        isSendable = condition;
+    }
+
+    /** Whether another node may take its state from this snapshot now. */
+    public boolean maySend(EntryId snapshot) {
+        return !isRevoked(directory.snapshot(snapshot)) && isSendable.test(snapshot.index());
     }
 
     /** Whether a snapshot may hold revoked results. It can still be the {@link #latest}, since the log continues from it. */

@@ -89,7 +89,7 @@ public final class SnapshotTransfers implements SnapshotListener {
 
     @Override
     public boolean maySend(long term, long index) {
-        return !store.isRevoked(store.directory().snapshot(new EntryId(term, index)));
+        return store.maySend(new EntryId(term, index));
     }
 
     @Override

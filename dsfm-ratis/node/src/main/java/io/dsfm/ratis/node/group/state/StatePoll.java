@@ -74,6 +74,13 @@ public final class StatePoll {
         return supports(votesOf(self).get(instance));
     }
 
+    /** Whether there are other voters, but none has voted. */
+    boolean lacksOthers() {
+        List<String> others = voters.stream().filter(node -> !node.equals(self)).toList();
+        return !others.isEmpty()
+                && others.stream().flatMap(node -> votesOf(node).stream()).noneMatch(StateVote::isCast);
+    }
+
     /** Whether a node's reply is on its way, and not yet overdue. */
     public boolean awaits(String node) {
         return inFlight.contains(node) && !isOverdue();

@@ -20,6 +20,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges state digests with the voters, for this node's snapshots and for its {@link StateJudge}.
@@ -38,6 +39,7 @@ public final class StateProtocol {
     private final PeerNetwork network;
     private final Execution execution;
     private final StateJudge judge;
+    private volatile @Nullable UncomparedSnapshot uncompared;
 
     /** The polls of snapshots, which continue while the file is being written. */
     private final Queue<StatePoll> polls = new ConcurrentLinkedQueue<>();
@@ -47,7 +49,7 @@ public final class StateProtocol {
         this.leadership = leadership;
         this.network = network;
         this.execution = leadership.execution();
-        this.judge = new StateJudge(leadership, this::poll, decisions);
+        this.judge = new StateJudge(leadership, this::poll, this::withholdsSnapshot, decisions);
     }
 
     public void tick() {
@@ -89,6 +91,24 @@ public final class StateProtocol {
         StatePoll poll = poll(Purpose.SNAPSHOT, point);
         polls.add(poll);
         return poll;
+    }
+
+    /** A snapshot is about to be published. The poll is null if another node has written it. */
+    public void onSnapshot(@Nullable StatePoll poll) {
+        uncompared = poll != null && poll.lacksOthers()
+                ? new UncomparedSnapshot(poll.point().index(), self, execution, this::compare)
+                : null;
+    }
+
+    /** See {@link UncomparedSnapshot#maySend}. */
+    public boolean maySend(long snapshotIndex) {
+        UncomparedSnapshot known = uncompared;
+        return known == null || known.maySend(snapshotIndex);
+    }
+
+    private boolean withholdsSnapshot() {
+        UncomparedSnapshot known = uncompared;
+        return known != null && known.isWithheld();
     }
 
     private StatePoll poll(Purpose purpose, StatePoint point) {
