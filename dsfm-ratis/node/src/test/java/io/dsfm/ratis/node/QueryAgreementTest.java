@@ -4,6 +4,7 @@ import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.StringValue;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.network.gateway.QueryTicket;
@@ -113,6 +114,18 @@ final class QueryAgreementTest {
             written.incrementAndGet();
             keepWriting(client, written);
         });
+    }
+
+    @Test
+    void callsToOtherGroupsNeedAgreement() throws Exception {
+        try (TestGroup group = start("agree:2", "liar+plain");
+                GroupClient client = group.client()) {
+            client.submit(INCREMENT).get();
+            byte[] outbox = StringValue.of("$Outbox").toByteArray();
+
+            assertThatThrownBy(execution(group, "n1").release().queryHere("", outbox, new QueryTicket())::get)
+                    .hasMessageContaining("the answers differ");
+        }
     }
 
     @Test

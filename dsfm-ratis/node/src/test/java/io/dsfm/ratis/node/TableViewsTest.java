@@ -71,9 +71,55 @@ final class TableViewsTest {
         }
     }
 
+    @Test
+    void aViewNeedsAnAgreedStateUnderThePoliciesThatCompare(@TempDir Path directory) throws Exception {
+        NoTables plain = new NoTables(LedgerMachine.APPLICATION);
+        StateMachineProvider wrong = new ForwardingProvider(plain) {
+            @Override
+            public String variant() {
+                return "wrong";
+            }
+
+            @Override
+            public byte[] schema() {
+                return plain.schema();
+            }
+
+            @Override
+            public StateMachine create() {
+                NoTables machine = new NoTables(application());
+                machine.digest = 1;
+                return machine;
+            }
+        };
+        try (TestGroup group = new TestGroup(directory, "wrong", "plain", "plain")
+                        .with(new StateMachineCatalog(List.of(plain, wrong)))
+                        .with(new NodeConfig.Arbitration("majority", NodeConfig.Dispute.HALT, TestGroup.TIMEOUT))
+                        .start();
+                GroupClient client = group.client()) {
+            group.lead("n1");
+            client.submit(new byte[1]).get();
+
+            assertThatThrownBy(read(group, "n1", directory)::get).hasCauseInstanceOf(RefusedException.class);
+
+            TestGroup.eventually(
+                    "a correct node shows its tables",
+                    () -> read(group, "n2", directory)
+                            .handle((page, failure) -> failure == null)
+                            .join());
+        }
+    }
+
+    private static CompletableFuture<TablePage> read(TestGroup group, String node, Path directory) {
+        Execution execution = group.node(node).parts().execution();
+        return new TableViews(execution, CompletableFuture::completedFuture, () -> "", directory, TableViews.IDLE)
+                .read(TableRequest.getDefaultInstance());
+    }
+
     /** Has an empty catalog, and counts its views. */
     private final class NoTables implements StateMachineProvider, StateMachine {
         private final String application;
+        private long digest;
 
         NoTables(String application) {
             this.application = application;
@@ -132,7 +178,7 @@ final class TableViewsTest {
 
         @Override
         public long digest() {
-            return 0;
+            return digest;
         }
     }
 }

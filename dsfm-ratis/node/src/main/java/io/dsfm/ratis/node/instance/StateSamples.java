@@ -175,6 +175,11 @@ public final class StateSamples {
         return drained;
     }
 
+    /** Whether one of the recent states had this digest. */
+    public synchronized boolean contains(long digest) {
+        return digests.containsValue(digest);
+    }
+
     public synchronized StateVote vote(StatePoint point) {
         Long digest = digests.get(point);
         if (digest != null) {

@@ -51,6 +51,9 @@ record Queries(
         QueryPool pool,
         Executor releaseCycle) {
 
+    /** An empty query of this caller is answered with the state's digest. */
+    static final String DIGEST_CALLER = "$digest";
+
     private static final byte[] NO_ANSWER = {};
 
     /** The state that an answer reflects. */
@@ -101,7 +104,13 @@ record Queries(
         }
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         Ballot ballot = new Ballot(pinned.index(), isHeld);
-        Asked asked = new Asked(instance, pinned.index(), pinned.query(), held.begin(reply, false), reply, ballot);
+        Asked asked = new Asked(
+                instance,
+                pinned.index(),
+                pinned.query(),
+                held.begin(reply, isHeld && isProtocolRead(pinned.query())),
+                reply,
+                ballot);
         Pooled pooled = new Pooled(this, asked, pinned.caller(), ticket);
         runOnInstance(
                 asked,
@@ -120,6 +129,11 @@ record Queries(
     }
 
     private static byte @Nullable [] answerUnlessLong(Replica replica, String caller, byte[] query) {
+        if (query.length == 0 && caller.equals(DIGEST_CALLER)) {
+            return ByteBuffer.allocate(Long.BYTES)
+                    .putLong(replica.states.take(false))
+                    .array();
+        }
         byte[] answer = replica.tryQuery(caller, query);
         if (answer == null
                 && replica.machine().internalCapability(FrozenQueries.class).isEmpty()) {

@@ -8,6 +8,7 @@ import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.QueryCount.Voter;
 import io.dsfm.ratis.proto.RefusalReason;
+import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,9 +73,24 @@ public final class QueryAgreement {
         peers = group;
     }
 
-    /** Completes {@code reply} with the query's answer. The service library, not a variant, answers the protocol's own reads. */
+    /** Whether the policy compares answers. */
+    public boolean isRequired() {
+        return needsMajority || instancesNeeded > 1;
+    }
+
+    /**
+     * Returns the digest of the current state, once enough instances agree on it. Each keeps its own among its samples. Call it
+     * only if agreement {@link #isRequired}.
+     */
+    public CompletableFuture<Long> stateDigest() {
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        releaseCycle.execute(() -> ask(Queries.DIGEST_CALLER, new byte[0], new QueryTicket(), reply));
+        return reply.thenApply(answer -> ByteBuffer.wrap(answer).getLong());
+    }
+
+    /** Completes {@code reply} with the query's answer.  */
     void ask(String caller, byte[] query, QueryTicket ticket, CompletableFuture<byte[]> reply) {
-        if ((needsMajority || instancesNeeded > 1) && !Queries.isProtocolRead(query)) {
+        if (isRequired()) {
             new Round(new Request(caller, query, ticket, reply), 1, 0).start();
         } else {
             queries.ask(caller, query, ticket, reply);

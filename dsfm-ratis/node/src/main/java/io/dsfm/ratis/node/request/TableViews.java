@@ -46,6 +46,7 @@ public final class TableViews {
     private static final long COMMIT_POLL_NANOS = 1_000_000;
     private static final int VIEWS_MAX = 32;
     private static final int THREADS = 4;
+    private static final int COMPARISONS_MAX = 4;
     private static final byte[] EMPTY = {};
 
     private final Map<Long, View> views = new ConcurrentHashMap<>();
@@ -130,6 +131,8 @@ public final class TableViews {
         final CompletableFuture<FrozenTables> tables = new CompletableFuture<>();
         volatile long usedNanos;
         volatile long index;
+        volatile Instance source;
+        volatile long sourceRebuilds;
 
         void open(TableRequest request) {
             if (execution.mostAdvanced().provider().schema().length == 0) {
@@ -145,7 +148,24 @@ public final class TableViews {
                 }
                 return EMPTY;
             }));
+            if (execution.release().agreement().isRequired()) {
+                requireAgreedState();
+            }
             awaitCommit(truncations);
+        }
+
+        /** The rows come from one instance, so its state must be the agreed one. A busy instance may miss a comparison. */
+        private void requireAgreedState() {
+            for (int i = 0; i < COMPARISONS_MAX && source.isTrusted(); i++) {
+                long agreed = await(execution.release().agreement().stateDigest());
+                boolean agrees = source.samples.contains(agreed)
+                        || await(source.execute(replica -> source.samples.contains(agreed)));
+                if (agrees && source.rebuilds() == sourceRebuilds) {
+                    return;
+                }
+            }
+            throw new RefusedException(
+                    RefusalReason.BUSY, "the other instances did not confirm the state of the tables; retry the read");
         }
 
         /** Waits until the view's state is committed. A truncation since it was frozen may have removed that state. */
@@ -167,6 +187,8 @@ public final class TableViews {
 
         private void freeze(Instance instance, Replica replica, TableRequest request) throws IOException {
             index = replica.lastIndex();
+            source = instance;
+            sourceRebuilds = instance.rebuilds();
             TablePage origin = FrozenTables.origin(replica)
                     .setView(id)
                     .setGroupIdentity(groupId.get())
