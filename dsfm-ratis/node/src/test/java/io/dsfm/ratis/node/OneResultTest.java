@@ -211,6 +211,24 @@ final class OneResultTest {
     }
 
     @Test
+    void underTheMajorityPolicyAWrongNodeIsRebuiltWhileAnotherIsDown() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "deviant", "other")
+                        .with(policy("majority"))
+                        .start();
+                GroupClient client = clientOfN1(group)) {
+            Instance wrong = execution(group, "n2").instances().get(0);
+            pause(wrong);
+            assertThat(count(client.submit(input("differ")))).isEqualTo(RIGHT);
+            group.stop("n3");
+
+            wrong.resume();
+
+            eventually("n2 is rebuilt", () -> wrong.rebuilds() > 0 && wrong.isTrusted());
+            assertThat(count(client.submit(input("next")))).isEqualTo(2);
+        }
+    }
+
+    @Test
     void withoutAMajorityTheGroupWaitsAndSaysWhy() throws Exception {
         try (TestGroup group = withQuickElections("deviant", "plain", "other")
                         .with(policy("majority"))
