@@ -257,9 +257,16 @@ final class NodeRebuildTest extends ReplayedGroup {
         EntryId revoked = store("n2").latestEntry();
         Input.Checkpoint correct = replayedBy("plain");
 
+        long term = purged.log().term();
         choose(correct, 0);
         eventually(
                 "n2 would not send it", () -> !purged.storage().transfers().maySend(revoked.term(), revoked.index()));
+        eventually(
+                "n1 waits for n3",
+                () -> String.valueOf(execution("n1").release().problem()).contains("missing instances"));
+        assertThat(purged.log().term())
+                .as("no transfer to n2, which cannot win")
+                .isEqualTo(term);
         group.start("n3");
 
         submit(List.of("after"));

@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
+import io.dsfm.ratis.node.instance.Quarantine;
 import io.dsfm.ratis.node.release.CheckpointAgent;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.NodeRebuild;
@@ -67,11 +68,25 @@ public final class Housekeeping implements Runnable {
         } else if (stuck != null && !execution.release().dissents().hasLostAll()) {
             // If no follower can finish the call either, the group needs this leader to decide about it.
             transferLeadership(node -> executedIndex.applyAsLong(node) >= stuck.index());
-        } else if (!execution.isFit()) {
+        } else if (!execution.isFit() && !awaitsSettledResult()) {
             // A node without a healthy instance reports index 0, and a caretaker gains nothing from another.
             boolean isCaretaker = execution.release().dissents().hasLostAll();
             transferLeadership(node -> !isCaretaker || executedIndex.applyAsLong(node) > 0);
         }
+    }
+
+    /**
+     * Whether no voter is known yet to have computed the operator's choice. Their last reports may predate it, and a transfer to
+     * a node that cannot win would leave the group without a leader to pass on the log.
+     */
+    private boolean awaitsSettledResult() {
+        long settled = execution.feed().decisions().settledSequence();
+        // Read first: the release thread opens the dissent before it replaces this value.
+        boolean isOpening = execution.instances().stream()
+                .anyMatch(each -> each.quarantine().unsoundThrough() == Quarantine.DISSENTING);
+        return settled > 0 && isOpening
+                || execution.release().dissents().open().stream()
+                        .anyMatch(each -> each.result().sequence() <= settled);
     }
 
     private boolean mayRebuild(Instance instance) {
@@ -103,6 +118,7 @@ public final class Housekeeping implements Runnable {
         }
         List<String> successors = leadership.successors(TimeUnit.NANOSECONDS.toMillis(RETRY_NANOS)).stream()
                 .filter(isSuitable)
+                .filter(node -> !leadership.followers().isRestoring(node))
                 .toList();
         if (!successors.isEmpty()) {
             transferredNanos = nowNanos;
