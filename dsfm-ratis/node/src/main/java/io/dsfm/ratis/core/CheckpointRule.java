@@ -134,6 +134,9 @@ public final class CheckpointRule {
             chosenSequence = check.decided().sequence();
         }
 
+        // Without a trusted instance, the results never reach the checkpoint that would judge such a dissent.
+        needsReplay |= next != null && arbiter.trustedCount() == 0 && instances.hasDissentFromOwnResult();
+
         CheckpointAt contradicted = check.contradicted();
         if (contradicted == null || needsReplay) {
             return;

@@ -37,6 +37,12 @@ final class DecisionSimulationTest {
         assertReached(FaultProfile.VARIANTS, inEveryGroup(DecisionKind.HALT, DecisionKind.UPHOLD, DecisionKind.CHOOSE));
     }
 
+    /** In this seed, the node's other instance contradicts a checkpoint, so that its results go no further. */
+    @Test
+    void aDissentFromANodesOwnResultDoesNotHoldUpTheCount() {
+        Runs.run(1_749, new Rules().in(FaultProfile.VARIANTS));
+    }
+
     @Test
     void anUncommittedCheckpointMustSpareItsCall() {
         assertFound(TWO_RESULTS, FaultProfile.CALLS, new Rules() {
