@@ -53,15 +53,21 @@ public record FallbackProtocol(String self, Members members, PeerNetwork network
     /** Returns the verdicts on {@code count} questions. A missing verdict is {@code UNKNOWN}. */
     private static List<FallbackVerdict> decode(Peer.FallbackReport report, int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> i < report.getVerdictsCount()
-                        ? FallbackVerdict.of((byte) report.getVerdictsValue(i))
-                        : FallbackVerdict.UNKNOWN)
+                .mapToObj(i -> i < report.getVerdictsCount() ? decode(report.getVerdicts(i)) : FallbackVerdict.UNKNOWN)
                 .toList();
+    }
+
+    private static FallbackVerdict decode(Peer.FallbackReport.Verdict verdict) {
+        return switch (verdict) {
+            case CATCHING_UP -> FallbackVerdict.NOT_YET;
+            case UNRECOGNIZED -> FallbackVerdict.UNKNOWN;
+            default -> FallbackVerdict.valueOf(verdict.name());
+        };
     }
 
     private static Peer.FallbackReport encode(List<FallbackVerdict> verdicts) {
         var report = Peer.FallbackReport.newBuilder();
-        verdicts.forEach(verdict -> report.addVerdictsValue(verdict.code()));
+        verdicts.forEach(verdict -> report.addVerdicts(Peer.FallbackReport.Verdict.valueOf(verdict.name())));
         return report.build();
     }
 
