@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  *       case, as a failure prints it, runs alone. The default is a sample, and the cases that have found faults.
  *   <li>{@code -Ddsfm.seed=S} chooses the sample, and each case's release level and load.
  *   <li>{@code -Ddsfm.fault=cut-both} leaves out the other faults, and {@code -Ddsfm.percent=P} runs only that share of the cases.
+ *   <li>{@code -Ddsfm.nodes=N} sets how many nodes run at a time.
  * </ul>
  */
 final class Enumeration implements AutoCloseable {
@@ -44,8 +45,9 @@ final class Enumeration implements AutoCloseable {
     private static final long SEED = Long.getLong("dsfm.seed", 1);
     private static final int PERCENT = Integer.getInteger("dsfm.percent", 100);
     /** How many nodes run at a time. They mostly wait for timeouts, so several share a core. */
-    private static final int NODES =
-            Integer.getInteger("dsfm.nodes", 12 * Runtime.getRuntime().availableProcessors());
+    private static final int USUAL_NODES = 12 * Runtime.getRuntime().availableProcessors();
+
+    private static final int NODES = Integer.getInteger("dsfm.nodes", USUAL_NODES);
 
     private static final int SAMPLE_PER_SIZE = 2;
     /** Scheduling may let a run take another path, which misses its point. */
@@ -177,7 +179,9 @@ final class Enumeration implements AutoCloseable {
     }
 
     private Outcome runOnce(Case test) {
-        int share = Math.min(test.protocol().nodes(test.voters()), NODES);
+        // Under a higher load, a run without a fault would find the messages of spurious elections.
+        int weight = test.fault() == null ? Math.max(1, NODES / USUAL_NODES) : 1;
+        int share = Math.min(weight * test.protocol().nodes(test.voters()), NODES);
         nodes.acquireUninterruptibly(share);
         try {
             return trial.apply(test, directory.resolve("case-" + trials.incrementAndGet()));

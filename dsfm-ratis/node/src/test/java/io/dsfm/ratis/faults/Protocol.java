@@ -293,7 +293,7 @@ enum Protocol {
         }
     },
     /** A call hangs only on the leader, which transfers leadership. The call must succeed. */
-    STUCK_LEADER(2, 3, QUESTION, TIMEOUT_NOW) {
+    STUCK_LEADER(2, 3, TIMEOUT_NOW, VOTE) {
         @Override
         Runnable prepare(Stage stage) {
             return finishExceptOn(stage, List.of(stage.leader), Step.RUN);
