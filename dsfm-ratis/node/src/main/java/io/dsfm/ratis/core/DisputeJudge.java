@@ -89,9 +89,8 @@ public final class DisputeJudge {
     private Hold judgeReleased(CheckpointAt result, Collection<Report> votes, int voters, long nowNanos) {
         List<List<Stance>> stances =
                 votes.stream().map(vote -> vote.stance().instances()).toList();
-        // Under the majority policy, an absent voter has computed the output if too few of the present ones have.
-        boolean mayHaveAuthor = !needsMajority
-                && votes.stream().anyMatch(vote -> !vote.notAuthorOf().equals(result.entry()));
+        boolean mayHaveAuthor =
+                votes.stream().anyMatch(vote -> !vote.notAuthorOf().equals(result.entry()));
         boolean skipsAbsent =
                 nowNanos - sinceNanos >= COUNT_NANOS && DisputeCount.winsMostVoters(result.sequence(), stances, voters);
         DisputeCount count =

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One sequence has one result on real nodes, although the variant {@code deviant} replies wrongly to {@code differ}. */
 @Tag("slow")
@@ -210,8 +211,10 @@ final class OneResultTest {
         }
     }
 
-    @Test
-    void underTheMajorityPolicyAWrongNodeIsRebuiltWhileAnotherIsDown() throws Exception {
+    /** A node that was rebuilt from an unreleased state would confirm an output that it has not computed. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void underTheMajorityPolicyARebuildNeedsAMissingVoterOnlyForAPendingInput(boolean isPending) throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "deviant", "other")
                         .with(policy("majority"))
                         .start();
@@ -221,10 +224,28 @@ final class OneResultTest {
             assertThat(count(client.submit(input("differ")))).isEqualTo(RIGHT);
             group.stop("n3");
 
+            if (isPending) {
+                var unused = client.submit(input("pending"));
+                eventually(
+                        "n1 has executed it",
+                        () -> execution(group, "n1").mostAdvanced().progress().sequence() == 2);
+            }
+
             wrong.resume();
+            if (isPending) {
+                eventually(
+                        "n1 is asked for a snapshot",
+                        () -> !group.node("n1")
+                                .parts()
+                                .snapshotParts()
+                                .snapshots()
+                                .isIdle());
+                assertThat(wrong.rebuilds()).isZero();
+                group.start("n3");
+            }
 
             eventually("n2 is rebuilt", () -> wrong.rebuilds() > 0 && wrong.isTrusted());
-            assertThat(count(client.submit(input("next")))).isEqualTo(2);
+            assertThat(count(client.submit(input("next")))).isEqualTo(isPending ? 3 : 2);
         }
     }
 
