@@ -139,6 +139,18 @@ public final class ResultCheck {
                 .filter(result -> lastSequence(result) > checked.sequence());
     }
 
+    /**
+     * Whether an unconfirmed call can have this position and this sequence, given the outcomes through {@code decidedPosition}.
+     * A stuck instance may not know that the skip of an earlier call has lowered its call's sequence.
+     */
+    public boolean fits(Skips.Skip call, long decidedPosition) {
+        if (call.position() > decidedPosition) {
+            return call.sequence() - decided.sequence() <= call.position() - decidedPosition;
+        }
+        return unchecked()
+                .anyMatch(result -> result.position() == call.position() && lastSequence(result) == call.sequence());
+    }
+
     /** Returns the last decided result. */
     public CheckpointAt decided() {
         return decided;

@@ -10,6 +10,7 @@ import io.dsfm.ratis.config.NodeConfig.Dispute;
 import io.dsfm.ratis.core.SkipKind;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.node.release.SkipStore;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
@@ -135,6 +136,26 @@ final class FailedCallTest {
     private static void awaitOneState(TestGroup group) {
         eventually(
                 "all nodes have one state", () -> Set.copyOf(group.digestsAt(1)).size() == 1);
+    }
+
+    @Test
+    void aCallWithAnOutdatedSequenceDoesNotFitTheLeadersResults() throws Exception {
+        try (TestGroup group = group("able").start();
+                GroupClient client = group.client()) {
+            assertThat(fails(client)).isFalse();
+            ReleaseAgent release = group.node("n1").parts().execution().release();
+            long released = release.decidedPosition();
+
+            assertThat(fits(release, released, 2)).isFalse();
+            assertThat(fits(release, released + 1_000, 1_002)).isFalse();
+            assertThat(fits(release, released + 1_000, 2)).isTrue();
+        }
+    }
+
+    private static boolean fits(ReleaseAgent release, long position, long sequence) {
+        return release.checkpoints()
+                .fits(new Skips.Skip(1, 1, position, sequence, SkipKind.FAIL))
+                .join();
     }
 
     private static SkipStore skipsOf(TestGroup group, String node) {

@@ -12,6 +12,7 @@ import io.dsfm.ratis.core.ReleaseGate;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.core.ResultCheck;
+import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import java.util.List;
@@ -200,6 +201,13 @@ public final class CheckpointAgent {
                             ? checkpoint.sequence() < check.checked().sequence()
                             : own.chainDigest() == checkpoint.chainDigest();
                 },
+                releaseCycle);
+    }
+
+    /** Finds out whether a call {@linkplain ResultCheck#fits fits} this node's results. Wrong results cannot object. */
+    public CompletableFuture<Boolean> fits(Skips.Skip call) {
+        return CompletableFuture.supplyAsync(
+                () -> isContradicted() || (!needsReplay() && check.fits(call, arbitration.arbiter.decidedPosition())),
                 releaseCycle);
     }
 

@@ -9,9 +9,11 @@ import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.release.CallStandings;
+import io.dsfm.ratis.node.release.CheckpointAgent;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.proto.Peer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +67,12 @@ public final class CallProtocol {
         @Override
         public void decide(Input.Decision decision) {
             if (writing.isDone()) {
-                writing = decisionLog.decide(decision, decisionIndex);
+                CheckpointAgent checkpoints = leadership.execution().release().checkpoints();
+                writing = checkpoints
+                        .fits(Objects.requireNonNull(decision.skip()))
+                        .thenCompose(fits -> fits
+                                ? decisionLog.decide(decision, decisionIndex)
+                                : CompletableFuture.completedFuture(0L));
             }
         }
     }
