@@ -203,10 +203,21 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
     private void onContradicted(int instance, CheckpointAt result, long ownChainDigest, long matchedSequence) {
         // With several instances, the arbiter has usually reported both outputs, which says more.
         if (!arbiter.isDisputed()) {
-            alarm.onContradicted(instance, result, ownChainDigest);
+            if (!awaitsTruncation(result)) {
+                alarm.onContradicted(instance, result, ownChainDigest);
+            }
             arbiter.forgetResults();
         }
         dissents.add(instance, result, new Input.Checkpoint(result.sequence(), ownChainDigest), matchedSequence);
+    }
+
+    /** A node can hear of a skip before its log has the decision. That log may still end in a deposed leader's checkpoint of the call. */
+    private boolean awaitsTruncation(CheckpointAt checkpoint) {
+        long releasedSequence = Math.max(
+                gate.check().lastCommitted().sequence(), gate.check().checked().sequence());
+        return feed.skips().all().stream()
+                .filter(skip -> skip.index() > feed.decisions().lastIndex() && skip.sequence() > releasedSequence)
+                .anyMatch(skip -> skip.sequence() <= checkpoint.sequence());
     }
 
     @Override
