@@ -95,6 +95,9 @@ final class NodeParts {
     /** Whether shutdown should flush the log: Ratis has started, and the node has not failed. */
     private volatile boolean shouldFlush;
 
+    /** Used by the tick thread. */
+    private boolean isStopAnnounced;
+
     /** Creates the components without starting them. {@code onRemoved} runs if the group removes this node. */
     NodeParts(
             NodeLifecycle lifecycle,
@@ -222,6 +225,15 @@ final class NodeParts {
         }
     }
 
+    /** A leader whose state machine has stopped in a call may stay in office. Clients learn why their requests wait. */
+    private void announceStop() {
+        boolean hasStopped = storage.log().isLeader() && !execution.isFit() && execution.stuckCall() != null;
+        if (hasStopped && !isStopAnnounced) {
+            ports.ifOpen(gateway -> gateway.onLeaderChanged(group.leadership().leader()));
+        }
+        isStopAnnounced = hasStopped;
+    }
+
     private void runSlowTasks() {
         monitoring.readiness().run();
         boolean expiresReplies = config.snapshots().erasure() != null;
@@ -230,6 +242,7 @@ final class NodeParts {
             versions.change().run();
             Optional.ofNullable(surroundings.tls()).ifPresent(NodeTls::poll);
             maintenance.run();
+            announceStop();
             calls.run();
         }
         access.methods().run();
