@@ -229,7 +229,7 @@ final class NodeParts {
     private void announceStop() {
         boolean hasStopped = storage.log().isLeader() && !execution.isFit() && execution.stuckCall() != null;
         if (hasStopped && !isStopAnnounced) {
-            ports.ifOpen(gateway -> gateway.onLeaderChanged(group.leadership().leader()));
+            execution.release().announce(group.leadership().leader());
         }
         isStopAnnounced = hasStopped;
     }
