@@ -68,7 +68,8 @@ final class LateCandidacy {
     /** The instance has compared the checkpoints of the entries before the call's. The rest may need a commit, and so a leader. */
     private void allowIfUnreleased(MachineCall stuck, EntryId lastLog, boolean isOverdue) {
         Input.Checkpoint last = execution.feed().lastCheckpoint(stuck.index());
-        if (last.sequence() >= stuck.sequence()) { allowed = isOverdue ? lastLog : null;
+        if (last.sequence() >= stuck.sequence()) {
+            allowed = isOverdue ? lastLog : null;
         } else {
             execution
                     .release()
