@@ -204,6 +204,11 @@ public final class CheckpointAgent {
                 releaseCycle);
     }
 
+    /** Whether a replay is needed because the group has chosen other outputs, and not because it has failed or skipped a call. */
+    public boolean hasLostChoice() {
+        return needsReplay() && !check.isOverruled(); // in this order, since the first is published after the second
+    }
+
     /** Finds out whether a call {@linkplain ResultCheck#fits fits} this node's results. Wrong results cannot object. */
     public CompletableFuture<Boolean> fits(Skips.Skip call) {
         return CompletableFuture.supplyAsync(

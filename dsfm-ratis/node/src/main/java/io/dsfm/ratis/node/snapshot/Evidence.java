@@ -54,7 +54,7 @@ final class Evidence {
         if (!writing.isDone()) {
             return writing;
         }
-        boolean isReplay = execution.release().checkpoints().needsReplay();
+        boolean isReplay = execution.release().checkpoints().hasLostChoice();
         List<Instance> losers = execution.instances().stream()
                 .filter(each -> consideredAt[each.ordinal()] != each.rebuilds() && !execution.isUnloaded())
                 .filter(each -> isReplay ? !isChosen(each) : isOutvoted(each))
