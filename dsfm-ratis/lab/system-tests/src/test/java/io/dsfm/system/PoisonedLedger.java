@@ -11,7 +11,7 @@ import java.util.Map;
 final class PoisonedLedger {
 
     private static final long LIMIT_MILLIS = 1_000;
-    /** More than the three limits after which the voters give up on a call without being sure of every member. */
+    /** Far above the limit. */
     private static final long SLOW_MILLIS = 4_000;
 
     private static final Map<String, String> CALLS = Map.ofEntries(

@@ -21,7 +21,7 @@ public enum FeatureLevel {
     JARS_AND_CALLERS(3),
     /** The expiry of stored replies. It is also the first to guarantee eras and skipped inputs, which have no number. */
     REPLY_EXPIRY(4),
-    /** Votes on calls that exceed a limit, and skips that cover a request's retries. */
+    /** Calls that fail by a limit, and skips that cover a request's retries. */
     LIMIT_VOTES(5),
     /** The text of idempotency keys in the log. */
     KEY_TEXT(6),

@@ -196,6 +196,25 @@ final class WrongStateTest {
         assertThat(Set.copyOf(group.digestsAt(4))).hasSize(1);
     }
 
+    /** The group needs the receiver in order to decide about the call in which the leader hangs. */
+    @Test
+    void anUncomparedSnapshotIsSentIfItsNodeHangs() throws Exception {
+        leaveN3BehindAnUncomparedSnapshot("other");
+        submit(1);
+        var store = group.node("n1").parts().storage().store();
+        var newest = group.node("n1").parts().snapshotParts().snapshots().newest();
+        CompletableFuture<Boolean> hangs = new CompletableFuture<>();
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        try {
+            execution("n1").instances().get(0).execute(replica -> hangs.complete(true) && resumed.join());
+            await(hangs);
+
+            eventually("the snapshot may be sent", () -> store.maySend(newest));
+        } finally {
+            resumed.complete(true);
+        }
+    }
+
     private void leaveN3BehindAnUncomparedSnapshot(String leader) throws Exception {
         start(Dispute.HALT, NEVER, leader, "plain", "plain");
         group.stop("n3");

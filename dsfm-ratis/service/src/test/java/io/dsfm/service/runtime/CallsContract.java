@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Groups pay each other through couriers that lose, repeat, delay and reorder every input. Meanwhile inputs are rolled back or failed
- * by a vote, groups restart, and with odd seeds they are restored and continued. In the end, the books must agree.
+ * by the group, groups restart, and with odd seeds they are restored and continued. In the end, the books must agree.
  */
 public abstract class CallsContract {
 

@@ -88,7 +88,7 @@ public final class QueryAgreement {
         return reply.thenApply(answer -> ByteBuffer.wrap(answer).getLong());
     }
 
-    /** Completes {@code reply} with the query's answer.  */
+    /** Completes {@code reply} with the query's answer. */
     void ask(String caller, byte[] query, QueryTicket ticket, CompletableFuture<byte[]> reply) {
         if (isRequired()) {
             new Round(new Request(caller, query, ticket, reply), 1, 0).start();

@@ -82,6 +82,9 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
     private final ConcurrentLinkedQueue<Completed> completions = new ConcurrentLinkedQueue<>();
     private final FollowerWindow window = new FollowerWindow();
     private final SnapshotSender snapshots;
+    /** Whether the daemon polls until the snapshot may be sent. */
+    private volatile boolean isSnapshotWithheld;
+
     private final VoterChange.Storage storage = this::isStored;
     private final Runnable matchReport = this::reportMatch;
     /** When to retry after a failure, or {@link #NOT_WAITING}. */
@@ -182,9 +185,10 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         daemon = Thread.currentThread();
         while (isRunning()) {
             SnapshotInfo snapshot = shouldInstallSnapshot();
-            if (snapshot != null
-                    && snapshots.waitMillis() == 0
-                    && rpc.wiring().snapshots().maySend(snapshot.getTerm(), snapshot.getIndex())) {
+            // The comparison behind maySend counts only once, so it waits until the follower is back.
+            boolean isDue = snapshot != null && snapshots.waitMillis() == 0 && snapshots.isReachable(snapshot);
+            isSnapshotWithheld = isDue && !rpc.wiring().snapshots().maySend(snapshot.getTerm(), snapshot.getIndex());
+            if (isDue && !isSnapshotWithheld) {
                 install(snapshot);
             }
             drain();
@@ -212,7 +216,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
             long leftNanos = retryAt - System.nanoTime();
             return Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos + TimeUnit.MILLISECONDS.toNanos(1) - 1));
         }
-        return rpc.isConnected(node) ? Math.max(1, getHeartbeatWaitTimeMs()) : RETRY_MILLIS;
+        return rpc.isConnected(node) && !isSnapshotWithheld ? Math.max(1, getHeartbeatWaitTimeMs()) : RETRY_MILLIS;
     }
 
     private void drain() {
@@ -370,7 +374,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
                 return;
             }
             if (!isHeartbeatDue && shouldInstallSnapshot() != null) {
-                if (snapshots.waitMillis() == 0) {
+                if (snapshots.waitMillis() == 0 && !isSnapshotWithheld) {
                     signal.signal(); // the daemon sends snapshots
                 }
                 return;

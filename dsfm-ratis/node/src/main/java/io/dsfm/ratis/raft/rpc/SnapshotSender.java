@@ -65,11 +65,19 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
         return leftNanos <= 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1;
     }
 
+    /** Returns whether the follower is connected, and otherwise logs that it needs the snapshot. */
+    boolean isReachable(SnapshotInfo snapshot) {
+        if (rpc.isConnected(to)) {
+            return true;
+        }
+        String text = "a node is unreachable and needs a snapshot when it returns: " + describe(snapshot);
+        warning.log(LOG, Level.INFO, "away", text);
+        return false;
+    }
+
     /** Sends the snapshot if the follower is connected. */
     void send(SnapshotInfo snapshot) throws InterruptedIOException {
-        if (!rpc.isConnected(to)) {
-            String text = "a node is unreachable and needs a snapshot when it returns: " + describe(snapshot);
-            warning.log(LOG, Level.INFO, "away", text);
+        if (!isReachable(snapshot)) {
             return;
         }
         long index = snapshot.getTermIndex().getIndex();

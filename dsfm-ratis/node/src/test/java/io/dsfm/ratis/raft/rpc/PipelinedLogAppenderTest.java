@@ -339,6 +339,20 @@ final class PipelinedLogAppenderTest {
         assertThat(waits.millis.get(0)).isGreaterThan(TimeUnit.MINUTES.toMillis(1));
     }
 
+    @Test
+    void theDaemonDoesNotSpinWhileASnapshotIsWithheld() throws Exception {
+        Waits waits = restart(3);
+        leader.snapshot = Stub.of(SnapshotInfo.class, Map.of("getTerm", args -> 1L, "getIndex", args -> 2L));
+        leader.log(3);
+        askWhatIsBefore(3);
+        leader.reject(0, 0);
+        int signals = waits.signals;
+        runDaemon();
+
+        assertThat(waits.signals).isEqualTo(signals);
+        assertThat(waits.millis).containsOnly(PipelinedLogAppender.RETRY_MILLIS);
+    }
+
     private Waits restart(int waitsMax) {
         leader.close();
         Waits waits = new Waits(waitsMax);
@@ -362,10 +376,16 @@ final class PipelinedLogAppenderTest {
 
         final List<Long> millis = new ArrayList<>();
         private final int max;
+        private int signals;
 
         Waits(int max) {
             super("test");
             this.max = max;
+        }
+
+        @Override
+        public void signal() {
+            signals++;
         }
 
         @Override

@@ -11,7 +11,7 @@ import io.dsfm.ratis.raft.ReplicationDelay;
 import io.dsfm.ratis.raft.SnapshotListener;
 import java.lang.reflect.Proxy;
 
-/** Wiring without a snapshot listener or a clock. */
+/** Wiring without a clock, which withholds every snapshot. */
 public final class TestWiring {
 
     private TestWiring() {}
@@ -29,8 +29,10 @@ public final class TestWiring {
 
     private static <T> T idle(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(),
-                new Class<?>[] {type},
-                (proxy, method, args) -> method.getName().equals("now") ? GroupTime.UNKNOWN : null));
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> switch (method.getName()) {
+                    case "now" -> GroupTime.UNKNOWN;
+                    case "maySend" -> false;
+                    default -> null;
+                }));
     }
 }

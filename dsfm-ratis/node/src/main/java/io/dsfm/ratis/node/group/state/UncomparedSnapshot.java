@@ -45,7 +45,8 @@ final class UncomparedSnapshot {
         StatePoll current = poll.get();
         if (current == null) {
             poll.set(compare.apply(execution.mostAdvanced().progress().point()));
-        } else if (current.isComplete() && poll.compareAndSet(current, null)) {
+        } else if ((current.isComplete() || current.isOverdue()) && poll.compareAndSet(current, null)) {
+            // An instance that hangs in a call never votes, and the decision about that call may need the receiver.
             isContradicted = current.contradicts(self);
             isCleared = !isContradicted;
         }
