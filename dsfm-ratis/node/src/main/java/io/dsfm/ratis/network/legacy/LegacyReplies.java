@@ -16,7 +16,7 @@ final class LegacyReplies {
     /** Version 1.0 keeps a slow call if any node reports this. */
     private static final byte KEPT = 5;
 
-    /** Version 1.0 decides nothing about a slow call while a node reports this. */
+    /** Version 1.0 decides nothing about a slow call while this is a node's last report, even if that node is down. */
     private static final byte SKIPPED = 6;
 
     private LegacyReplies() {}
@@ -45,7 +45,10 @@ final class LegacyReplies {
                 var report = reply.getCallReport();
                 boolean isKept = report.getStanding() == Peer.CallReport.Standing.FINISHED
                         || report.getTrace() == Peer.CallReport.Trace.RESULT;
-                out.int8(isKept ? KEPT : SKIPPED).flag(false);
+                // Version 1.0 treats an empty reply as a lost one, so its quorum can keep the call without this node.
+                if (isKept || report.getStanding() == Peer.CallReport.Standing.STUCK) {
+                    out.int8(isKept ? KEPT : SKIPPED).flag(false);
+                }
             }
             case JAR_CHUNK -> out.raw(reply.getJarChunk().toByteArray());
             default -> {}
