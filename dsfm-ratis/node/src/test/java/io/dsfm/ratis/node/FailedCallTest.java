@@ -7,11 +7,14 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig.Arbitration;
 import io.dsfm.ratis.config.NodeConfig.Dispute;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.SkipKind;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.node.release.SkipStore;
+import io.dsfm.ratis.raft.LogWriter;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
@@ -149,6 +152,28 @@ final class FailedCallTest {
             assertThat(fits(release, released, 2)).isFalse();
             assertThat(fits(release, released + 1_000, 1_002)).isFalse();
             assertThat(fits(release, released + 1_000, 2)).isTrue();
+        }
+    }
+
+    /** The call can finish between the leader's poll and its append. */
+    @Test
+    void aLeaderRefusesADecisionThatACheckpointHasOvertaken() throws Exception {
+        try (TestGroup group = group("able").start();
+                GroupClient client = group.client()) {
+            assertThat(fails(client)).isFalse();
+            NodeParts leader = group.node("n1").parts();
+            ReleaseAgent release = leader.execution().release();
+            EntryId entry = release.stance().join().decided().entry();
+            Skips.Skip call = new Skips.Skip(entry.term(), entry.index(), release.decidedPosition(), 1, SkipKind.FAIL);
+
+            LogWriter.Appended appended = leader.requests()
+                    .inputPath()
+                    .decide(Input.Decision.of(call), 0)
+                    .get(60, TimeUnit.SECONDS);
+
+            assertThat(appended.fate())
+                    .withFailMessage("a decision follows its call's checkpoint")
+                    .isEqualTo(LogWriter.Fate.REFUSED);
         }
     }
 
