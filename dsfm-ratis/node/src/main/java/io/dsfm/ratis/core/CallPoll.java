@@ -115,7 +115,7 @@ public final class CallPoll {
         if (!hasWaited && (isAnyRunning || silent > 0)) {
             return false;
         }
-        // A voter that waits for a stuck node's snapshot would otherwise block the group for good.
+        // A voter that waits for a stuck node's snapshot would otherwise block the group permanently.
         long hopeless = hasWaited && !isAnyRunning ? stuck + count(answers, Standing.UNABLE) : stuck;
         return needsMajority ? 2 * hopeless >= voters.size() : 2 * hopeless > voters.size();
     }

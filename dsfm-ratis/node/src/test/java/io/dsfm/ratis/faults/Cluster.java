@@ -274,7 +274,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Kills all nodes at once. */
+    /** Kills all nodes simultaneously. */
     void killAll() {
         synchronized (links()) {
             List<String> victims = running();

@@ -76,7 +76,7 @@ final class SimElection {
         node.broadcast(new Wire.VoteRequest(disk.term + (preVoteFirst ? 1 : 0), preVoteFirst, last, claimedIndex));
     }
 
-    /** As the leader, lets a successor campaign at once if it has the whole log. */
+    /** As the leader, lets a successor campaign immediately if it has the whole log. */
     void transferTo(SimNode successor) {
         if (successor.disk.term == disk.term && successor.disk.log.last().equals(disk.log.last())) {
             successor.election.campaign(false);

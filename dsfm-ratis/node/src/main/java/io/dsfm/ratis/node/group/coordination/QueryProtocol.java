@@ -112,7 +112,7 @@ public final class QueryProtocol implements QueryPeers {
                 network, node, Peer.Request.newBuilder().setQueryOutvoted(QueryMessages.withoutAnswer(vote)));
     }
 
-    /** Only the leader may blame an instance, or all could be outvoted at once. */
+    /** Only the leader may blame an instance, or all could be outvoted together. */
     public void onOutvoted(String from, Peer.QueryAnswer vote) {
         if (log.isStarted() && from.equals(log.leaderId())) {
             execution.release().agreement().onOutvoted(QueryMessages.decode(vote));

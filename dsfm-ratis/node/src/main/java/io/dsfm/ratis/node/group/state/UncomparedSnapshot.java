@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Withholds a snapshot that no other voter has compared, until they have been asked about this node's current state. Its
- * receiver would vote for that state, and could turn a wrong minority into a majority. If nobody contradicts, the snapshot is
+ * receiver would vote for that state, and could turn a wrong minority into a majority. If no node contradicts, the snapshot is
  * sent, because the group may need the receiver for its quorum.
  *
  * <p>Threading: any thread. Nothing blocks.
