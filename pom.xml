@@ -47,6 +47,7 @@
         <module>dsfm-ratis/connectors/export-command</module>
         <module>dsfm-ratis/connectors/archive-s3</module>
         <module>dsfm-ratis/dist/shaded</module>
+        <module>dsfm-ratis/lab/harness</module>
         <module>dsfm-ratis/lab/bench</module>
         <module>dsfm-ratis/dist/dsfm-ratis</module>
         <module>dsfm-ratis/dist/bom</module>
@@ -180,6 +181,11 @@
             <dependency>
                 <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-bench</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-harness</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

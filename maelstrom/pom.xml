@@ -31,7 +31,7 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-bench</artifactId>
+            <artifactId>dsfm-harness</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>

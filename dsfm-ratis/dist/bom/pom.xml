@@ -96,6 +96,11 @@
             </dependency>
             <dependency>
                 <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-harness</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-ratis</artifactId>
                 <version>${project.version}</version>
             </dependency>

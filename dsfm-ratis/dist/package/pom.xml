@@ -23,7 +23,7 @@
         <lib.directory>${project.build.directory}/lib</lib.directory>
         <release.directory>${project.build.directory}/release</release.directory>
         <!-- Only `dsfm demo`, `dsfm bench` and `dsfm check` load these. -->
-        <lab.artifacts>asm,dsfm-bench,dsfm-check,dsfm-demo,ratis-grpc,ratis-netty</lab.artifacts>
+        <lab.artifacts>asm,dsfm-bench,dsfm-check,dsfm-demo,dsfm-harness,ratis-grpc,ratis-netty</lab.artifacts>
         <!-- Only a node with an API port loads these. -->
         <api.artifacts>dsfm-api-port-unshaded,dsfm-service,failureaccess,grpc-api,grpc-context,grpc-core,grpc-netty,grpc-protobuf,grpc-protobuf-lite,grpc-services,grpc-stub,grpc-util,gson,guava,netty-codec-http2,netty-codec-socks,netty-handler-proxy,nimbus-jose-jwt,${tracing.artifacts},perfmark-api,proto-google-common-protos,protobuf-java-util</api.artifacts>
         <tracing.artifacts>opentelemetry-api,opentelemetry-common,opentelemetry-context,opentelemetry-exporter-common,opentelemetry-exporter-otlp,opentelemetry-exporter-otlp-common,opentelemetry-exporter-sender-jdk,opentelemetry-sdk,opentelemetry-sdk-common,opentelemetry-sdk-extension-autoconfigure,opentelemetry-sdk-extension-autoconfigure-spi,opentelemetry-sdk-logs,opentelemetry-sdk-metrics,opentelemetry-sdk-trace</tracing.artifacts>

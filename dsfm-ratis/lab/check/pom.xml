@@ -25,7 +25,7 @@
     <dependencies>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-bench</artifactId>
+            <artifactId>dsfm-harness</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>

@@ -54,7 +54,7 @@ final class RunScriptTest {
                 "dsfm-ratis/node",
                 "dsfm-ratis/api-port",
                 "dsfm-ratis/cli",
-                "dsfm-ratis/lab/bench",
+                "dsfm-ratis/lab/harness",
                 "maelstrom")) {
             Files.createDirectories(home.resolve("home/" + folder + "/src/main"));
             Files.createFile(home.resolve("home/" + folder + "/pom.xml"));

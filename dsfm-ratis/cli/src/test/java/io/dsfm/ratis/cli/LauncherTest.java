@@ -40,6 +40,7 @@ final class LauncherTest {
             "dsfm-ratis/connectors/export-kafka",
             "dsfm-ratis/connectors/archive-s3",
             "dsfm-ratis/connectors/export-command",
+            "dsfm-ratis/lab/harness",
             "dsfm-ratis/lab/bench",
             "dsfm-ratis/lab/check",
             "dsfm-ratis/lab/demo",
