@@ -36,6 +36,7 @@
 
     <modules>
         <module>dsfm-statemachine-api</module>
+        <module>dsfm-ratis/core</module>
         <module>dsfm-ratis/client</module>
         <module>dsfm-ratis/service</module>
         <module>dsfm-ratis/connectors/service-disk</module>
@@ -201,6 +202,11 @@
             <dependency>
                 <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-client-unshaded</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-core</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

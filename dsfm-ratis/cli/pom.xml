@@ -29,6 +29,10 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-core</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
             <artifactId>dsfm-node-unshaded</artifactId>
         </dependency>
         <dependency>

@@ -28,6 +28,10 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-core</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
             <artifactId>dsfm-statemachine-api</artifactId>
         </dependency>
         <dependency>

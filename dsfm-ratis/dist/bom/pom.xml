@@ -76,6 +76,11 @@
             </dependency>
             <dependency>
                 <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-core</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-node-unshaded</artifactId>
                 <version>${project.version}</version>
             </dependency>

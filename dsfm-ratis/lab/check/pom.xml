@@ -37,6 +37,10 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-core</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
             <artifactId>dsfm-node-unshaded</artifactId>
         </dependency>
         <dependency>

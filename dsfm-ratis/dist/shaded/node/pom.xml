@@ -41,6 +41,7 @@
                 <configuration>
                     <artifactSet>
                         <includes>
+                            <include>io.dsfm:dsfm-core</include>
                             <include>io.dsfm:dsfm-node-unshaded</include>
                             <include>com.fasterxml.jackson.core:*</include>
                             <include>io.dropwizard.metrics:*</include>

@@ -49,6 +49,7 @@ final class RunScriptTest {
         module = Files.createDirectories(home.resolve("home/maelstrom"));
         for (String folder : List.of(
                 "dsfm-statemachine-api",
+                "dsfm-ratis/core",
                 "dsfm-ratis/client",
                 "dsfm-ratis/service",
                 "dsfm-ratis/node",

@@ -15,7 +15,6 @@ import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfigReader;
-import io.dsfm.ratis.core.Echo;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.proto.DecideRequest;

@@ -30,6 +30,7 @@ final class LauncherTest {
     private static final Path BASH = Path.of("/bin/bash");
     private static final List<String> MODULES = List.of(
             "dsfm-statemachine-api",
+            "dsfm-ratis/core",
             "dsfm-ratis/client",
             "dsfm-ratis/service",
             "dsfm-ratis/connectors/service-disk",

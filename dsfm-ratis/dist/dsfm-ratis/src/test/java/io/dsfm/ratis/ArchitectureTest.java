@@ -55,12 +55,12 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule coreDependsOnLittle = classes()
             .that()
-            .resideInAPackage(RATIS + "core")
+            .resideInAPackage(RATIS + "core..")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     "java..",
-                    RATIS + "core",
+                    RATIS + "core..",
                     "io.dsfm.statemachine",
                     "org.agrona",
                     "org.agrona.collections",
@@ -70,7 +70,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule coreIsPure = noClasses()
             .that()
-            .resideInAPackage(RATIS + "core")
+            .resideInAPackage(RATIS + "core..")
             .should()
             .dependOnClassesThat(resideInAnyPackage(
                             "java.util.concurrent..",
@@ -94,7 +94,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule coreReadsNoClockAndNoDice = noClasses()
             .that()
-            .resideInAPackage(RATIS + "core")
+            .resideInAPackage(RATIS + "core..")
             .should()
             .callMethod(System.class, "nanoTime")
             .orShould()
@@ -114,7 +114,7 @@ final class ArchitectureTest {
                     "java..",
                     RATIS + "application.host",
                     RATIS + "application.jar..",
-                    RATIS + "core",
+                    RATIS + "core..",
                     RATIS + "support.memory",
                     "io.dsfm.statemachine",
                     "io.dsfm.statemachine.internal",
@@ -324,7 +324,7 @@ final class ArchitectureTest {
             .dependOnClassesThat(resideInAnyPackage(
                     RATIS + "node..",
                     RATIS + "stored..",
-                    RATIS + "core",
+                    RATIS + "core..",
                     RATIS + "network.gateway",
                     RATIS + "network.peer",
                     RATIS + "peer.."));

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.node.group.coordination.CallProtocol;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
 import io.dsfm.ratis.node.group.coordination.PoisonProtocol;

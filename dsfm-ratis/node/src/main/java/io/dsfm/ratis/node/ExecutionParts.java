@@ -2,9 +2,9 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.ReleasePolicy;
-import io.dsfm.ratis.core.Settings;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
+import io.dsfm.ratis.core.base.log.Settings;
+import io.dsfm.ratis.core.race.ReleasePolicy;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;

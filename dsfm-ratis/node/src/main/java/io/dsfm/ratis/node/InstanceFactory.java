@@ -5,7 +5,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.LastCalls;

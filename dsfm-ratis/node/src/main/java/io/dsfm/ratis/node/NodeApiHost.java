@@ -7,7 +7,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.Right;
-import io.dsfm.ratis.core.RequestKey;
+import io.dsfm.ratis.core.base.log.RequestKey;
 import io.dsfm.ratis.network.access.CallerPolicy;
 import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.network.access.TokenVerifier;

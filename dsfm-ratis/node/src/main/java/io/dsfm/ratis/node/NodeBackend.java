@@ -3,7 +3,7 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.client.DatedAnswer;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.network.access.CallerPolicy;
 import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.network.access.TokenVerifier;

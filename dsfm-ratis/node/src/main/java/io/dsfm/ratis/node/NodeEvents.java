@@ -2,10 +2,10 @@ package io.dsfm.ratis.node;
 
 import com.codahale.metrics.Counter;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
+import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
 import io.dsfm.ratis.node.release.Execution;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
 import io.dsfm.ratis.node.group.coordination.Ticker;
 import io.dsfm.ratis.node.group.election.LeaderReturn;

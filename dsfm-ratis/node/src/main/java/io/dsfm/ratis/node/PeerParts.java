@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.group.coordination.FallbackProtocol;
 import io.dsfm.ratis.node.group.coordination.HeapProtocol;

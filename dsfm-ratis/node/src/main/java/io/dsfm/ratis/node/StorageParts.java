@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.ReplicationDelay;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.raft;
 
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.race.UncommittedTail;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

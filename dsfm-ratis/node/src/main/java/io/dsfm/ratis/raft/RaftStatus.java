@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import org.jspecify.annotations.Nullable;
 
 /**

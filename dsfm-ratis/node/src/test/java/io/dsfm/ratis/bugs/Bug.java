@@ -53,7 +53,8 @@ record Bug(String name, List<Change> changes, String test, List<String> options,
     }
 
     private static Path source(String type) {
-        return MODULES.resolve(type.startsWith("client.") ? "client" : "node")
+        String top = type.substring(0, type.indexOf('.'));
+        return MODULES.resolve(List.of("client", "core").contains(top) ? top : "node")
                 .resolve("src/main/java/io/dsfm/ratis/" + type.replace('.', '/') + ".java");
     }
 

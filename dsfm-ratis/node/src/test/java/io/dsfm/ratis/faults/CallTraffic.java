@@ -1,7 +1,7 @@
 package io.dsfm.ratis.faults;
 
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.peer.MemoryLinks.Message;
 import java.util.Map;
 import java.util.Set;

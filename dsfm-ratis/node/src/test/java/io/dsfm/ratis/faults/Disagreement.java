@@ -5,7 +5,7 @@ import io.dsfm.ratis.client.StreamEndedException;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.OutputReader;
+import io.dsfm.ratis.core.base.replica.OutputReader;
 import io.dsfm.ratis.peer.MemoryLinks.Message;
 import io.dsfm.ratis.peer.MemoryLinks.Part;
 import io.dsfm.ratis.peer.PeerMessage;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.faults;
 
-import io.dsfm.ratis.core.DecisionKind;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.DecisionKind;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.peer.MemoryLinks.Message;
 import io.dsfm.ratis.peer.MemoryLinks.Part;

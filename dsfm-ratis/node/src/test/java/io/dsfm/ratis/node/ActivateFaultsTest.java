@@ -9,7 +9,7 @@ import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
-import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.release.Execution;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.raft.ElectionGuard;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.NodeClient;
-import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.proto.ArchivePosition;
 import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;

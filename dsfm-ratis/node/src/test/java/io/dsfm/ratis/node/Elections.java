@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.VoteRule;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.election.VoteRule;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Owner;
-import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.Owner;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.snapshot.DataVersion;
 import io.dsfm.ratis.node.snapshot.LocalSnapshots;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import io.dsfm.ratis.LoggedLines;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.support.thread.DutyThread;

@@ -13,7 +13,7 @@ import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.ReplayedGroup.Recorder;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.proto.Activated;

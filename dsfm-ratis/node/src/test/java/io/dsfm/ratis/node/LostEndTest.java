@@ -8,7 +8,7 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
-import io.dsfm.ratis.core.VoteRule;
+import io.dsfm.ratis.core.election.VoteRule;
 import io.dsfm.ratis.node.NodeStartException.Kind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

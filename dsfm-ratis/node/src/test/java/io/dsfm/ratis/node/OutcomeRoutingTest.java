@@ -8,7 +8,7 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.SessionLostException;
 import io.dsfm.ratis.config.NodeConfig.Release;
-import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.OpenSession;

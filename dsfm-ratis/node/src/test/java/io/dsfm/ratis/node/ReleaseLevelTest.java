@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Submission;
 import io.dsfm.ratis.config.NodeConfig.Release;
-import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.NodeFrame;

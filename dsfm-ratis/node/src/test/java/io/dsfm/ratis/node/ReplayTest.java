@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.core.OutputReader;
+import io.dsfm.ratis.core.base.replica.OutputReader;
 import io.dsfm.ratis.stored.history.StoredData;
 import io.dsfm.ratis.stored.replay.Difference;
 import io.dsfm.ratis.stored.replay.Difference.Aspect;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.NodeConfig.Release;
-import io.dsfm.ratis.core.VoteRule;
+import io.dsfm.ratis.core.election.VoteRule;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.stream;
 
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.OutcomeKind;
-import io.dsfm.ratis.core.Owner;
-import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.Response;
+import io.dsfm.ratis.core.base.log.Owner;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.outcome.OutcomeKind;
+import io.dsfm.ratis.core.base.outcome.Response;
 import io.dsfm.ratis.stored.results.OutcomeCodec;
 import io.dsfm.statemachine.Digest64;
 import java.nio.ByteBuffer;

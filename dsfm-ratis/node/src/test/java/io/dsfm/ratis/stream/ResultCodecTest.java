@@ -3,8 +3,8 @@ package io.dsfm.ratis.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.core.Owner;
-import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.base.log.Owner;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.stored.results.OutcomeCodec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -75,8 +75,8 @@ final class ResultCodecTest {
 
     @Test
     void whatIsNoResultIsNotWritten() {
-        assertThatThrownBy(() -> OutcomeCodec.encode(new io.dsfm.ratis.core.Outcome(
-                        io.dsfm.ratis.core.OutcomeKind.OUT_OF_ORDER,
+        assertThatThrownBy(() -> OutcomeCodec.encode(new io.dsfm.ratis.core.base.outcome.Outcome(
+                        io.dsfm.ratis.core.base.outcome.OutcomeKind.OUT_OF_ORDER,
                         1,
                         1,
                         1,

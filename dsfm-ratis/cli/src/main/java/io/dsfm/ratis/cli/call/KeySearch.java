@@ -1,6 +1,6 @@
 package io.dsfm.ratis.cli.call;
 
-import io.dsfm.ratis.core.RequestKey;
+import io.dsfm.ratis.core.base.log.RequestKey;
 import io.dsfm.ratis.proto.LoggedInput;
 import java.io.PrintWriter;
 import java.util.Arrays;

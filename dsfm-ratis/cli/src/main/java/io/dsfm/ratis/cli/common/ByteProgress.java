@@ -1,6 +1,6 @@
 package io.dsfm.ratis.cli.common;
 
-import io.dsfm.ratis.core.WatchedInput;
+import io.dsfm.ratis.core.base.machine.WatchedInput;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.util.Locale;

@@ -15,7 +15,7 @@ import io.dsfm.ratis.cli.upgrade.DifferencesText;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.PathText;
-import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.preflight.VariantCheck;
 import io.dsfm.ratis.proto.VersionComparison;

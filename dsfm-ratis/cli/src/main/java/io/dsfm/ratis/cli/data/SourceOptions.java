@@ -5,7 +5,7 @@ import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.DsfmCommand;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.base.machine.VersionException;
 import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;

@@ -2,9 +2,9 @@ package io.dsfm.ratis.cli.data;
 
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.cli.common.ByteProgress;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.upgrade.VersionArchive;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;

@@ -6,7 +6,7 @@ import io.dsfm.ratis.cli.common.ConfigOverrides;
 import io.dsfm.ratis.cli.common.DsfmCommand;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.stored.backup.RecoverableData;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.directory.StoppedDirectory;

@@ -3,7 +3,7 @@ package io.dsfm.ratis.cli.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.dsfm.ratis.core.RequestKey;
+import io.dsfm.ratis.core.base.log.RequestKey;
 import io.dsfm.ratis.proto.LoggedInput;
 import java.io.PrintWriter;
 import java.io.Writer;

@@ -2,9 +2,9 @@ package io.dsfm.ratis.cli.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.JoinState;
-import io.dsfm.ratis.core.JoinStatus;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.member.JoinState;
+import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.stored.backup.RecoverableData;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import java.nio.file.Path;

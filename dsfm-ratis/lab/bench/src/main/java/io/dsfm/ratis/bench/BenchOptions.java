@@ -1,7 +1,7 @@
 package io.dsfm.ratis.bench;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.ReleasePolicy;
+import io.dsfm.ratis.core.race.ReleasePolicy;
 import io.dsfm.ratis.raft.Durability;
 import java.time.Duration;
 

@@ -3,7 +3,7 @@ package io.dsfm.check.judge;
 import io.dsfm.check.project.Application;
 import io.dsfm.check.project.ApplicationFrames;
 import io.dsfm.ratis.cli.CommandException;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.internal.CheckPlan;
 import java.util.Map;

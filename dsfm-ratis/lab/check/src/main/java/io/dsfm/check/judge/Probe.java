@@ -1,7 +1,7 @@
 package io.dsfm.check.judge;
 
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.replica.Replica;
 
 /** Watches or disturbs one replay. Its methods run on the replay's thread. */
 interface Probe {

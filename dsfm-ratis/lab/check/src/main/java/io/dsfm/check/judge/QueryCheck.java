@@ -1,6 +1,6 @@
 package io.dsfm.check.judge;
 
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.replica.Replica;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;

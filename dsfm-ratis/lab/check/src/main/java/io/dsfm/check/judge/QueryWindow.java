@@ -1,7 +1,7 @@
 package io.dsfm.check.judge;
 
 import io.dsfm.check.observed.Call;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.replica.Replica;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.dsfm.check.judge;
 
 import io.dsfm.check.project.ApplicationFrames;
-import io.dsfm.ratis.core.ExecutionException;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.statemachine.Revertible;
 
 /** Executes each entry and rolls it back before the replay executes it, as a node does whose leader was deposed. */

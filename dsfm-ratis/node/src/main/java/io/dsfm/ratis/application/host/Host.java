@@ -1,7 +1,7 @@
 package io.dsfm.ratis.application.host;
 
-import io.dsfm.ratis.core.Output;
-import io.dsfm.ratis.core.RestoreFailure;
+import io.dsfm.ratis.core.base.machine.RestoreFailure;
+import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.ratis.wire.WireProtocol;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Revertible;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.application.host;
 
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
-import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.HangDetector;

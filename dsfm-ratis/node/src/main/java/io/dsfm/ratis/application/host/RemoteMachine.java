@@ -1,10 +1,10 @@
 package io.dsfm.ratis.application.host;
 
 import io.dsfm.ratis.application.host.HostRecorder.Measurement;
-import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.core.Output;
-import io.dsfm.ratis.core.OutputReader;
-import io.dsfm.ratis.core.PipelinedMachine;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.base.machine.PipelinedMachine;
+import io.dsfm.ratis.core.base.replica.Output;
+import io.dsfm.ratis.core.base.replica.OutputReader;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.internal.CallRecorder;

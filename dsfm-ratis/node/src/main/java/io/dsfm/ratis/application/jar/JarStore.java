@@ -4,7 +4,7 @@ import io.dsfm.ratis.config.Directories;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.disk.FileTree;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.application.jar;
 
-import io.dsfm.ratis.core.Sha256;
+import io.dsfm.ratis.core.base.log.Sha256;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,13 +1,13 @@
 package io.dsfm.ratis.application.version;
 
-import static io.dsfm.ratis.core.ReleaseLevel.LOCAL;
+import static io.dsfm.ratis.core.base.log.ReleaseLevel.LOCAL;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dsfm.ratis.core.ExecutionException;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.KeyStorage;
-import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.base.key.KeyStorage;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.Owner;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.testkit.Recording;
 import java.net.URLDecoder;

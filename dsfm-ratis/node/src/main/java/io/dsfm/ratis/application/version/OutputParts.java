@@ -1,7 +1,7 @@
 package io.dsfm.ratis.application.version;
 
-import io.dsfm.ratis.core.Output;
-import io.dsfm.ratis.core.OutputReader;
+import io.dsfm.ratis.core.base.replica.Output;
+import io.dsfm.ratis.core.base.replica.OutputReader;
 import io.dsfm.statemachine.VersionDifference.Event;
 import io.dsfm.statemachine.VersionDifference.Given;
 import io.dsfm.statemachine.VersionDifference.TimerChange;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.application.version;
 
-import io.dsfm.ratis.core.CopiedContext;
-import io.dsfm.ratis.core.Output;
+import io.dsfm.ratis.core.base.machine.CopiedContext;
+import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.application.version;
 
 import io.dsfm.ratis.application.jar.Builds;
-import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;

@@ -5,7 +5,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.dsfm.ratis.application.jar.Builds;
-import io.dsfm.ratis.core.WatchedInput;
+import io.dsfm.ratis.core.base.machine.WatchedInput;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.BufferedInputStream;

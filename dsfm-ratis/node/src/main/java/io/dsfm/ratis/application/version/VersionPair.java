@@ -3,18 +3,18 @@ package io.dsfm.ratis.application.version;
 import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.jar.Machines;
 import io.dsfm.ratis.application.version.Findings.Compared;
-import io.dsfm.ratis.core.CheckpointMismatch;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.KeyStorage;
-import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.OutcomeKind;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.Response;
-import io.dsfm.ratis.core.RestoreFailure;
-import io.dsfm.ratis.core.StateDigests;
-import io.dsfm.ratis.core.VersionException;
-import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.core.base.key.KeyStorage;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.base.machine.RestoreFailure;
+import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.outcome.OutcomeKind;
+import io.dsfm.ratis.core.base.outcome.Response;
+import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
+import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.base.replica.StateDigests;
+import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.VersionDifference;
 import io.dsfm.statemachine.VersionDifference.Given;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one thread.
  *
  * <p>Failure: any failure of the later version is a finding. A failure of the earlier version propagates as
- * {@link io.dsfm.ratis.core.ExecutionException} or {@link MachineLostException}. A {@link VersionException} means that
+ * {@link io.dsfm.ratis.core.base.machine.ExecutionException} or {@link MachineLostException}. A {@link VersionException} means that
  * the group has switched to another version. The pair is unusable after any of these exceptions.
  */
 public final class VersionPair implements AutoCloseable {

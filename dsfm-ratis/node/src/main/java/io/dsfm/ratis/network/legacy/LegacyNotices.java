@@ -1,7 +1,7 @@
 package io.dsfm.ratis.network.legacy;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.proto.Peer;
 import java.nio.BufferUnderflowException;

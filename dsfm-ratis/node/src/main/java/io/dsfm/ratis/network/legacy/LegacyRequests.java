@@ -2,7 +2,7 @@ package io.dsfm.ratis.network.legacy;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.proto.Peer;
 import java.nio.ByteBuffer;

@@ -4,11 +4,11 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
-import io.dsfm.ratis.core.CheckpointAt;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.SkipKind;
-import io.dsfm.ratis.core.Skips.Skip;
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.log.Skips.Skip;
+import io.dsfm.ratis.core.base.outcome.CheckpointAt;
+import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.proto.Peer;
 
 /** Parses the messages of {@code peer.proto}, and converts the values that several of them share. */

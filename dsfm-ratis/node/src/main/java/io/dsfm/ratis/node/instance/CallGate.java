@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.ExecutionException;
-import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.core.SkipKind;
-import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
 import java.util.ArrayList;

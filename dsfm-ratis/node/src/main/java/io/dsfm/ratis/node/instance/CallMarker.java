@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.base.replica.Replica;
 import java.lang.invoke.VarHandle;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

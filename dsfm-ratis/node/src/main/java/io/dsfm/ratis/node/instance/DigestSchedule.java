@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.StateDigests;
+import io.dsfm.ratis.core.base.replica.StateDigests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

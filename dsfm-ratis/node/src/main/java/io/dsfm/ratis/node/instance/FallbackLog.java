@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.application.jar.OlderBudgets;
-import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.OutcomeKind;
+import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.outcome.OutcomeKind;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.Arrays;
 import java.util.Map;

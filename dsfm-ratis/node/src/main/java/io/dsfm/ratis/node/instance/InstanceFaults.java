@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.ExecutionException;
-import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import java.io.IOError;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.core.SkipKind;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.wire.Envelopes;
 import io.dsfm.statemachine.Digest64;
 import java.io.IOError;

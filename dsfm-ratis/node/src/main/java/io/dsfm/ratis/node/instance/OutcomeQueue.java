@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.CheckpointMismatch;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.OutcomeRun;
-import io.dsfm.ratis.core.QuarantineReason;
-import io.dsfm.ratis.core.ResultRun;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.outcome.OutcomeRun;
+import io.dsfm.ratis.core.base.outcome.ResultRun;
+import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
+import io.dsfm.ratis.core.race.QuarantineReason;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.atomic.SpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;

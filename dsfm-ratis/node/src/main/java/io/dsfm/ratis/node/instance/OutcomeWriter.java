@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.CheckpointMismatch;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.OutcomeListener;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.ResultRun;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.outcome.OutcomeListener;
+import io.dsfm.ratis.core.base.outcome.ResultRun;
+import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
+import io.dsfm.ratis.core.base.replica.Replica;
 import java.util.concurrent.locks.LockSupport;
 
 /**

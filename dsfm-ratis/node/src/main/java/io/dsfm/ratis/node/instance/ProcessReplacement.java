@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.ExecutionException;
-import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import java.io.IOException;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.KeyUsage;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.Settings;
-import io.dsfm.ratis.core.SnapshotHeader;
-import io.dsfm.ratis.core.StatePoint;
+import io.dsfm.ratis.core.base.key.KeyUsage;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.Settings;
+import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.base.replica.SnapshotHeader;
+import io.dsfm.ratis.core.base.replica.StatePoint;
 
 /**
  * How far an instance has executed the log, published after each entry.

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.QuarantineReason;
+import io.dsfm.ratis.core.race.QuarantineReason;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 

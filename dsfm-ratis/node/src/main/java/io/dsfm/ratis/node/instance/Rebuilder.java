@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.application.jar.Build;
-import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.base.replica.Replica;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

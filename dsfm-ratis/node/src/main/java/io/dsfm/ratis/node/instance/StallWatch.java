@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.support.thread.Runaways;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.ExecutionException;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.StateHistory;
-import io.dsfm.ratis.core.StatePoint;
-import io.dsfm.ratis.core.StateVote;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.base.replica.StateHistory;
+import io.dsfm.ratis.core.base.replica.StatePoint;
+import io.dsfm.ratis.core.fault.dispute.StateVote;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

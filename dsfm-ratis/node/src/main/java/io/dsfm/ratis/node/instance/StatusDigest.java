@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.replica.Replica;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
-import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 
 /**
  * An input or timer that an instance cannot finish within its limits.

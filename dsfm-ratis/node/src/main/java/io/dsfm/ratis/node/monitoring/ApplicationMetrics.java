@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.monitoring;
 
-import io.dsfm.ratis.core.ReplicaObserver;
+import io.dsfm.ratis.core.base.replica.ReplicaObserver;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.monitoring.live.MethodTimes;
 import io.dsfm.ratis.node.release.Execution;

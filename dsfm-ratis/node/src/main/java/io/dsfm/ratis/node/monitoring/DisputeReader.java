@@ -1,10 +1,10 @@
 package io.dsfm.ratis.node.monitoring;
 
 import io.dsfm.ratis.application.version.OutputText;
-import io.dsfm.ratis.core.Decisions;
-import io.dsfm.ratis.core.NodeStance;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.Stance;
+import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.fault.dispute.NodeStance;
+import io.dsfm.ratis.core.fault.dispute.Stance;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.monitoring.live.ResultLine;
 import io.dsfm.ratis.node.release.Dissent;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.monitoring;
 
 import io.dsfm.ratis.application.version.OutputText;
-import io.dsfm.ratis.core.Divergence;
+import io.dsfm.ratis.core.race.Divergence;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.statemachine.TextFormat;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.monitoring;
 
 import io.dsfm.ratis.application.version.OutputText;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.raft.LogReader;
 import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;

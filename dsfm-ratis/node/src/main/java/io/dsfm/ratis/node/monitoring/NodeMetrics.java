@@ -7,7 +7,7 @@ import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Sampling;
 import com.codahale.metrics.Snapshot;
-import io.dsfm.ratis.core.KeyUsage;
+import io.dsfm.ratis.core.base.key.KeyUsage;
 import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.group.membership.Members;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.monitoring;
 
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.InstanceScore;
+import io.dsfm.ratis.core.race.InstanceScore;
 import io.dsfm.ratis.network.http.HttpPage;
 import io.dsfm.ratis.network.http.HttpReply;
 import io.dsfm.ratis.node.group.membership.Members;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.monitoring;
 
 import com.google.protobuf.CodedInputStream;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.monitoring;
 
-import io.dsfm.ratis.core.InstanceScore;
+import io.dsfm.ratis.core.race.InstanceScore;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.proto.RefusalReason;

@@ -1,12 +1,12 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.CallAnswer;
-import io.dsfm.ratis.core.CallAnswer.Standing;
-import io.dsfm.ratis.core.CallAnswer.Trace;
-import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.core.SkipKind;
-import io.dsfm.ratis.core.Skips.Skip;
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.log.Skips.Skip;
+import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.fault.call.CallAnswer;
+import io.dsfm.ratis.core.fault.call.CallAnswer.Standing;
+import io.dsfm.ratis.core.fault.call.CallAnswer.Trace;
+import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells how far this node has come with a call, for a {@link io.dsfm.ratis.core.CallPoll}.
+ * Tells how far this node has come with a call, for a {@link io.dsfm.ratis.core.fault.call.CallPoll}.
  *
  * <p>Threading: any thread.
  *

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.base.log.Owner;
 import io.dsfm.ratis.network.gateway.OutcomeSink;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

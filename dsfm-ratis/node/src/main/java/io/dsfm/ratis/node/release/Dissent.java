@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.CheckpointAt;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.outcome.CheckpointAt;
+import io.dsfm.ratis.core.base.outcome.Outcome;
 import java.util.List;
 
 /**

@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.Arbiter;
-import io.dsfm.ratis.core.CheckpointAt;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.ResultCheck;
-import io.dsfm.ratis.core.Stance;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.outcome.CheckpointAt;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.fault.dispute.Stance;
+import io.dsfm.ratis.core.race.Arbiter;
+import io.dsfm.ratis.core.release.ResultCheck;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.CheckpointAt;
-import io.dsfm.ratis.core.Divergence;
-import io.dsfm.ratis.core.QuarantineReason;
+import io.dsfm.ratis.core.base.outcome.CheckpointAt;
+import io.dsfm.ratis.core.race.Divergence;
+import io.dsfm.ratis.core.race.QuarantineReason;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntFunction;

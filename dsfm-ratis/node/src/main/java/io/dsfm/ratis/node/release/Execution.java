@@ -1,14 +1,14 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.core.QuarantineReason;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.SnapshotHeader;
-import io.dsfm.ratis.core.VersionException;
-import io.dsfm.ratis.core.WatchedInput;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.machine.WatchedInput;
+import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.base.replica.SnapshotHeader;
+import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceListener;

@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.Arbiter;
-import io.dsfm.ratis.core.FallbackPoll;
-import io.dsfm.ratis.core.FallbackRuling;
-import io.dsfm.ratis.core.FallbackVerdict;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.ReleaseGate;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.fault.call.FallbackPoll;
+import io.dsfm.ratis.core.race.Arbiter;
+import io.dsfm.ratis.core.race.FallbackRuling;
+import io.dsfm.ratis.core.race.FallbackVerdict;
+import io.dsfm.ratis.core.release.ReleaseGate;
 import io.dsfm.ratis.node.instance.Instance;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.FallbackPoll;
-import io.dsfm.ratis.core.FallbackVerdict;
+import io.dsfm.ratis.core.fault.call.FallbackPoll;
+import io.dsfm.ratis.core.race.FallbackVerdict;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.Divergence;
-import io.dsfm.ratis.core.Hold;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.QuarantineReason;
-import io.dsfm.ratis.core.StatePoint;
-import io.dsfm.ratis.core.StateVote;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.replica.StatePoint;
+import io.dsfm.ratis.core.fault.dispute.Hold;
+import io.dsfm.ratis.core.fault.dispute.StateVote;
+import io.dsfm.ratis.core.race.Divergence;
+import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
 import java.util.List;

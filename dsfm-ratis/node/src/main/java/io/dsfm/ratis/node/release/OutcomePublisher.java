@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.release;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.dsfm.ratis.core.OutputReader;
-import io.dsfm.ratis.core.Response;
+import io.dsfm.ratis.core.base.outcome.Response;
+import io.dsfm.ratis.core.base.replica.OutputReader;
 import io.dsfm.ratis.proto.EventMessage;
 import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.OutcomeKind;
@@ -14,13 +14,13 @@ final class OutcomePublisher {
 
     private OutcomePublisher() {}
 
-    static Outcome encode(io.dsfm.ratis.core.Outcome outcome, boolean isProvisional) {
+    static Outcome encode(io.dsfm.ratis.core.base.outcome.Outcome outcome, boolean isProvisional) {
         Outcome.Builder builder = header(outcome).setProvisional(isProvisional);
         Response answer = outcome.response();
         if (answer != null) {
             builder.setTimestampNanos(answer.timestampNanos());
         }
-        if (outcome.kind() == io.dsfm.ratis.core.OutcomeKind.OUT_OF_ORDER) {
+        if (outcome.kind() == io.dsfm.ratis.core.base.outcome.OutcomeKind.OUT_OF_ORDER) {
             builder.setExpectedRequestNumber(outcome.detail());
         }
         addOutput(builder, answer);
@@ -28,11 +28,11 @@ final class OutcomePublisher {
     }
 
     /** Encodes the confirmation, revocation or abandonment of a provisional outcome. */
-    static Outcome settlement(io.dsfm.ratis.core.Outcome outcome, Settlement settlement) {
+    static Outcome settlement(io.dsfm.ratis.core.base.outcome.Outcome outcome, Settlement settlement) {
         return header(outcome).setSettlement(settlement).build();
     }
 
-    private static Outcome.Builder header(io.dsfm.ratis.core.Outcome outcome) {
+    private static Outcome.Builder header(io.dsfm.ratis.core.base.outcome.Outcome outcome) {
         Outcome.Builder builder = Outcome.newBuilder()
                 .setClientId(outcome.clientId())
                 .setSessionId(outcome.sessionId())
@@ -54,7 +54,7 @@ final class OutcomePublisher {
         }
     }
 
-    private static OutcomeKind kind(io.dsfm.ratis.core.OutcomeKind kind) {
+    private static OutcomeKind kind(io.dsfm.ratis.core.base.outcome.OutcomeKind kind) {
         return switch (kind) {
             case EXECUTED, REPEATED, KEY_REPEATED -> OutcomeKind.EXECUTED;
             case SKIPPED -> OutcomeKind.SKIPPED;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.ReleaseGate;
-import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
+import io.dsfm.ratis.core.release.ReleaseGate;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.util.Comparator;

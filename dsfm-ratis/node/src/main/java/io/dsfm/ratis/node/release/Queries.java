@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;

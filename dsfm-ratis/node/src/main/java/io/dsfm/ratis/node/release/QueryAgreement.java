@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.Divergence;
-import io.dsfm.ratis.core.QuarantineReason;
-import io.dsfm.ratis.core.ReleasePolicy;
+import io.dsfm.ratis.core.race.Divergence;
+import io.dsfm.ratis.core.race.QuarantineReason;
+import io.dsfm.ratis.core.race.ReleasePolicy;
 import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.util.Arrays;

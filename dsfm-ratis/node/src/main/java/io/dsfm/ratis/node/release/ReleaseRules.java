@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.release;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.DisputePolicy;
-import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.ReleasePolicy;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
+import io.dsfm.ratis.core.race.DisputePolicy;
+import io.dsfm.ratis.core.race.ReleasePolicy;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 

@@ -2,11 +2,11 @@ package io.dsfm.ratis.node.release;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.OutcomeKind;
-import io.dsfm.ratis.core.OutcomeRun;
-import io.dsfm.ratis.core.ReleaseEffects;
-import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.outcome.OutcomeKind;
+import io.dsfm.ratis.core.base.outcome.OutcomeRun;
+import io.dsfm.ratis.core.release.ReleaseEffects;
 import io.dsfm.ratis.proto.ReleaseTimes;
 import io.dsfm.ratis.support.metrics.LatencyHistogram;
 import java.util.ArrayList;

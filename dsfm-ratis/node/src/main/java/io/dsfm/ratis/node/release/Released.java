@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.release.Watermark;
 
 /**
  * The progress of final (non-provisional) results, and counters for provisional ones.

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;

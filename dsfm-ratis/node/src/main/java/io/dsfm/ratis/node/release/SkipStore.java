@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.SkipKind;
-import io.dsfm.ratis.core.SkipTracker;
-import io.dsfm.ratis.core.Skips;
-import io.dsfm.ratis.core.Skips.Skip;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.log.Skips;
+import io.dsfm.ratis.core.base.log.Skips.Skip;
+import io.dsfm.ratis.core.fault.call.SkipTracker;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.proto.SkippedInput;
 import io.dsfm.ratis.raft.LogReader;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.request;
 
-import io.dsfm.ratis.core.DecisionKind;
-import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.base.log.DecisionKind;
+import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
 import io.dsfm.ratis.node.release.ReleaseAgent;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.request;
 
-import io.dsfm.ratis.core.RequestKey;
+import io.dsfm.ratis.core.base.log.RequestKey;
 import io.dsfm.ratis.network.gateway.SubmitReader;
 import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.group.election.Leadership;

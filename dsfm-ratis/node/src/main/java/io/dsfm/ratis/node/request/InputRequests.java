@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.request;
 
 import com.google.protobuf.ByteString;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.proto.LoggedInput;
 import io.dsfm.ratis.proto.LoggedInputs;
 import io.dsfm.ratis.raft.LogReader;

@@ -3,7 +3,7 @@ package io.dsfm.ratis.node.request;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRow;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.request;
 
-import io.dsfm.ratis.core.Owner;
-import io.dsfm.ratis.core.Sha256;
+import io.dsfm.ratis.core.base.log.Owner;
+import io.dsfm.ratis.core.base.log.Sha256;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

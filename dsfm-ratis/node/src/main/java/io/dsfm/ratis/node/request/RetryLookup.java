@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.request;
 
-import io.dsfm.ratis.core.Owner;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.RequestKey;
+import io.dsfm.ratis.core.base.log.Owner;
+import io.dsfm.ratis.core.base.log.RequestKey;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.release.Execution;
 import java.util.ArrayList;
 import java.util.HashMap;

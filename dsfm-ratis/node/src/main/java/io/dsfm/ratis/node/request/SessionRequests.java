@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.request;
 
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.Owner;
-import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.Owner;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.network.gateway.OutcomeSink;
 import io.dsfm.ratis.network.gateway.Requests;
 import io.dsfm.ratis.network.gateway.SubmitReader;

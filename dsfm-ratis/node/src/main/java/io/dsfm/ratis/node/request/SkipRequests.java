@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.request;
 
-import io.dsfm.ratis.core.CallAnswer;
-import io.dsfm.ratis.core.SkipKind;
-import io.dsfm.ratis.core.Skips.Skip;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.log.Skips.Skip;
+import io.dsfm.ratis.core.fault.call.CallAnswer;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.release.CallStandings;

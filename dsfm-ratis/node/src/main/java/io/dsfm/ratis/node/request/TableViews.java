@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.request;
 
 import com.google.protobuf.ByteString;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.network.api.TableFormat;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;

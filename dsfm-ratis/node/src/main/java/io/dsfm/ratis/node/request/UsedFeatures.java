@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.request;
 
-import io.dsfm.ratis.core.Eras;
-import io.dsfm.ratis.core.KeyUsage;
-import io.dsfm.ratis.core.SkipKind;
-import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.base.key.KeyUsage;
+import io.dsfm.ratis.core.base.log.Eras;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.peer.FeatureRequirement;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;

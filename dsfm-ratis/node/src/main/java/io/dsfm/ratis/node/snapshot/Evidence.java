@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.Decisions;
+import io.dsfm.ratis.core.base.log.Decisions;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.StatePoint;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.base.replica.StatePoint;
 import io.dsfm.ratis.node.group.state.StatePoll;
 import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.instance.Instance;

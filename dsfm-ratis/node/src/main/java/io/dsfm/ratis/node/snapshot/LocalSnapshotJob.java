@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.core.LocalSnapshot;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.replica.LocalSnapshot;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.snapshot.JobSteps.ObsoleteException;
 import io.dsfm.ratis.node.snapshot.JobSteps.Origin;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.LocalSnapshot;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.replica.LocalSnapshot;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;

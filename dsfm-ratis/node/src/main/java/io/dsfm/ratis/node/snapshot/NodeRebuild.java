@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
+import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.membership.Members;

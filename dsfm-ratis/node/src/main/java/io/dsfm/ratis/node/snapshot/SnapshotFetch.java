@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.stored.snapshot.SnapshotSource;

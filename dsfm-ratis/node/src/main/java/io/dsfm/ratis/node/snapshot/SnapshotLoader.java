@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.Reload;
 import io.dsfm.ratis.raft.storage.InterruptedPurge;

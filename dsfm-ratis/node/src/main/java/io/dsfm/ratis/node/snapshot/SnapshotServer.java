@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.support.thread.Daemons;

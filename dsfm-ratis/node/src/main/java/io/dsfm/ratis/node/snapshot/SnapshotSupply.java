@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.peer.PeerException;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.node.group.state.StatePoll;
 import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.instance.Instance;

@@ -4,7 +4,7 @@ import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.jar.JarMachine;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.node.instance.ProcessReplicas;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.statemachine.StateMachine;

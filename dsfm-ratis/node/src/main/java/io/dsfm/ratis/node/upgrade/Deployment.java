@@ -8,7 +8,7 @@ import io.dsfm.ratis.application.jar.OfflineJar;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
-import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.preflight.ExposureCheck;

@@ -6,7 +6,7 @@ import io.dsfm.ratis.application.jar.JarStore;
 import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.node.preflight.VariantCheck;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.statemachine.SchemaChange;

@@ -4,7 +4,7 @@ import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.application.jar.Fingerprint;
 import io.dsfm.ratis.application.jar.JarStore;
 import io.dsfm.ratis.application.jar.VariantJar;
-import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.LogReader;

@@ -3,7 +3,7 @@ package io.dsfm.ratis.node.upgrade;
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.application.jar.JarStore;
 import io.dsfm.ratis.application.jar.StoredJar;
-import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerNetwork;

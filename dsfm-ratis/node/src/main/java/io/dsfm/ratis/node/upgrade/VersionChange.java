@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.upgrade;
 
-import io.dsfm.ratis.core.DeployedJars;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.base.log.DeployedJars;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.base.machine.VersionException;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.upgrade;
 
-import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionSpan;
 import java.util.HashSet;

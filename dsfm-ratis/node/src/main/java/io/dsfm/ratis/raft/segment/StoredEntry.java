@@ -1,7 +1,7 @@
 package io.dsfm.ratis.raft.segment;
 
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /** An entry in a log segment. */

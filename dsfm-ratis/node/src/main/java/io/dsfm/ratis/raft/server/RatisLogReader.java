@@ -1,8 +1,8 @@
 package io.dsfm.ratis.raft.server;
 
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
+import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.raft.LogReader;
 import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.raft.server;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.Durability;
 import io.dsfm.ratis.raft.LogReader;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft.server;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.RaftListener;
 import io.dsfm.ratis.raft.rpc.RatisState;
 import io.dsfm.ratis.raft.storage.RaftDirectory;

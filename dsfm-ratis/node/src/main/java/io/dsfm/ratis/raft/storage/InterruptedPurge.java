@@ -1,7 +1,7 @@
 package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;

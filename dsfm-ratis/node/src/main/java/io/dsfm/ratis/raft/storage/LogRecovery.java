@@ -1,7 +1,7 @@
 package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.config.DurableFile;
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
 import io.dsfm.ratis.raft.segment.SegmentSurvey.TornWrite;
 import io.dsfm.ratis.support.disk.FileTree;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft.storage;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;

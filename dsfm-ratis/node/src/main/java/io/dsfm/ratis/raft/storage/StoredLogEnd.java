@@ -1,7 +1,7 @@
 package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.config.DurableFile;
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.PathText;
-import io.dsfm.ratis.core.DecisionKind;
-import io.dsfm.ratis.core.Decisions;
-import io.dsfm.ratis.core.EntryMark;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.base.log.DecisionKind;
+import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.base.log.EntryMark;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;

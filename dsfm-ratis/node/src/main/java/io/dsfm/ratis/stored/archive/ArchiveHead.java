@@ -1,6 +1,6 @@
 package io.dsfm.ratis.stored.archive;
 
-import io.dsfm.ratis.core.EntryMark;
+import io.dsfm.ratis.core.base.log.EntryMark;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;

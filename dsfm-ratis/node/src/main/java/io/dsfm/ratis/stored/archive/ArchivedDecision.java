@@ -1,9 +1,9 @@
 package io.dsfm.ratis.stored.archive;
 
-import io.dsfm.ratis.core.DecisionKind;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.SkipKind;
-import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.base.log.DecisionKind;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.log.Skips;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.stored.archive;
 
-import io.dsfm.ratis.core.DeployedJars;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.DeployedJars;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.stored.archive;
 
-import io.dsfm.ratis.core.DeployedJars;
-import io.dsfm.ratis.core.EntryMark;
-import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.core.base.log.DeployedJars;
+import io.dsfm.ratis.core.base.log.EntryMark;
+import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.stored.backup.StoredBackup;
 import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.stored.backup.format.BackupReader;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.stored.archiver;
 
-import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.stored.archive.ArchivedJars;
 import io.dsfm.ratis.stored.archive.NeededBuild;
 import io.dsfm.ratis.stored.archiver.ArchiveFeed.Source;

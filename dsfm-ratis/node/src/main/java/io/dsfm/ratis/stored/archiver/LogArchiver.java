@@ -1,7 +1,7 @@
 package io.dsfm.ratis.stored.archiver;
 
-import io.dsfm.ratis.core.EntryMark;
-import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.base.log.EntryMark;
+import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.proto.ArchivePosition;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.stored.archive.Archive;

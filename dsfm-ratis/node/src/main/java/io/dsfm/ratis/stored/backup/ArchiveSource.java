@@ -2,11 +2,11 @@ package io.dsfm.ratis.stored.backup;
 
 import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.EntryMark;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Skips;
-import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.EntryMark;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.Skips;
+import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.proto.ArchiveOffer;
 import io.dsfm.ratis.proto.ArchivePosition;
 import io.dsfm.ratis.proto.BackupRequest;

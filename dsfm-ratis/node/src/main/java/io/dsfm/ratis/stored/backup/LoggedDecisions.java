@@ -1,12 +1,12 @@
 package io.dsfm.ratis.stored.backup;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.Decisions;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.core.Skips;
-import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.Skips;
+import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.OpenSegments;
 import io.dsfm.ratis.raft.storage.SnapshotName;

@@ -1,13 +1,13 @@
 package io.dsfm.ratis.stored.backup;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.DecisionKind;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.JoinState;
-import io.dsfm.ratis.core.JoinStatus;
-import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.core.base.log.DecisionKind;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.member.JoinState;
+import io.dsfm.ratis.core.base.member.JoinStatus;
+import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.StoredEntry;
 import io.dsfm.ratis.raft.storage.RaftDirectory;

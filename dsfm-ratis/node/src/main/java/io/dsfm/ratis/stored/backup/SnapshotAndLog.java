@@ -1,8 +1,8 @@
 package io.dsfm.ratis.stored.backup;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.OpenSegments;
 import io.dsfm.ratis.raft.segment.SegmentFile.EntryReader;

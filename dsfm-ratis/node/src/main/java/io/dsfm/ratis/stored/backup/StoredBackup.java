@@ -2,10 +2,10 @@ package io.dsfm.ratis.stored.backup;
 
 import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.DeployedJars;
-import io.dsfm.ratis.core.Skips;
-import io.dsfm.ratis.core.SnapshotHeader;
-import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.core.base.log.DeployedJars;
+import io.dsfm.ratis.core.base.log.Skips;
+import io.dsfm.ratis.core.base.replica.SnapshotHeader;
+import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.stored.backup.SnapshotAndLog.Extent;

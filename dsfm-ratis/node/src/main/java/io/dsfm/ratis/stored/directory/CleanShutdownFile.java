@@ -1,7 +1,7 @@
 package io.dsfm.ratis.stored.directory;
 
 import io.dsfm.ratis.config.DurableFile;
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.statemachine.Digest64;
 import java.io.DataInputStream;
 import java.io.EOFException;

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.stored.directory;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.core.SkipKind;
-import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.log.Skips;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -3,9 +3,9 @@ package io.dsfm.ratis.stored.directory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.config.DurableFile;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.JoinState;
-import io.dsfm.ratis.core.JoinStatus;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.member.JoinState;
+import io.dsfm.ratis.core.base.member.JoinStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

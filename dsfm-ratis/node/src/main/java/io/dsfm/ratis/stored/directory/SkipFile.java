@@ -1,7 +1,7 @@
 package io.dsfm.ratis.stored.directory;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.base.log.Skips;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.stored.history;
 
 import io.dsfm.ratis.application.jar.StoredJar;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.stored.backup.TemporaryJars;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.BackupHeader;

@@ -2,8 +2,8 @@ package io.dsfm.ratis.stored.history;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;

@@ -3,7 +3,7 @@ package io.dsfm.ratis.stored.history;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.PathText;
-import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.archive.Archive;
 import io.dsfm.ratis.stored.backup.RestorePoint;

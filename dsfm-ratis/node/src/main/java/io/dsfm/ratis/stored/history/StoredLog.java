@@ -1,9 +1,9 @@
 package io.dsfm.ratis.stored.history;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.OpenSegments;
 import io.dsfm.ratis.raft.segment.SegmentFile.SegmentEnd;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.stored.impact;
 
-import io.dsfm.ratis.core.SideExecutor;
+import io.dsfm.ratis.core.base.replica.SideExecutor;
 import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.tables.BorrowedRows;
 import io.dsfm.ratis.stored.tables.LiveRows;

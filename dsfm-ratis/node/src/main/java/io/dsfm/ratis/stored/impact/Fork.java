@@ -2,12 +2,12 @@ package io.dsfm.ratis.stored.impact;
 
 import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.version.StateTransfer;
-import io.dsfm.ratis.core.CopiedContext;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.SideExecutor;
-import io.dsfm.ratis.core.TimerTable;
-import io.dsfm.ratis.core.TimerTable.Timer;
+import io.dsfm.ratis.core.base.machine.CopiedContext;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.base.replica.SideExecutor;
+import io.dsfm.ratis.core.base.replica.TimerTable;
+import io.dsfm.ratis.core.base.replica.TimerTable.Timer;
 import io.dsfm.ratis.stored.impact.FixedMachine.Call;
 import io.dsfm.ratis.stored.impact.ImpactListener.IdNotes;
 import io.dsfm.ratis.stored.impact.ImpactListener.Origin;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.stored.impact;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.stored.past.RowReplay;
 import io.dsfm.ratis.stored.replay.ReplayedInput;
 import io.dsfm.ratis.stored.tables.IdSequence;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.stored.past;
 
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.stored.past;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.base.machine.VersionException;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.stored.replay.ReplayEngine;

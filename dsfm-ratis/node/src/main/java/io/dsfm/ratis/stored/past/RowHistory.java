@@ -4,7 +4,7 @@ import io.dsfm.ratis.application.jar.Machines;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.EncodedText;
-import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.stored.replay.ReplayedInput;
 import io.dsfm.ratis.stored.tables.LiveRows;
 import io.dsfm.statemachine.StateMachine;

@@ -1,11 +1,11 @@
 package io.dsfm.ratis.stored.replay;
 
-import io.dsfm.ratis.core.CheckpointMismatch;
-import io.dsfm.ratis.core.ExecutionException;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.stored.history.StoredLog;
 import java.util.ArrayList;
 import java.util.List;

@@ -38,7 +38,7 @@ public sealed interface Difference {
     /**
      * One variant's side of a difference.
      *
-     * @param output the output, encoded for {@link io.dsfm.ratis.core.OutputReader}; null if there was none
+     * @param output the output, encoded for {@link io.dsfm.ratis.core.base.replica.OutputReader}; null if there was none
      * @param digest the state digest after the input; 0 if the variant threw
      * @param thrown the exception as text, or null
      */

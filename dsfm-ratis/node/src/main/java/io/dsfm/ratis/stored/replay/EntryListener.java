@@ -1,9 +1,9 @@
 package io.dsfm.ratis.stored.replay;
 
-import io.dsfm.ratis.core.CheckpointMismatch;
-import io.dsfm.ratis.core.ExecutionException;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
 
 /** Follows one replica through a {@link ReplayEngine}, on its thread. An exception from a listener ends the replay. */
 public interface EntryListener {

@@ -2,11 +2,11 @@ package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.application.version.ProviderVersions;
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.CheckpointMismatch;
-import io.dsfm.ratis.core.ExecutionException;
-import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.support.disk.KeyFile;

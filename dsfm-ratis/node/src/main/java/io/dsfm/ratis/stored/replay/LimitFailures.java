@@ -1,8 +1,8 @@
 package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.application.jar.OlderBudgets;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.replica.Replica;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.stored.replay;
 
-import io.dsfm.ratis.core.CheckpointMismatch;
-import io.dsfm.ratis.core.ExecutionException;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
+import io.dsfm.ratis.core.base.replica.Replica;
 import java.io.IOException;
 
 /**

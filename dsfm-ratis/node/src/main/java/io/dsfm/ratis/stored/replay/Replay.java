@@ -1,11 +1,11 @@
 package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.CheckpointMismatch;
-import io.dsfm.ratis.core.FallbackTally;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
+import io.dsfm.ratis.core.fault.call.FallbackTally;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.stored.history.StoredData;

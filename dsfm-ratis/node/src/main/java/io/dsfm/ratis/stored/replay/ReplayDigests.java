@@ -1,6 +1,6 @@
 package io.dsfm.ratis.stored.replay;
 
-import io.dsfm.ratis.core.StateDigests;
+import io.dsfm.ratis.core.base.replica.StateDigests;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 

@@ -1,14 +1,14 @@
 package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.CheckpointMismatch;
-import io.dsfm.ratis.core.Decisions;
-import io.dsfm.ratis.core.ExecutionException;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import io.dsfm.ratis.stored.history.History;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.stored.replay;
 
-import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** A replay cannot continue. The message gives the cause and, where possible, a remedy. */

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.stored.history.LogSurvey;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.stored.replay;
 
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.statemachine.InputContext;
 import java.util.Arrays;
 import java.util.Iterator;

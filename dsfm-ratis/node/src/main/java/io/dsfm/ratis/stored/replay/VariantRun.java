@@ -1,14 +1,14 @@
 package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.application.version.ProviderVersions;
-import io.dsfm.ratis.core.CheckpointMismatch;
-import io.dsfm.ratis.core.ExecutionException;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.RestoreFailure;
-import io.dsfm.ratis.core.VersionException;
-import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.machine.RestoreFailure;
+import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
+import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.replay.Difference.Aspect;
 import io.dsfm.ratis.stored.replay.Difference.Side;

@@ -1,11 +1,11 @@
 package io.dsfm.ratis.stored.restore;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.ExecutionException;
-import io.dsfm.ratis.core.FallbackTally;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.fault.call.FallbackTally;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.backup.format.BackupReader;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;

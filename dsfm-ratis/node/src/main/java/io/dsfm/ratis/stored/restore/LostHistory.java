@@ -2,8 +2,8 @@ package io.dsfm.ratis.stored.restore;
 
 import io.dsfm.ratis.application.jar.JarMachine;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.Eras;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.log.Eras;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import java.io.IOException;

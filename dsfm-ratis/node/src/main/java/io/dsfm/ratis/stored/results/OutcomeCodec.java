@@ -1,9 +1,9 @@
 package io.dsfm.ratis.stored.results;
 
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.OutputReader;
-import io.dsfm.ratis.core.Response;
-import io.dsfm.ratis.core.ResultRun;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.outcome.Response;
+import io.dsfm.ratis.core.base.outcome.ResultRun;
+import io.dsfm.ratis.core.base.replica.OutputReader;
 import io.dsfm.ratis.stream.ResultCodec;
 
 /**

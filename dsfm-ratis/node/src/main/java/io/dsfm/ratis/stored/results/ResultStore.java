@@ -1,6 +1,6 @@
 package io.dsfm.ratis.stored.results;
 
-import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.stream.ResultCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;

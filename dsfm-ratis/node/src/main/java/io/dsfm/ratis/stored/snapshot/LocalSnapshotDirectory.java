@@ -3,10 +3,10 @@ package io.dsfm.ratis.stored.snapshot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.config.DurableFile;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.KeyFiles;
-import io.dsfm.ratis.core.KeyStorage;
-import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.core.base.key.KeyFiles;
+import io.dsfm.ratis.core.base.key.KeyStorage;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.KeyFile;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.stored.snapshot;
 
 import io.dsfm.ratis.config.DurableFile;
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;

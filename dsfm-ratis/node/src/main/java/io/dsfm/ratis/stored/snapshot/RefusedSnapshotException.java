@@ -1,6 +1,6 @@
 package io.dsfm.ratis.stored.snapshot;
 
-import io.dsfm.ratis.core.RestoreFailure;
+import io.dsfm.ratis.core.base.machine.RestoreFailure;
 import java.io.IOException;
 
 /** A snapshot matches its checksum, but a build cannot load it. Another copy of the file would not help. */

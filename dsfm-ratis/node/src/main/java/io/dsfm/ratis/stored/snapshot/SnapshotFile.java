@@ -1,7 +1,7 @@
 package io.dsfm.ratis.stored.snapshot;
 
 import io.dsfm.ratis.config.DurableFile;
-import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.support.disk.StepwiseTruncation;
 import java.io.BufferedInputStream;

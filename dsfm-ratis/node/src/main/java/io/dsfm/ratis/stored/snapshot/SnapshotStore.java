@@ -2,10 +2,10 @@ package io.dsfm.ratis.stored.snapshot;
 
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DurableFile;
-import io.dsfm.ratis.core.Decisions;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.SnapshotHeader;
-import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.replica.SnapshotHeader;
+import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.storage.IncomingSnapshots;
 import io.dsfm.ratis.raft.storage.InterruptedInstallation;

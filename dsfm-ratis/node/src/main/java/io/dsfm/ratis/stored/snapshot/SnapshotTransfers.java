@@ -1,6 +1,6 @@
 package io.dsfm.ratis.stored.snapshot;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.SnapshotListener;
 import java.io.IOException;
 import java.util.Map;

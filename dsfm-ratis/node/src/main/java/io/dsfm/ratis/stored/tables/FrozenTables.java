@@ -3,7 +3,7 @@ package io.dsfm.ratis.stored.tables;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.application.jar.older.FormatOneLayout;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.network.api.TableFormat;
 import io.dsfm.ratis.proto.TableInfo;
 import io.dsfm.ratis.proto.TablePage;

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.stored.verify;
 
-import io.dsfm.ratis.core.DeployedJars;
-import io.dsfm.ratis.core.EntryMark;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.DeployedJars;
+import io.dsfm.ratis.core.base.log.EntryMark;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.stored.archive.Archive;
 import io.dsfm.ratis.stored.archive.ArchiveHead;
 import io.dsfm.ratis.stored.archive.ArchiveRange;

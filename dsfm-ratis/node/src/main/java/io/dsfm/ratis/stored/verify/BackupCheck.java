@@ -1,6 +1,6 @@
 package io.dsfm.ratis.stored.verify;
 
-import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.stored.backup.StoredBackup;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.BackupHeader;

@@ -4,7 +4,7 @@ import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.JoinStatus;
+import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
 import io.dsfm.ratis.raft.storage.DamagedLogException;
 import io.dsfm.ratis.raft.storage.RaftDirectory;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.stored.verify;
 
-import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.support.disk;
 
-import io.dsfm.ratis.core.KeyStorage;
+import io.dsfm.ratis.core.base.key.KeyStorage;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.DataInput;

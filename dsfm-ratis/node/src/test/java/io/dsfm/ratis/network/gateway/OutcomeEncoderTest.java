@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.dsfm.ratis.core.Output;
+import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.ratis.proto.EventMessage;
 import io.dsfm.ratis.proto.GoodbyeReason;
 import io.dsfm.ratis.proto.NodeFrame;

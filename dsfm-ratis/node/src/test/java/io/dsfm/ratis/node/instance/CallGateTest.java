@@ -4,11 +4,11 @@ import static io.dsfm.ratis.network.gateway.FakeGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.core.SkipKind;
-import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.log.Skips;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.ModelLog;
 import io.dsfm.ratis.stored.directory.EarlierVotes;

@@ -3,7 +3,7 @@ package io.dsfm.ratis.node.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;

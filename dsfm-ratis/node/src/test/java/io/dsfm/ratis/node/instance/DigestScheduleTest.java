@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.StateDigests;
+import io.dsfm.ratis.core.base.replica.StateDigests;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,7 +21,7 @@ final class FaultTest {
                                 "com.example.Names.check",
                                 "com.example.Ledger.open",
                                 "io.dsfm.service.runtime.Dispatcher.call",
-                                "io.dsfm.ratis.core.MachineSlot.execute",
+                                "io.dsfm.ratis.core.base.replica.MachineSlot.execute",
                                 "java.lang.Thread.run"))
                 .map(name -> new StackTraceElement(
                         "app",

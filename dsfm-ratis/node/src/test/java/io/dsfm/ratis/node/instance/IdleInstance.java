@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.config.InstanceProfile;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.Owner;
-import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.Owner;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.ModelLog;
 import io.dsfm.ratis.stored.directory.EarlierVotes;

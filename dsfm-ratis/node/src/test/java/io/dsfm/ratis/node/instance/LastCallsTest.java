@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.node.instance.LastCalls.Crash;
 import java.io.IOException;
 import java.nio.file.Path;

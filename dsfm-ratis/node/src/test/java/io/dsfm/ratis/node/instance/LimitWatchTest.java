@@ -2,9 +2,9 @@ package io.dsfm.ratis.node.instance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.core.SkipKind;
-import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.log.Skips;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

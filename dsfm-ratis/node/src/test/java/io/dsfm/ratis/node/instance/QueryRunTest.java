@@ -3,7 +3,7 @@ package io.dsfm.ratis.node.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.node.instance.QueryWatch.AbandonedQueryException;
 import io.dsfm.statemachine.internal.FrozenQueries;
 import java.nio.ByteBuffer;

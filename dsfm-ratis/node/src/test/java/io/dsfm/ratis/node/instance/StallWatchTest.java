@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.instance.RunningQuery;
 import io.dsfm.statemachine.InputContext;

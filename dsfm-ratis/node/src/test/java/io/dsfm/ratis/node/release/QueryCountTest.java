@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.node.release.QueryCount.Voter;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.dsfm.ratis.node.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.OutcomeKind;
-import io.dsfm.ratis.core.Owner;
-import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.Settings;
+import io.dsfm.ratis.core.base.log.Owner;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
+import io.dsfm.ratis.core.base.log.Settings;
+import io.dsfm.ratis.core.base.outcome.OutcomeKind;
 import io.dsfm.ratis.network.gateway.RecordingSink;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
 import io.dsfm.ratis.proto.Outcome;
@@ -66,7 +66,7 @@ final class ResultPublisherTest {
 
     private void release(long clientId, Owner sender) {
         publication.release(
-                new io.dsfm.ratis.core.Outcome(
+                new io.dsfm.ratis.core.base.outcome.Outcome(
                         OutcomeKind.SESSION_EXPIRED,
                         1,
                         1,

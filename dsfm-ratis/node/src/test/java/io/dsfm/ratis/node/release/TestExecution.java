@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.Settings;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
+import io.dsfm.ratis.core.base.log.Settings;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.LastCalls;
 import io.dsfm.ratis.node.instance.LeadLimit;

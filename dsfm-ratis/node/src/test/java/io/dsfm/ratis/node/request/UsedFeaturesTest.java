@@ -2,12 +2,12 @@ package io.dsfm.ratis.node.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.Eras;
-import io.dsfm.ratis.core.KeyFormat;
-import io.dsfm.ratis.core.KeyLimits;
-import io.dsfm.ratis.core.KeyUsage;
-import io.dsfm.ratis.core.SkipKind;
-import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.base.key.KeyUsage;
+import io.dsfm.ratis.core.base.log.Eras;
+import io.dsfm.ratis.core.base.log.KeyFormat;
+import io.dsfm.ratis.core.base.log.KeyLimits;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.peer.FeatureRequirement;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;

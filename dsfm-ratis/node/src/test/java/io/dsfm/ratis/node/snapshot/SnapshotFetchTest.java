@@ -3,7 +3,7 @@ package io.dsfm.ratis.node.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.stored.snapshot.SnapshotSource;

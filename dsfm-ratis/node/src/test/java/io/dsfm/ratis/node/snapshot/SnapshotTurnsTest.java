@@ -3,7 +3,7 @@ package io.dsfm.ratis.node.snapshot;
 import static io.dsfm.ratis.node.snapshot.SnapshotTurns.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.node.snapshot.SnapshotTurns.Phase;
 import io.dsfm.ratis.node.snapshot.SnapshotTurns.Poll;
 import io.dsfm.ratis.node.snapshot.SnapshotTurns.Report;

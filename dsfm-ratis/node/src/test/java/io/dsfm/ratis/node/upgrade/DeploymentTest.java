@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.config.Network;
-import io.dsfm.ratis.core.DeployedJars;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.Settings;
+import io.dsfm.ratis.core.base.log.DeployedJars;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.Settings;
 import io.dsfm.ratis.node.snapshot.DataVersion;
 import io.dsfm.ratis.node.snapshot.LocalSnapshots;
 import io.dsfm.ratis.node.snapshot.Snapshots;

@@ -2,9 +2,9 @@ package io.dsfm.ratis.node.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Collectors;

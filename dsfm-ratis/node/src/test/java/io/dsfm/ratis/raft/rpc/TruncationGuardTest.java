@@ -2,7 +2,7 @@ package io.dsfm.ratis.raft.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.segment.Records;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

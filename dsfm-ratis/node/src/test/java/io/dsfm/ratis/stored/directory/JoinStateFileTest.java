@@ -3,9 +3,9 @@ package io.dsfm.ratis.stored.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.JoinState;
-import io.dsfm.ratis.core.JoinStatus;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.member.JoinState;
+import io.dsfm.ratis.core.base.member.JoinStatus;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;

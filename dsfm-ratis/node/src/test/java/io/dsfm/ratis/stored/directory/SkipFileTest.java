@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.SkipKind;
-import io.dsfm.ratis.core.Skips;
-import io.dsfm.ratis.core.Skips.Skip;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.log.Skips;
+import io.dsfm.ratis.core.base.log.Skips.Skip;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.config.ConfigException;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.BackupHeader;

@@ -3,7 +3,7 @@ package io.dsfm.ratis.support.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.core.KeyStorage.Chunk;
+import io.dsfm.ratis.core.base.key.KeyStorage.Chunk;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import org.junit.jupiter.api.Test;

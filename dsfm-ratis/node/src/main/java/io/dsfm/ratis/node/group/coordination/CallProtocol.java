@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.group.coordination;
 
-import io.dsfm.ratis.core.CallAnswer;
-import io.dsfm.ratis.core.CallPoll;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.Skips.Skip;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.Skips.Skip;
+import io.dsfm.ratis.core.fault.call.CallAnswer;
+import io.dsfm.ratis.core.fault.call.CallPoll;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.election.Leadership;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.group.coordination;
 
-import io.dsfm.ratis.core.CatchUpTracker;
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.member.CatchUpTracker;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.Peer;

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.node.group.coordination;
 
-import io.dsfm.ratis.core.DisputeJudge.Report;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Hold;
-import io.dsfm.ratis.core.NodeStance;
-import io.dsfm.ratis.core.Stance;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.fault.dispute.DisputeJudge.Report;
+import io.dsfm.ratis.core.fault.dispute.Hold;
+import io.dsfm.ratis.core.fault.dispute.NodeStance;
+import io.dsfm.ratis.core.fault.dispute.Stance;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.proto.Peer;
 import java.util.List;

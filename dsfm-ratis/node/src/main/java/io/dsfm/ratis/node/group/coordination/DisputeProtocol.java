@@ -1,13 +1,13 @@
 package io.dsfm.ratis.node.group.coordination;
 
-import io.dsfm.ratis.core.CheckpointAt;
-import io.dsfm.ratis.core.DecisionKind;
-import io.dsfm.ratis.core.Decisions;
-import io.dsfm.ratis.core.DisputeJudge;
-import io.dsfm.ratis.core.DisputeJudge.Report;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Hold;
-import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.base.log.DecisionKind;
+import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.outcome.CheckpointAt;
+import io.dsfm.ratis.core.fault.dispute.DisputeJudge;
+import io.dsfm.ratis.core.fault.dispute.DisputeJudge.Report;
+import io.dsfm.ratis.core.fault.dispute.Hold;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.coordination.DisputeMessages.Poll;

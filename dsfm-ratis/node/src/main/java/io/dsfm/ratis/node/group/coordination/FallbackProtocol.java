@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.group.coordination;
 
-import io.dsfm.ratis.core.FallbackPoll;
-import io.dsfm.ratis.core.FallbackPoll.Question;
-import io.dsfm.ratis.core.FallbackVerdict;
+import io.dsfm.ratis.core.fault.call.FallbackPoll;
+import io.dsfm.ratis.core.fault.call.FallbackPoll.Question;
+import io.dsfm.ratis.core.race.FallbackVerdict;
 import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.release.Execution;

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.group.coordination;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.JoinRule;
-import io.dsfm.ratis.core.JoinState;
-import io.dsfm.ratis.core.JoinStatus;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.member.JoinRule;
+import io.dsfm.ratis.core.base.member.JoinState;
+import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.group.membership.Members;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.group.coordination;
 
-import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.release.Execution;

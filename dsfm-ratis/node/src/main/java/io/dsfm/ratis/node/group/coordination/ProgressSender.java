@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.group.coordination;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.group.coordination;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.membership.MembershipVersion;
@@ -10,7 +10,7 @@ import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
 
 /**
- * Sends and answers recovery polls ({@link io.dsfm.ratis.core.RecoveryPoll}). A node polls while it is recovering, to
+ * Sends and answers recovery polls ({@link io.dsfm.ratis.core.election.RecoveryPoll}). A node polls while it is recovering, to
  * find its floor, and while the group has no leader, in case elections are blocked by a watermark whose entry was lost.
  *
  * <p>Threading: messages on any thread; {@link #tick} on the tick thread.

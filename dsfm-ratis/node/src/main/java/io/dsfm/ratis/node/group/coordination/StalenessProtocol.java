@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.group.coordination;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.StalenessTracker;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.member.StalenessTracker;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.LeaderLease;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.group.election;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.support.thread.Fatal;

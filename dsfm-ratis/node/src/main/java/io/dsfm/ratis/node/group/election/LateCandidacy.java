@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.group.election;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.time.Duration;

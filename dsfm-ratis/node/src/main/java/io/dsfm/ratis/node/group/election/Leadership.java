@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.group.election;
 
-import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.lifecycle.NodeState;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.group.election;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.JoinState;
-import io.dsfm.ratis.core.JoinStatus;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.member.JoinState;
+import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
 import io.dsfm.ratis.raft.storage.DamagedLogException;
 import io.dsfm.ratis.raft.storage.StoredVote;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.group.election;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.VoteRule;
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.election.VoteRule;
+import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.group.join;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.core.JoinState;
-import io.dsfm.ratis.core.JoinStatus;
+import io.dsfm.ratis.core.base.member.JoinState;
+import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.raft.storage.StorageContents;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;

@@ -4,7 +4,7 @@ import io.dsfm.ratis.config.Bootstrap;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.SupersededData;
-import io.dsfm.ratis.core.JoinState;
+import io.dsfm.ratis.core.base.member.JoinState;
 import io.dsfm.ratis.peer.Claim;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.wire.RateLimitedWarning;

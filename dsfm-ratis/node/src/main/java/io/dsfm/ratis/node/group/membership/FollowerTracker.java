@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.group.membership;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

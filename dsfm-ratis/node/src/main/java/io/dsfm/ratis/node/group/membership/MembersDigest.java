@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.group.membership;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.Sha256;
+import io.dsfm.ratis.core.base.log.Sha256;
 import java.util.HexFormat;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.dsfm.ratis.node.group.membership;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.raft.MemberList;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.group.recovery;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.statemachine.Digest64;
 import java.io.IOException;
 import java.lang.invoke.VarHandle;

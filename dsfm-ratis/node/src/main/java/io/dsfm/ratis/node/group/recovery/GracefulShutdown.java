@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.group.recovery;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredLogEnd;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.group.recovery;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.RecoveryPoll;
-import io.dsfm.ratis.core.VoteRule;
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.election.RecoveryPoll;
+import io.dsfm.ratis.core.election.VoteRule;
+import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.support.disk.BootId;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.dsfm.ratis.node.group.state;
 
-import io.dsfm.ratis.core.DecisionKind;
-import io.dsfm.ratis.core.Decisions;
-import io.dsfm.ratis.core.DisputePolicy;
-import io.dsfm.ratis.core.Hold;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.StateCount;
-import io.dsfm.ratis.core.StatePoint;
-import io.dsfm.ratis.core.StateVote;
+import io.dsfm.ratis.core.base.log.DecisionKind;
+import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.replica.StatePoint;
+import io.dsfm.ratis.core.fault.dispute.Hold;
+import io.dsfm.ratis.core.fault.dispute.StateCount;
+import io.dsfm.ratis.core.fault.dispute.StateVote;
+import io.dsfm.ratis.core.race.DisputePolicy;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
 import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.release.Execution;

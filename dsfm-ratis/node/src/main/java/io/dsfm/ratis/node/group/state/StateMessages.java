@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.group.state;
 
-import io.dsfm.ratis.core.StatePoint;
-import io.dsfm.ratis.core.StateVote;
+import io.dsfm.ratis.core.base.replica.StatePoint;
+import io.dsfm.ratis.core.fault.dispute.StateVote;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.proto.Peer.StatePoll.Purpose;

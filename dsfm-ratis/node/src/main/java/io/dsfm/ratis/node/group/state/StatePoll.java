@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.group.state;
 
-import io.dsfm.ratis.core.StateCount;
-import io.dsfm.ratis.core.StatePoint;
-import io.dsfm.ratis.core.StateVote;
+import io.dsfm.ratis.core.base.replica.StatePoint;
+import io.dsfm.ratis.core.fault.dispute.StateCount;
+import io.dsfm.ratis.core.fault.dispute.StateVote;
 import io.dsfm.ratis.node.group.state.StateMessages.Reply;
 import java.util.List;
 import java.util.Map;

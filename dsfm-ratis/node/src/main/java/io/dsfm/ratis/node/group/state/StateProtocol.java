@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.group.state;
 
-import io.dsfm.ratis.core.StatePoint;
+import io.dsfm.ratis.core.base.replica.StatePoint;
 import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
 import io.dsfm.ratis.node.group.election.Leadership;

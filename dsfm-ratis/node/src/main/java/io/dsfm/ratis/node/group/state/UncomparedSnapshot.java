@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.group.state;
 
-import io.dsfm.ratis.core.StatePoint;
+import io.dsfm.ratis.core.base.replica.StatePoint;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseAgent;
 import java.util.concurrent.atomic.AtomicReference;

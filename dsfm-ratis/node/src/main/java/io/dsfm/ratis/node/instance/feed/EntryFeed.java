@@ -1,12 +1,12 @@
 package io.dsfm.ratis.node.instance.feed;
 
-import io.dsfm.ratis.core.Decisions;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.core.Skips;
-import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.Skips;
+import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.raft.LogReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

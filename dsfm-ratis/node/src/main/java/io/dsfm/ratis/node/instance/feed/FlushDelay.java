@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.instance.feed;
 
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;

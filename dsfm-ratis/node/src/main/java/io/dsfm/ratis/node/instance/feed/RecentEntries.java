@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.instance.feed;
 
-import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.support.memory.HeapShare;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.release.stream;
 
 import io.dsfm.ratis.config.DurableFile;
-import io.dsfm.ratis.core.Decisions;
-import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.base.log.Input;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.release.stream;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.Decisions;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.OutcomeRun;
-import io.dsfm.ratis.core.Response;
-import io.dsfm.ratis.core.ResultRun;
+import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.outcome.OutcomeRun;
+import io.dsfm.ratis.core.base.outcome.Response;
+import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.ratis.network.gateway.StreamSink;
 import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;

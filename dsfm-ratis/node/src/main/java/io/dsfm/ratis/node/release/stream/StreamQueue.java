@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.release.stream;
 
-import io.dsfm.ratis.core.OutcomeRun;
+import io.dsfm.ratis.core.base.outcome.OutcomeRun;
 import org.jctools.queues.atomic.SpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 

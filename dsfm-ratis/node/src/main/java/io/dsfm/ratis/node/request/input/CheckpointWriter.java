@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.request.input;
 
-import io.dsfm.ratis.core.AppendRule;
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.release.AppendRule;
 import io.dsfm.ratis.raft.LogWriter;
 import java.util.List;
 import java.util.Queue;

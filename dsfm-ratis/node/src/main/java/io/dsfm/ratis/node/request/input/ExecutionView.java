@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.request.input;
 
-import io.dsfm.ratis.core.AppendRule;
-import io.dsfm.ratis.core.CheckpointAt;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.ReleasePolicy;
-import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
+import io.dsfm.ratis.core.base.log.Skips;
+import io.dsfm.ratis.core.base.outcome.CheckpointAt;
+import io.dsfm.ratis.core.race.ReleasePolicy;
+import io.dsfm.ratis.core.release.AppendRule;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.release.CheckpointAgent;
 import io.dsfm.ratis.node.release.Execution;

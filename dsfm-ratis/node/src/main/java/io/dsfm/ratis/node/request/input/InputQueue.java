@@ -1,10 +1,10 @@
 package io.dsfm.ratis.node.request.input;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.core.Owner;
-import io.dsfm.ratis.core.RequestKey;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.Owner;
+import io.dsfm.ratis.core.base.log.RequestKey;
 import io.dsfm.ratis.network.access.CallerPolicy;
 import io.dsfm.ratis.network.gateway.OutcomeSink;
 import io.dsfm.ratis.network.gateway.Requests;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.request.input;
 
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.KeyLimits;
-import io.dsfm.ratis.core.Settings;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.KeyLimits;
+import io.dsfm.ratis.core.base.log.Settings;
 import io.dsfm.ratis.node.instance.Progress;
 import java.util.List;
 import java.util.function.LongSupplier;

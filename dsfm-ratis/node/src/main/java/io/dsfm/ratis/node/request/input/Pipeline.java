@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.request.input;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.request.input;
 
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.network.gateway.OutcomeSink;
 import io.dsfm.ratis.proto.Refusal;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.request.input;
 
-import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.request.input;
 
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.proto.RefusalReason;

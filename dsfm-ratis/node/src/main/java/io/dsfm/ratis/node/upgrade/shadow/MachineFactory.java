@@ -5,7 +5,7 @@ import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;

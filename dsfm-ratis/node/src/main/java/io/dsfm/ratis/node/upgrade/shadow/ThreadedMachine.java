@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.upgrade.shadow;
 
 import io.dsfm.ratis.application.jar.Machines;
-import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.HangDetector;
 import io.dsfm.statemachine.StateMachine;

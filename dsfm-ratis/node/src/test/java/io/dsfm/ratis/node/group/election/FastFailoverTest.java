@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.group.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.dsfm.ratis.node.group.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.JoinState;
-import io.dsfm.ratis.core.JoinStatus;
+import io.dsfm.ratis.core.base.member.JoinState;
+import io.dsfm.ratis.core.base.member.JoinStatus;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.dsfm.ratis.node.group.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.VoteRule.Verdict;
-import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.election.VoteRule.Verdict;
+import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.node.group.recovery.RecoveryState.Past;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.dsfm.ratis.node.instance.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.InputBatch;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.instance.feed;
 
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.raft.LogReader;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.core.Decisions;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.network.gateway.StreamSink;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribe;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.release.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.node.release.stream.StreamQueue.Restart;
 import io.dsfm.ratis.stream.Records;
 import org.junit.jupiter.api.Tag;

@@ -2,14 +2,14 @@ package io.dsfm.ratis.node.request.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.DecisionKind;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.core.KeyFormat;
-import io.dsfm.ratis.core.KeyLimits;
-import io.dsfm.ratis.core.KeyUsage;
-import io.dsfm.ratis.core.RequestKey;
-import io.dsfm.ratis.core.Settings;
+import io.dsfm.ratis.core.base.key.KeyUsage;
+import io.dsfm.ratis.core.base.log.DecisionKind;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatchCodec;
+import io.dsfm.ratis.core.base.log.KeyFormat;
+import io.dsfm.ratis.core.base.log.KeyLimits;
+import io.dsfm.ratis.core.base.log.RequestKey;
+import io.dsfm.ratis.core.base.log.Settings;
 import io.dsfm.ratis.node.instance.Progress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,11 +2,11 @@ package io.dsfm.ratis.node.request.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.CheckpointAt;
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.KeyLimits;
-import io.dsfm.ratis.core.KeyUsage;
-import io.dsfm.ratis.core.Settings;
+import io.dsfm.ratis.core.base.key.KeyUsage;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.KeyLimits;
+import io.dsfm.ratis.core.base.log.Settings;
+import io.dsfm.ratis.core.base.outcome.CheckpointAt;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.request.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.base.log.EntryId;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

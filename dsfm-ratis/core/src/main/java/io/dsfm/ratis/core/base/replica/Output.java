@@ -1,0 +1,266 @@
+package io.dsfm.ratis.core.base.replica;
+
+import io.dsfm.ratis.core.base.outcome.ResultRun;
+import io.dsfm.statemachine.Outputs;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects and encodes the state machine's output for one input. The encoding is big-endian:
+ *
+ * <pre>
+ * int replyLength, reply bytes
+ * int eventCount,  per event:     int type, int length, bytes
+ * int timerCount,  per operation: byte 1, long id, long deadline (schedule) or byte 2, long id (cancel)
+ * </pre>
+ *
+ * <p>Threading: one thread; reused for every input.
+ *
+ * <p>Failure: a contract violation throws. If the state machine swallows the exception, {@link #end} throws again,
+ * because the remaining output would depend on a limit that can differ between nodes. Calls outside an input throw.
+ */
+public final class Output implements Outputs {
+
+    public interface Timers {
+        /** Ignores all operations, for a machine whose timers are kept elsewhere. */
+        Timers IGNORED = new Timers() {
+            @Override
+            public void schedule(long timerId, long deadlineNanos) {}
+
+            @Override
+            public void cancel(long timerId) {}
+        };
+
+        /** Schedules a timer, replacing any timer with the same id. */
+        void schedule(long timerId, long deadlineNanos);
+
+        void cancel(long timerId);
+    }
+
+    static final byte SCHEDULE = 1;
+    private static final byte CANCEL = 2;
+    private static final int NO_REPLY = -1;
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
+    private final int bytesMax;
+    private final Timers timers;
+    private ByteBuffer events = ByteBuffer.allocate(512);
+    private ByteBuffer timerOperations = ByteBuffer.allocate(64);
+    private byte[] reply = new byte[256];
+    private final byte[] small = new byte[ResultRun.OUTPUT_BYTES_MAX];
+    private int encodedBytes;
+    private int replyLength;
+    private int eventCount;
+    private int timerCount;
+    private boolean isReplyDue;
+    /** Whether an input is being executed. */
+    private boolean isOpen;
+    /** The first contract violation during this input. */
+    private @Nullable RuntimeException misuse;
+
+    private @Nullable Throwable failure;
+    private @Nullable Throwable aborted;
+
+    /** Creates a collector that accepts up to {@code bytesMax} bytes of output per input. */
+    public Output(int bytesMax, Timers timers) {
+        this.bytesMax = bytesMax;
+        this.timers = timers;
+    }
+
+    /** Returns an upper bound on the size of an encoded output. */
+    long encodedBytesMax() {
+        return bytesMax + 3L * Integer.BYTES;
+    }
+
+    /** Starts a new input, which requires a reply if {@code isReplyDue} and forbids one otherwise. */
+    public void begin(boolean isReplyDue) {
+        this.isReplyDue = isReplyDue;
+        isOpen = true;
+        misuse = null;
+        failure = null;
+        aborted = null;
+        replyLength = NO_REPLY;
+        eventCount = 0;
+        timerCount = 0;
+        events.clear();
+        timerOperations.clear();
+    }
+
+    @Override
+    public void reply(byte[] bytes, int offset, int length) {
+        requireOpen();
+        if (!isReplyDue) {
+            throw violation(new IllegalStateException("a timer has no client to reply to: length=" + length));
+        }
+        if (replyLength != NO_REPLY) {
+            throw violation(new IllegalStateException(
+                    "a second reply to one input: length=" + length + ", lengthOfFirst=" + replyLength));
+        }
+        requireRange(bytes, offset, length);
+        requireWithinLimit(length);
+        if (reply.length < length) {
+            reply = new byte[length];
+        }
+        System.arraycopy(bytes, offset, reply, 0, length);
+        replyLength = length;
+    }
+
+    @Override
+    public void event(int type, byte[] bytes, int offset, int length) {
+        requireOpen();
+        if (type < 0 || type > 65_535) {
+            throw violation(
+                    new IllegalArgumentException("event type out of range: type=" + type + ", accepted: 0 to 65535"));
+        }
+        requireRange(bytes, offset, length);
+        requireWithinLimit(length + 8L);
+        events = withRoom(events, length + 8);
+        events.putInt(type).putInt(length).put(bytes, offset, length);
+        eventCount++;
+    }
+
+    @Override
+    public void scheduleTimer(long timerId, long deadlineNanos) {
+        requireOpen();
+        requireWithinLimit(17);
+        timers.schedule(timerId, deadlineNanos);
+        timerOperations = withRoom(timerOperations, 17);
+        timerOperations.put(SCHEDULE).putLong(timerId).putLong(deadlineNanos);
+        timerCount++;
+    }
+
+    @Override
+    public void cancelTimer(long timerId) {
+        requireOpen();
+        requireWithinLimit(9);
+        timers.cancel(timerId);
+        timerOperations = withRoom(timerOperations, 9);
+        timerOperations.put(CANCEL).putLong(timerId);
+        timerCount++;
+    }
+
+    @Override
+    public void markFailed(Throwable cause) {
+        requireOpen();
+        if (failure == null) {
+            failure = cause == null ? new IllegalStateException("markFailed was called without a cause") : cause;
+        }
+    }
+
+    /** Returns why the current or last output is a fallback, or null if it is not. */
+    public @Nullable Throwable failure() {
+        return failure;
+    }
+
+    @Override
+    public void markAborted(Throwable cause) {
+        requireOpen();
+        aborted = cause;
+        isOpen = false;
+    }
+
+    /** Returns why the last execution has no output, or null if it has one. */
+    public @Nullable Throwable aborted() {
+        return aborted;
+    }
+
+    /** Ends the input and returns the encoded output. Throws if the execution was aborted. */
+    public byte[] end() {
+        if (aborted != null) {
+            throw new IllegalStateException("the call was aborted: " + aborted.getMessage(), aborted);
+        }
+        finish();
+        return toByteArray();
+    }
+
+    void finish() {
+        isOpen = false;
+        if (aborted != null) {
+            return;
+        }
+        if (misuse != null) {
+            throw new IllegalStateException(
+                    "the state machine violated its contract and swallowed the exception: " + misuse.getMessage(),
+                    misuse);
+        }
+        if (isReplyDue && replyLength == NO_REPLY) {
+            throw new IllegalStateException("no reply to an input: exactly one is required");
+        }
+        encodedBytes = 3 * Integer.BYTES + Math.max(replyLength, 0) + events.position() + timerOperations.position();
+        if (isSmall()) {
+            encodeInto(small);
+        }
+    }
+
+    /** Whether the last output fits into a {@link ResultRun}. */
+    boolean isSmall() {
+        return encodedBytes <= small.length;
+    }
+
+    /** Returns a reused array that starts with the last output, which must be {@linkplain #isSmall small}. */
+    byte[] encoded() {
+        return small;
+    }
+
+    int encodedBytes() {
+        return encodedBytes;
+    }
+
+    /** Returns the last output in an array of its own. */
+    byte[] toByteArray() {
+        byte[] encoded = new byte[encodedBytes];
+        encodeInto(encoded);
+        return encoded;
+    }
+
+    private void encodeInto(byte[] target) {
+        int length = Math.max(replyLength, 0);
+        int at = put(target, 0, length, reply, length);
+        at = put(target, at, eventCount, events.array(), events.position());
+        put(target, at, timerCount, timerOperations.array(), timerOperations.position());
+    }
+
+    /** Writes a count and the bytes that follow it, and returns the offset after them. */
+    private static int put(byte[] target, int at, int count, byte[] bytes, int length) {
+        INTS.set(target, at, count);
+        System.arraycopy(bytes, 0, target, at + Integer.BYTES, length);
+        return at + Integer.BYTES + length;
+    }
+
+    private void requireWithinLimit(long more) {
+        long total = more + Math.max(replyLength, 0) + events.position() + timerOperations.position();
+        if (total > bytesMax) {
+            throw violation(new IllegalStateException("too many bytes of output for one input: bytes=" + total
+                    + ", accepted: up to limits.output-bytes=" + bytesMax));
+        }
+    }
+
+    private void requireRange(byte[] bytes, int offset, int length) {
+        if (offset < 0 || length < 0 || offset > bytes.length - length) {
+            throw violation(new IndexOutOfBoundsException("range out of bounds: offset=" + offset + ", length=" + length
+                    + ", accepted: within " + bytes.length));
+        }
+    }
+
+    private void requireOpen() {
+        if (!isOpen) {
+            throw new IllegalStateException("outputs were used outside of the call to which they were passed");
+        }
+    }
+
+    private RuntimeException violation(RuntimeException rule) {
+        misuse = misuse == null ? rule : misuse;
+        return rule;
+    }
+
+    private static ByteBuffer withRoom(ByteBuffer buffer, int bytes) {
+        if (buffer.remaining() >= bytes) {
+            return buffer;
+        }
+        int capacity = Math.max(buffer.capacity() * 2, buffer.position() + bytes);
+        return ByteBuffer.allocate(capacity).put(buffer.flip());
+    }
+}

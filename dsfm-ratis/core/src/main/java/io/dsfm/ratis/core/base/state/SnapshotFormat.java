@@ -1,0 +1,78 @@
+package io.dsfm.ratis.core.base.state;
+
+import io.dsfm.ratis.core.base.log.DeployedJars;
+import io.dsfm.ratis.core.base.log.KeyLimits;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/**
+ * The format number at the start of a snapshot. A replica writes the oldest format that can hold its state, so that
+ * older versions can read the snapshots of groups that use no newer features.
+ */
+public enum SnapshotFormat {
+    /** Readable by every version. */
+    FIRST(1),
+    /** Sessions have owners. */
+    WITH_OWNERS(2),
+    /** Has idempotency keys, and a flag for whether sessions have owners. */
+    WITH_KEYS(3),
+    /** The keys have a soft limit and a compact encoding ({@code KeyCodec}). */
+    WITH_COMPACT_KEYS(4);
+
+    /** Precedes the format number while {@code ReplicaCursor.isEraNew}. */
+    private static final int NEW_ERA = 101;
+
+    private final int number;
+
+    SnapshotFormat(int number) {
+        this.number = number;
+    }
+
+    public static SnapshotFormat oldestFor(boolean hasOwners, boolean hasKeys, KeyLimits limits) {
+        if (hasKeys) {
+            return limits.isCompact() ? WITH_COMPACT_KEYS : WITH_KEYS;
+        }
+        return hasOwners ? WITH_OWNERS : FIRST;
+    }
+
+    public boolean hasKeys() {
+        return number >= WITH_KEYS.number;
+    }
+
+    public void writeTo(DataOutputStream out, boolean isEraNew) throws IOException {
+        if (isEraNew) {
+            out.writeInt(NEW_ERA);
+        }
+        out.writeInt(number);
+    }
+
+    public static SnapshotFormat readFrom(DataInputStream in) throws IOException {
+        return readFrom(in, jars -> {}, isEraNew -> {});
+    }
+
+    public static SnapshotFormat readFrom(DataInputStream in, Consumer<DeployedJars> onJars, Consumer<Boolean> onEra)
+            throws IOException {
+        // Two optional parts precede the format number. Each starts with a number that no format has.
+        int number = in.readInt();
+        if (number == DeployedJars.SNAPSHOT_FORMAT) {
+            onJars.accept(DeployedJars.readFrom(in));
+            number = in.readInt();
+        } else {
+            onJars.accept(DeployedJars.NONE);
+        }
+        boolean isEraNew = number == NEW_ERA;
+        onEra.accept(isEraNew);
+        if (isEraNew) {
+            number = in.readInt();
+        }
+        for (SnapshotFormat format : values()) {
+            if (format.number == number) {
+                return format;
+            }
+        }
+        throw new IOException("unknown snapshot format: format=" + number + ", accepted: 1 to "
+                + values()[values().length - 1].number);
+    }
+}

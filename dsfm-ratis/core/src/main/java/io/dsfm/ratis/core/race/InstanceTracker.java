@@ -1,0 +1,114 @@
+package io.dsfm.ratis.core.race;
+
+/**
+ * Which instances an {@link Arbiter} trusts, how far each has come, and which it must wait for.
+ *
+ * <p>Threading: one thread.
+ */
+final class InstanceTracker {
+
+    final boolean[] isTrusted;
+    /** By instance: the position of its last outcome. */
+    final long[] offered;
+    /** By instance: the highest position when it was admitted. The arbiter does not wait for its outcomes up to there. */
+    final long[] admittedAt;
+    /**
+     * By instance: whether it was paused or rebuilt and has not caught up yet. Such an instance is stalled only if it
+     * has also made no progress since {@code lastNanos}.
+     */
+    private final boolean[] isCatchingUp;
+
+    private final long[] lastNanos;
+
+    InstanceTracker(int instances) {
+        isTrusted = new boolean[instances];
+        offered = new long[instances];
+        admittedAt = new long[instances];
+        isCatchingUp = new boolean[instances];
+        lastNanos = new long[instances];
+        restart(0);
+    }
+
+    void restart(long position) {
+        for (int i = 0; i < offered.length; i++) {
+            admit(i, position, position);
+        }
+    }
+
+    void admit(int instance, long position, long highest) {
+        isTrusted[instance] = true;
+        offered[instance] = position;
+        admittedAt[instance] = highest;
+        isCatchingUp[instance] = position < highest;
+    }
+
+    void onOffered(int instance, long position, long highest, long nowNanos) {
+        offered[instance] = position;
+        if (isCatchingUp[instance]) {
+            lastNanos[instance] = nowNanos;
+            isCatchingUp[instance] = position < highest;
+        }
+    }
+
+    void truncate(long position) {
+        for (int i = 0; i < offered.length; i++) {
+            offered[i] = Math.min(offered[i], position);
+            admittedAt[i] = Math.min(admittedAt[i], position);
+        }
+    }
+
+    void excuse(int instance, long nowNanos) {
+        isCatchingUp[instance] = true;
+        lastNanos[instance] = nowNanos;
+    }
+
+    /** Whether an instance holds up results, and lags behind another by more than {@code stallNanos}. */
+    boolean isStalled(int instance, OutcomeRing ring, long decided, long nowNanos, long stallNanos) {
+        // A rebuilt instance that is still replaying holds up nothing but a fallback.
+        boolean isReplaying = offered[instance] < admittedAt[instance];
+        long due = (isReplaying ? Math.max(offered[instance], decided) : offered[instance]) + 1;
+        OutcomeSet next = ring.at(due);
+        long sinceNanos = isCatchingUp[instance] ? Math.max(next.firstNanos, lastNanos[instance]) : next.firstNanos;
+        boolean isLate = next.position == due && nowNanos - sinceNanos > stallNanos;
+        return isTrusted[instance] && isLate && (!isReplaying || next.fallback(isTrusted) != null);
+    }
+
+    boolean isOfferedByAll(long position) {
+        return leastOffered() >= position;
+    }
+
+    boolean isAwaited(long position) {
+        for (int i = 0; i < offered.length; i++) {
+            if (isTrusted[i] && offered[i] < position && admittedAt[i] < position) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the position of the slowest trusted instance, or {@link Long#MAX_VALUE}. */
+    long leastOffered() {
+        long least = Long.MAX_VALUE;
+        for (int i = 0; i < offered.length; i++) {
+            least = isTrusted[i] ? Math.min(least, offered[i]) : least;
+        }
+        return least;
+    }
+
+    /** Returns the position of the fastest trusted instance, or 0. */
+    long mostOffered() {
+        long most = 0;
+        for (int i = 0; i < offered.length; i++) {
+            most = isTrusted[i] ? Math.max(most, offered[i]) : most;
+        }
+        return most;
+    }
+
+    int trustedCount() {
+        int count = 0;
+        for (boolean trusted : isTrusted) {
+            count += trusted ? 1 : 0;
+        }
+        return count;
+    }
+}

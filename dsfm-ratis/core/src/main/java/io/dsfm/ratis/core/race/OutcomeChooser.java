@@ -1,0 +1,89 @@
+package io.dsfm.ratis.core.race;
+
+import io.dsfm.ratis.core.base.outcome.OutcomeRun;
+import java.util.Arrays;
+
+/**
+ * Applies the {@link ReleasePolicy} for an {@link Arbiter}, and keeps score of which instance is first.
+ *
+ * <p>Threading: one thread.
+ */
+final class OutcomeChooser {
+
+    private final ReleasePolicy policy;
+    /** The arbiter's array, which it keeps up to date. */
+    private final boolean[] isTrusted;
+
+    private final LeadTimes[] leadTimes;
+    /** For {@link ReleasePolicy.Sticky}: how often each instance was first in the current window. */
+    private final int[] windowWins;
+
+    private int followed;
+
+    OutcomeChooser(ReleasePolicy policy, boolean[] isTrusted) {
+        this.policy = policy;
+        this.isTrusted = isTrusted;
+        leadTimes = new LeadTimes[isTrusted.length];
+        Arrays.setAll(leadTimes, i -> new LeadTimes());
+        windowWins = new int[isTrusted.length];
+    }
+
+    /** Scores an outcome that was just added to its set. */
+    void count(OutcomeSet outcomes, int instance, OutcomeRun outcome, long nowNanos) {
+        if (outcomes.count == 1) {
+            windowWins[instance]++;
+        }
+        if (!outcome.isNewResult()) {
+            return;
+        }
+        if (outcomes.count == 1) {
+            leadTimes[instance].onWins(1);
+            return;
+        }
+        leadTimes[instance].onDuplicate();
+        int first = outcomes.firstExcept(instance);
+        if (outcomes.count == 2 && first >= 0) {
+            leadTimes[first].onLead(nowNanos - outcomes.firstNanos);
+        }
+    }
+
+    void countUncontested(OutcomeRun run) {
+        if (run.isNewResult()) {
+            leadTimes[0].onWins(run.size());
+        }
+    }
+
+    /** Returns the instance whose outcome becomes the result once it is there, or -1. */
+    int choose(OutcomeSet outcomes) {
+        if (policy instanceof ReleasePolicy.Sticky) {
+            return isTrusted[followed] ? followed : outcomes.first(isTrusted);
+        }
+        int first = outcomes.first(isTrusted);
+        if (!(policy instanceof ReleasePolicy.Agree agree) || first < 0) {
+            return first;
+        }
+        for (int i = 0; i < isTrusted.length; i++) {
+            if (isTrusted[i]
+                    && outcomes.byInstance[i] != null
+                    && outcomes.agreeing(i, isTrusted) >= agree.instances()) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    void onDecided(long decided) {
+        if (policy instanceof ReleasePolicy.Sticky sticky && decided % sticky.window() == 0) {
+            for (int i = 0; i < windowWins.length; i++) {
+                if (isTrusted[i] && (windowWins[i] > windowWins[followed] || !isTrusted[followed])) {
+                    followed = i;
+                }
+            }
+            Arrays.fill(windowWins, 0);
+        }
+    }
+
+    InstanceScore[] scores() {
+        return Arrays.stream(leadTimes).map(LeadTimes::snapshot).toArray(InstanceScore[]::new);
+    }
+}

@@ -1,0 +1,153 @@
+package io.dsfm.ratis.core.race;
+
+import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.outcome.OutcomeRun;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The outcomes of all instances at one position. Modified only by {@link Arbiter}. */
+final class OutcomeSet {
+
+    /** 0 if unused. */
+    long position;
+    /** Arrival time of the first outcome. */
+    long firstNanos;
+
+    /** By instance: the run that contains its outcome. */
+    final @Nullable OutcomeRun[] byInstance;
+    /** By instance: arrival order from 1, or 0 if its outcome has not arrived. */
+    final int[] arrival;
+    /** Number of arrivals. Outcomes of a quarantined instance stay until it is rebuilt. */
+    int count;
+
+    /** The run whose outcome became the result, or null. It stays when its instance is rebuilt. */
+    @Nullable
+    OutcomeRun result;
+
+    int resultInstance;
+
+    boolean isDisputed;
+    /** Whether {@link ArbiterEffects#halted} was called for this position. */
+    boolean isHalted;
+
+    private boolean hasFallback;
+
+    OutcomeSet(int instances) {
+        byInstance = new OutcomeRun[instances];
+        arrival = new int[instances];
+    }
+
+    void occupy(long newPosition, long nowNanos) {
+        clear();
+        position = newPosition;
+        firstNanos = nowNanos;
+    }
+
+    void clear() {
+        position = 0;
+        count = 0;
+        result = null;
+        isDisputed = false;
+        isHalted = false;
+        hasFallback = false;
+        Arrays.fill(byInstance, null);
+        Arrays.fill(arrival, 0);
+    }
+
+    void add(int instance, OutcomeRun outcome) {
+        byInstance[instance] = outcome;
+        arrival[instance] = ++count;
+        hasFallback |= outcome.isFallback();
+    }
+
+    /** Removes an outcome from before the instance was rebuilt. */
+    void remove(int instance) {
+        byInstance[instance] = null;
+        arrival[instance] = 0;
+    }
+
+    /** Returns the trusted instance that arrived first, or -1. */
+    int first(boolean[] isTrusted) {
+        int first = -1;
+        for (int i = 0; i < arrival.length; i++) {
+            if (isTrusted[i] && arrivedBefore(i, first)) {
+                first = i;
+            }
+        }
+        return first;
+    }
+
+    /** Returns the first arrival other than {@code instance}, trusted or not, or -1. */
+    int firstExcept(int instance) {
+        int first = -1;
+        for (int i = 0; i < arrival.length; i++) {
+            if (i != instance && arrivedBefore(i, first)) {
+                first = i;
+            }
+        }
+        return first;
+    }
+
+    /** Whether an instance's outcome has arrived, and earlier than that of {@code other}, which is negative for none. */
+    private boolean arrivedBefore(int instance, int other) {
+        return arrival[instance] > 0 && (other < 0 || arrival[instance] < arrival[other]);
+    }
+
+    /** Returns the first trusted outcome if it is a fallback. The other trusted outcomes then are too. */
+    @Nullable
+    Outcome fallback(boolean[] isTrusted) {
+        OutcomeRun first = hasFallback ? firstOutcome(isTrusted) : null;
+        return first != null && first.isFallback() ? first.at(position) : null;
+    }
+
+    /** Returns the outcome of the trusted instance that arrived first, or null. */
+    @Nullable
+    OutcomeRun firstOutcome(boolean[] isTrusted) {
+        int first = first(isTrusted);
+        return first < 0 ? null : byInstance[first];
+    }
+
+    /** Returns the index of the entry that contains the input. */
+    long logIndex() {
+        for (OutcomeRun outcome : byInstance) {
+            if (outcome != null) {
+                return outcome.logIndex();
+            }
+        }
+        throw new IllegalStateException("no outcome at this position: position=" + position);
+    }
+
+    /** Whether the outcomes of the trusted instances are equal, as far as they have arrived. */
+    boolean isUnanimous(boolean[] isTrusted) {
+        int offering = 0;
+        for (int i = 0; i < byInstance.length; i++) {
+            offering += isTrusted[i] && byInstance[i] != null ? 1 : 0;
+        }
+        return offering == 0 || agreeing(first(isTrusted), isTrusted) == offering;
+    }
+
+    /** Returns an instance whose outcome the most trusted instances share, preferring the first; or -1. */
+    int mostShared(boolean[] isTrusted) {
+        int most = first(isTrusted);
+        for (int i = 0; i < byInstance.length && most >= 0; i++) {
+            if (agreeing(i, isTrusted) > agreeing(most, isTrusted)) {
+                most = i;
+            }
+        }
+        return most;
+    }
+
+    /** Counts the trusted instances whose outcome equals that of {@code instance}. */
+    int agreeing(int instance, boolean[] isTrusted) {
+        OutcomeRun outcome = byInstance[instance];
+        int agreeing = 0;
+        for (int i = 0; i < byInstance.length; i++) {
+            OutcomeRun other = byInstance[i];
+            boolean areComparable = isTrusted[i] && other != null && outcome != null;
+            if (areComparable && OutcomeRun.agree(outcome, other, position)) {
+                agreeing++;
+            }
+        }
+        return agreeing;
+    }
+}

@@ -1,0 +1,158 @@
+package io.dsfm.ratis.core.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.dsfm.ratis.core.base.log.DecisionKind;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.race.ReleasePolicy;
+import io.dsfm.ratis.core.release.ReleaseEffects;
+import io.dsfm.ratis.core.release.ReleaseGate;
+import io.dsfm.ratis.core.sim.Rules.FaultProfile;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Shows that the simulation reaches each kind of decision, and notices when a rule about decisions is broken. */
+@Tag("slow")
+final class DecisionSimulationTest {
+
+    private static final int SEEDS_MAX = 5_000;
+    private static final String TWO_RESULTS = "a released call is failed or skipped";
+    private static final String NO_PROGRESS = "no progress";
+
+    @Test
+    void callsAreDecidedInGroupsOfEverySize() {
+        Set<String> expected = inEveryGroup(DecisionKind.FAIL_CALL, DecisionKind.SKIP_CALL);
+        expected.addAll(List.of("overruled LEADER", "overruled FOLLOWER"));
+
+        assertReached(FaultProfile.CALLS, expected);
+    }
+
+    @Test
+    void disputesAreDecidedInGroupsOfEverySize() {
+        assertReached(FaultProfile.VARIANTS, inEveryGroup(DecisionKind.HALT, DecisionKind.UPHOLD, DecisionKind.CHOOSE));
+    }
+
+    /** In this seed, the node's other instance contradicts a checkpoint, so that its results go no further. */
+    @Test
+    void aDissentFromANodesOwnResultDoesNotHoldUpTheCount() {
+        Runs.run(1_749, new Rules().in(FaultProfile.VARIANTS));
+    }
+
+    @Test
+    void anUncommittedCheckpointMustSpareItsCall() {
+        assertFound(TWO_RESULTS, FaultProfile.CALLS, new Rules() {
+            @Override
+            Input.Checkpoint checkpointToSpare(Input.Checkpoint lastInLog, Input.Checkpoint lastCommitted) {
+                return lastCommitted;
+            }
+        });
+    }
+
+    @Test
+    void aLeaderMustAwaitItsOwnDecision() {
+        assertFound(TWO_RESULTS, FaultProfile.CALLS, new Rules() {
+            @Override
+            boolean awaitsOwnDecision() {
+                return false;
+            }
+        });
+    }
+
+    @Test
+    void aLeaderMustAwaitAnInheritedDecision() {
+        assertFound(TWO_RESULTS, FaultProfile.CALLS, new Rules() {
+            @Override
+            boolean awaitsInheritedEntries() {
+                return false;
+            }
+        });
+    }
+
+    @Test
+    void aNodeThatHasFinishedTheCallMustReplay() {
+        assertFound(TWO_RESULTS, FaultProfile.CALLS, new Rules() {
+            @Override
+            public ReleaseGate gate(ReleaseEffects effects) {
+                return new ReleaseGate(effects) {
+                    @Override
+                    public void onOverruled() {}
+                };
+            }
+        });
+    }
+
+    @Test
+    void anOutcomeAfterTheDecisionMustBeDropped() {
+        assertFound(TWO_RESULTS, FaultProfile.CALLS, new Rules() {
+            @Override
+            boolean filtersLateOutcomes() {
+                return false;
+            }
+        });
+    }
+
+    @Test
+    void aSkipMustTakeEffectBeforeTheNextCheckpoint() {
+        assertFound("a correct instance dissents", FaultProfile.CALLS, new Rules() {
+            @Override
+            boolean infersCommitOfSkip() {
+                return false;
+            }
+        });
+    }
+
+    @Test
+    void aStuckNodeMustCampaign() {
+        assertFound(NO_PROGRESS, FaultProfile.CALLS, new Rules() {
+            @Override
+            boolean campaignsWhileStuck() {
+                return false;
+            }
+        });
+    }
+
+    @Test
+    void twoOfFourVotersMustFailACallUnderTheMajorityPolicy() {
+        assertFound(NO_PROGRESS, FaultProfile.SPLIT, new Rules() {
+            @Override
+            ReleasePolicy policyOfPoll(ReleasePolicy policy) {
+                return ReleasePolicy.EARLIEST;
+            }
+        });
+    }
+
+    private static Set<String> inEveryGroup(DecisionKind... kinds) {
+        Set<String> situations = new TreeSet<>();
+        for (DecisionKind kind : kinds) {
+            situations.add(kind + " during a membership change");
+            for (int voters = 2; voters <= 5; voters++) {
+                situations.add(kind + " with voters=" + voters);
+            }
+        }
+        return situations;
+    }
+
+    private static void assertReached(FaultProfile faults, Set<String> missing) {
+        for (long seed = 1; seed <= SEEDS_MAX && !missing.isEmpty(); seed++) {
+            Simulation simulation = new Simulation(seed, new Rules().in(faults));
+            simulation.run();
+            missing.removeAll(simulation.checker.decisions.situations);
+        }
+        assertThat(missing).isEmpty();
+    }
+
+    /** A broken rule has several symptoms, so this looks for a seed with the given one. */
+    private static void assertFound(String violation, FaultProfile faults, Rules broken) {
+        assertThat(LongStream.rangeClosed(1, SEEDS_MAX)
+                        .mapToObj(seed -> catchThrowable(() -> Runs.run(seed, broken.in(faults))))
+                        .anyMatch(failure ->
+                                failure != null && failure.getMessage().contains(violation)))
+                .as(violation)
+                .isTrue();
+    }
+}
