@@ -41,7 +41,10 @@
         <module>dsfm-ratis/service</module>
         <module>dsfm-ratis/connectors/service-disk</module>
         <module>dsfm-ratis/node</module>
+        <module>dsfm-ratis/tools</module>
+        <module>dsfm-ratis/lab/faults</module>
         <module>dsfm-ratis/api-port</module>
+        <module>dsfm-ratis/loader</module>
         <module>dsfm-ratis/cli</module>
         <module>dsfm-ratis/connectors/export</module>
         <module>dsfm-ratis/connectors/export-kafka</module>
@@ -217,6 +220,37 @@
             <dependency>
                 <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-node-unshaded</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
+                <scope>test</scope>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-node-runtime</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-node-runtime</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
+                <scope>test</scope>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-faults</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
+                <scope>test</scope>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-loader</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-loader</artifactId>
                 <version>${project.version}</version>
                 <type>test-jar</type>
                 <scope>test</scope>

@@ -150,7 +150,13 @@
             <dependencies>
                 <dependency>
                     <groupId>io.dsfm</groupId>
-                    <artifactId>dsfm-node-unshaded</artifactId>
+                    <artifactId>dsfm-faults</artifactId>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>io.dsfm</groupId>
+                    <artifactId>dsfm-node-runtime</artifactId>
                     <type>test-jar</type>
                     <scope>test</scope>
                 </dependency>

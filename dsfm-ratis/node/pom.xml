@@ -11,12 +11,12 @@
         <relativePath>../../pom.xml</relativePath>
     </parent>
 
-    <artifactId>dsfm-node-unshaded</artifactId>
-    <name>DSFM node, unshaded</name>
+    <artifactId>dsfm-node-runtime</artifactId>
+    <name>DSFM node runtime</name>
     <description>Runs deterministic state machines on Raft groups, using Apache Ratis.</description>
 
     <properties>
-        <java.module.name>io.dsfm.node</java.module.name>
+        <java.module.name>io.dsfm.node.runtime</java.module.name>
         <!-- More forks than cores, because these tests mostly wait for timeouts. -->
         <test.forks>6</test.forks>
     </properties>
@@ -147,11 +147,6 @@
             <artifactId>asm</artifactId>
             <scope>test</scope>
         </dependency>
-        <dependency>
-            <groupId>org.junit.platform</groupId>
-            <artifactId>junit-platform-launcher</artifactId>
-            <scope>test</scope>
-        </dependency>
     </dependencies>
 
     <build>
@@ -184,7 +179,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
-                    <!-- The CLI tests use these test fixtures to start nodes. -->
+                    <!-- The tests of other modules use these fixtures to start nodes. -->
                     <execution>
                         <id>test-jar</id>
                         <goals>

@@ -62,7 +62,7 @@
         <dependency>
             <!-- For its class loaders, which need none of its libraries. -->
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-node-unshaded</artifactId>
+            <artifactId>dsfm-node-runtime</artifactId>
             <scope>test</scope>
             <exclusions>
                 <exclusion>

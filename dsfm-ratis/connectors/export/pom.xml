@@ -40,7 +40,7 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-node-unshaded</artifactId>
+            <artifactId>dsfm-node-runtime</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -17,7 +17,7 @@
 
     <properties>
         <java.module.name>io.dsfm.cli</java.module.name>
-        <unshaded.directory>cli</unshaded.directory>
+        <unshaded.sources>${project.build.directory}/unshaded-sources</unshaded.sources>
     </properties>
 
     <dependencies>
@@ -37,11 +37,37 @@
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-resources-plugin</artifactId>
+                <executions>
+                    <!-- The sources and Javadoc jars cover all modules of the shaded jar. -->
+                    <execution>
+                        <id>collect-sources</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>copy-resources</goal>
+                        </goals>
+                        <configuration>
+                            <outputDirectory>${unshaded.sources}</outputDirectory>
+                            <resources>
+                                <resource>
+                                    <directory>../../../cli/src/main/java</directory>
+                                </resource>
+                                <resource>
+                                    <directory>../../../loader/src/main/java</directory>
+                                </resource>
+                            </resources>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-shade-plugin</artifactId>
                 <configuration>
                     <artifactSet>
                         <includes>
                             <include>io.dsfm:dsfm-cli-unshaded</include>
+                            <include>io.dsfm:dsfm-loader</include>
                             <include>ch.qos.logback:*</include>
                             <include>com.fasterxml.jackson.core:jackson-annotations</include>
                             <include>com.fasterxml.jackson.core:jackson-databind</include>

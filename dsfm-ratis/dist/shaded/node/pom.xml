@@ -17,7 +17,7 @@
 
     <properties>
         <java.module.name>io.dsfm.node</java.module.name>
-        <unshaded.directory>node</unshaded.directory>
+        <unshaded.sources>${project.build.directory}/unshaded-sources</unshaded.sources>
     </properties>
 
     <dependencies>
@@ -37,11 +37,40 @@
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-resources-plugin</artifactId>
+                <executions>
+                    <!-- The sources and Javadoc jars cover all modules of the shaded jar. -->
+                    <execution>
+                        <id>collect-sources</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>copy-resources</goal>
+                        </goals>
+                        <configuration>
+                            <outputDirectory>${unshaded.sources}</outputDirectory>
+                            <resources>
+                                <resource>
+                                    <directory>../../../core/src/main/java</directory>
+                                </resource>
+                                <resource>
+                                    <directory>../../../node/src/main/java</directory>
+                                </resource>
+                                <resource>
+                                    <directory>../../../tools/src/main/java</directory>
+                                </resource>
+                            </resources>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-shade-plugin</artifactId>
                 <configuration>
                     <artifactSet>
                         <includes>
                             <include>io.dsfm:dsfm-core</include>
+                            <include>io.dsfm:dsfm-node-runtime</include>
                             <include>io.dsfm:dsfm-node-unshaded</include>
                             <include>com.fasterxml.jackson.core:*</include>
                             <include>io.dropwizard.metrics:*</include>

@@ -53,7 +53,9 @@ final class RunScriptTest {
                 "dsfm-ratis/client",
                 "dsfm-ratis/service",
                 "dsfm-ratis/node",
+                "dsfm-ratis/tools",
                 "dsfm-ratis/api-port",
+                "dsfm-ratis/loader",
                 "dsfm-ratis/cli",
                 "dsfm-ratis/lab/harness",
                 "maelstrom")) {

@@ -319,7 +319,7 @@ final class RecoveryTest {
             for (int done = 0; done < inputs; done += atATime) {
                 List<CompletableFuture<Result>> results = new ArrayList<>();
                 for (int i = 0; i < atATime; i++) {
-                    results.add(client.submit(input("input " + (done + i) + ReplayedGroup.PADDING)));
+                    results.add(client.submit(input("input " + (done + i) + " ".repeat(300))));
                 }
                 for (CompletableFuture<Result> result : results) {
                     result.get(30, TimeUnit.SECONDS);

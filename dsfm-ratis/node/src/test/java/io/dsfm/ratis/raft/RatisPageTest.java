@@ -51,7 +51,9 @@ final class RatisPageTest {
     @Test
     void everyRowNamesAClassAndATestThatExist() throws IOException {
         List<String> classes = sources("src/main/java");
-        List<String> tests = sources("src/test/java");
+        List<String> tests = new ArrayList<>(sources("src/test/java"));
+        tests.addAll(sources("../tools/src/test/java"));
+        tests.addAll(sources("../lab/faults/src/test/java"));
         List<String[]> rows = Files.readAllLines(PAGE).stream()
                 .map(line -> line.split(" \\| ", -1))
                 .filter(cells -> cells.length == 4 && cells[0].contains("`"))

@@ -13,6 +13,7 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.EncodedText;
+import io.dsfm.ratis.loader.InputFile;
 import io.dsfm.statemachine.TextFormat;
 import java.io.BufferedReader;
 import java.nio.charset.Charset;
@@ -50,7 +51,7 @@ public final class SubmitCommand extends GroupCommand {
     private TextOptions text;
 
     @ArgGroup(exclusive = false, heading = "Loading a file:%n")
-    private @Nullable FileLoad load;
+    private @Nullable InputFile load;
 
     @Option(
             names = "--client-id",
@@ -81,7 +82,9 @@ public final class SubmitCommand extends GroupCommand {
             if (clientId != null) {
                 throw usageError("--client-id cannot be used with --file, because a load keeps its own id");
             }
-            return load.run(this, String.join(" ", words), window, text.json()).code();
+            return new FileLoad(load)
+                    .run(this, String.join(" ", words), window, text.json())
+                    .code();
         }
         return (group.coversAllShards() ? submitToShards(id) : submitToGroup(id)).code();
     }

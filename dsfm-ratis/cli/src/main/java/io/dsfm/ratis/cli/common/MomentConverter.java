@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli.common;
 
+import io.dsfm.ratis.loader.TimeText;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import java.time.DateTimeException;
 import java.time.Instant;

@@ -6,7 +6,8 @@ import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.DsfmCommand;
 import io.dsfm.ratis.cli.common.TextTable;
-import io.dsfm.ratis.cli.load.CsvDump;
+import io.dsfm.ratis.loader.CsvDump;
+import io.dsfm.ratis.loader.JsonDump;
 import io.dsfm.ratis.network.api.TableFormat;
 import io.dsfm.ratis.proto.TableInfo;
 import java.io.IOException;
@@ -37,10 +38,6 @@ public final class TableCommand extends DsfmCommand {
     public Integer call() {
         throw usageError("a command is missing: accepted: "
                 + String.join(", ", spec.subcommands().keySet()));
-    }
-
-    public static String object(String head, String key, String row) {
-        return "{" + head + "\"key\": " + key + ", \"row\": " + row + "}";
     }
 
     @Command(name = "list", description = "Lists the tables with their key and row types, rows and bytes.")
@@ -95,7 +92,7 @@ public final class TableCommand extends DsfmCommand {
         private void printRow(TableSet.Source source, String key, String row) {
             String shard = source.shard().isEmpty() ? "" : "\"shard\": " + NODES.textNode(source.shard()) + ", ";
             String head = shard + "\"sequence\": " + source.view().sequence() + ", ";
-            lines.println(json ? object(head, key, row) : row);
+            lines.println(json ? JsonDump.line(head, key, row) : row);
             if (!json && !source.shard().isEmpty()) {
                 printError("found in " + source.shard());
             }
@@ -116,7 +113,7 @@ public final class TableCommand extends DsfmCommand {
         @Override
         void show() throws IOException {
             byte[] start = prefix == null ? ALL : parseKey(table(name), prefix, true);
-            RowPrinter printer = (key, row) -> lines.println(json ? object("", key, row) : key + "  " + row);
+            RowPrinter printer = (key, row) -> lines.println(json ? JsonDump.line("", key, row) : key + "  " + row);
             forEach(table(name), start, limit, printer);
         }
     }
@@ -141,7 +138,7 @@ public final class TableCommand extends DsfmCommand {
             } else if (kind.equals("jsonl")) {
                 for (TableInfo table : tables) {
                     String head = names.size() == 1 ? "" : "\"table\": " + NODES.textNode(table.getName()) + ", ";
-                    forEach(table, ALL, Long.MAX_VALUE, (key, row) -> lines.println(object(head, key, row)));
+                    forEach(table, ALL, Long.MAX_VALUE, (key, row) -> lines.println(JsonDump.line(head, key, row)));
                 }
             } else {
                 throw usageError(

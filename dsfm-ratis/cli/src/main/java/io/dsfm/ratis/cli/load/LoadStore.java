@@ -1,11 +1,12 @@
 package io.dsfm.ratis.cli.load;
 
-import static io.dsfm.ratis.cli.load.RowFile.require;
+import static io.dsfm.ratis.loader.RowFile.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.loader.RowFile;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

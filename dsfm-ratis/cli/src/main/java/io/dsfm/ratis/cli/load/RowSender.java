@@ -16,6 +16,8 @@ import io.dsfm.ratis.client.ResultStream;
 import io.dsfm.ratis.client.StreamEndedException;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.loader.RequestEncoder;
+import io.dsfm.ratis.loader.RowFile;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;

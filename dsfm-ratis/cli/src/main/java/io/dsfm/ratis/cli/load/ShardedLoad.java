@@ -1,6 +1,6 @@
 package io.dsfm.ratis.cli.load;
 
-import static io.dsfm.ratis.cli.load.RowFile.require;
+import static io.dsfm.ratis.loader.RowFile.require;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import io.dsfm.ratis.cli.CommandException;
@@ -9,6 +9,11 @@ import io.dsfm.ratis.cli.connect.GroupCommand;
 import io.dsfm.ratis.cli.connect.GroupOptions;
 import io.dsfm.ratis.cli.connect.NodeRequests;
 import io.dsfm.ratis.cli.connect.Shards;
+import io.dsfm.ratis.loader.InputFile;
+import io.dsfm.ratis.loader.RequestEncoder;
+import io.dsfm.ratis.loader.RowFile;
+import io.dsfm.ratis.loader.ShardRejections;
+import io.dsfm.ratis.loader.ShardRows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,15 +39,17 @@ final class ShardedLoad {
     private record Part(LoadStore at, String groupId) {}
 
     private final FileLoad source;
+    private final InputFile input;
     private final GroupCommand command;
     private final Path state;
     private final int window;
     private final List<GroupOptions> shards;
 
-    ShardedLoad(FileLoad source, GroupCommand command, Path state, int window) throws Exception {
+    ShardedLoad(FileLoad source, InputFile input, GroupCommand command, int window) throws Exception {
         this.source = source;
+        this.input = input;
         this.command = command;
-        this.state = state;
+        this.state = input.stateDirectory();
         this.window = window;
         this.shards = command.group.shards();
     }
@@ -62,7 +69,7 @@ final class ShardedLoad {
         Descriptor type = encoder.method().getInputType();
         map.requireKey(encoder.method().getName());
         Path ownersFile = state.resolve(OWNERS);
-        try (RowFile rows = source.rows(type, command::printError)) {
+        try (RowFile rows = input.rows(type, command::printError)) {
             whole.total = rows.total();
             whole.rejections = FileLoad.rejections(state, rows);
             boolean isMerged = !whole.inFlight && whole.rows() == whole.total;
@@ -136,7 +143,7 @@ final class ShardedLoad {
         if (at.rows() == at.total) {
             return at;
         }
-        try (RowFile all = source.rows(encoder.method().getInputType(), repeatedNotice -> {});
+        try (RowFile all = input.rows(encoder.method().getInputType(), repeatedNotice -> {});
                 RowFile own = new ShardRows(all, owners, number)) {
             new RowSender(own, encoder, at, text -> command.printError(shard, text)).run(shard, part.groupId, window);
         } catch (IllegalArgumentException | IOException e) {

@@ -1,4 +1,4 @@
-/** Rows in files: loading CSV and JSON Lines for {@code submit --file}, and writing dumps that load again. */
+/** {@code dsfm submit --file}: sends the rows that the loader reads to a group or its shards, and keeps the checkpoint. */
 @NullMarked
 package io.dsfm.ratis.cli.load;
 

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.connect.GroupHistory.Answer;
-import io.dsfm.ratis.cli.load.RowFile;
+import io.dsfm.ratis.loader.RowFile;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionSchema;

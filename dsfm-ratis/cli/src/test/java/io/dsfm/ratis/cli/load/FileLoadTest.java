@@ -1,6 +1,6 @@
 package io.dsfm.ratis.cli.load;
 
-import static io.dsfm.ratis.cli.SeatRecorder.request;
+import static io.dsfm.ratis.loader.SeatRecorder.request;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,12 +8,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.ratis.cli.CommandRun;
 import io.dsfm.ratis.cli.DsfmProcesses;
-import io.dsfm.ratis.cli.SeatRecorder;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.cluster.Certificates;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.embedded.EmbeddedNode;
+import io.dsfm.ratis.loader.RowFile;
+import io.dsfm.ratis.loader.SeatRecorder;
 import io.dsfm.ratis.network.gateway.FakeGroup;
 import io.dsfm.ratis.network.gateway.FakeNode;
 import java.io.IOException;

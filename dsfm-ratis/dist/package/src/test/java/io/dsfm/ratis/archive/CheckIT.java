@@ -149,12 +149,16 @@ final class CheckIT {
     void findsTheInjectedStaleReadInANode(@TempDir Path folder) throws Exception {
         SampleProject onBuggyNodes = new SampleProject(Programs.unpackInto(folder), counter.folder(), counter.name());
         Matcher bug = Pattern.compile("bug: stale-read\nclass: (.*)\nfind: (.*)\nreplace: (.*)\n")
-                .matcher(Files.readString(NODE_MODULE.resolve("src/test/resources/injected-bugs.txt")));
+                .matcher(Files.readString(Path.of("../../lab/faults/src/test/resources/injected-bugs.txt")));
         assertThat(bug.find()).isTrue();
         Path source = NODE_MODULE.resolve(
                 "src/main/java/io/dsfm/ratis/" + bug.group(1).replace('.', '/') + ".java");
         SampleProject.patch(
-                library(onBuggyNodes.home(), "dsfm-node"), source, counter.libraries(), bug.group(2), bug.group(3));
+                library(onBuggyNodes.home(), "dsfm-node-runtime"),
+                source,
+                counter.libraries(),
+                bug.group(2),
+                bug.group(3));
 
         String[] options = {"--jar", counter.jar().toString(), "--faults", "isolated-leader", "--rounds", "2"};
         Run check = onBuggyNodes.check(options);

@@ -1,0 +1,36 @@
+package io.dsfm.ratis.loader;
+
+/** A value as it stands in a file, with its place for messages. */
+record Cell(long line, String column, String text) {
+    /** How much of a long line a message shows before the place in question. */
+    static final int CONTEXT_CHARS = 20;
+
+    private static final int EXCERPT_LENGTH_MAX = 80;
+
+    /** Returns the exception that refuses the whole file because of this cell. */
+    IllegalArgumentException refusal(String why) {
+        return new IllegalArgumentException(describe(why));
+    }
+
+    String warning(String why) {
+        return "warning: " + describe(why);
+    }
+
+    private String describe(String why) {
+        return "line " + line + (column.isEmpty() ? "" : ", column '" + column + "'") + " has " + quoted() + ": " + why;
+    }
+
+    /** Returns the exception that rejects this cell's row. */
+    IllegalArgumentException rejection(String why) {
+        return new IllegalArgumentException("field '" + column + "' is " + quoted() + ": " + why);
+    }
+
+    /** Returns the start of the text in quotes, on one line. */
+    String quoted() {
+        String start = text.lines().findFirst().orElse("");
+        if (start.codePointCount(0, start.length()) > EXCERPT_LENGTH_MAX) {
+            start = start.substring(0, start.offsetByCodePoints(0, EXCERPT_LENGTH_MAX));
+        }
+        return "'" + start + (start.length() < text.length() ? "...'" : "'");
+    }
+}
