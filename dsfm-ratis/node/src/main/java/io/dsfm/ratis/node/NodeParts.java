@@ -249,7 +249,7 @@ final class NodeParts {
         monitoring.calls().log();
         group.leaderReturn()
                 .tick(
-                        group.join().isNew(),
+                        group.peers().membership.isVoter(),
                         () -> monitoring.shouldLead(
                                 stored.directory(), group.peers().heaps.decisive()));
     }

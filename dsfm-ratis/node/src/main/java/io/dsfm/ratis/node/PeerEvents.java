@@ -14,7 +14,6 @@ import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.LeaderLease;
-import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.PeerListener;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import java.io.IOException;
@@ -165,10 +164,9 @@ final class PeerEvents implements PeerListener {
         if (recovery.isRecovering()) {
             return NodeState.RECOVERING;
         }
-        NodeConfig.Member self = config.self();
-        MemberList list = members.list();
-        if (join.isNew() || list.isObserver(self.node())) {
-            NodeConfig.Member listed = list.find(self.node()).orElse(self);
+        if (!peers.membership.isVoter()) {
+            NodeConfig.Member self = config.self();
+            NodeConfig.Member listed = members.list().find(self.node()).orElse(self);
             return listed.role() == NodeConfig.Role.OBSERVER ? NodeState.OBSERVER : NodeState.LEARNER;
         }
         return switch (log.role()) {

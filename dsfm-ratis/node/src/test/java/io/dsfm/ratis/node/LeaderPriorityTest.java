@@ -10,6 +10,7 @@ import io.dsfm.ratis.config.LeaderPriorities;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.group.coordination.Ticker;
+import io.dsfm.ratis.node.group.membership.MembershipTracker;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.proto.DeployAction;
 import io.dsfm.ratis.proto.DeployRequest;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -252,6 +254,37 @@ final class LeaderPriorityTest {
 
             awaitLeader(group, "n2");
             assertThat(senders).containsOnly("n2");
+        }
+    }
+
+    @Test
+    void aNewMemberIsNoVoterBetweenItsAdditionAndItsNextTick() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain")) {
+            AtomicBoolean isHeld = new AtomicBoolean(true);
+            group.partition()
+                    .failRequests((from, to, message, body) ->
+                            isHeld.get() && message == PeerMessage.APPEND_ENTRIES ? "held" : null);
+            group.start().awaitCaughtUp();
+            group.join("n2", "plain");
+            GroupParts added = group.node("n2").parts().group();
+            FutureTask<Void> addition = new FutureTask<>(() -> {
+                group.change(MemberAction.ADD_MEMBER, "n2");
+                return null;
+            });
+            new Thread(addition).start();
+            eventually("n2 is admitted", added.join()::isParticipating);
+            Ticker ticker = added.peers().ticker;
+            int admitted = ticker.ticks();
+            eventually("n2 accepts entries", () -> ticker.ticks() > admitted + 1);
+
+            MembershipTracker tracker = added.peers().membership;
+            synchronized (tracker) { // keeps the tick thread from reading the new members
+                isHeld.set(false);
+                eventually("n2's addition has committed", added.join()::isAdded);
+
+                assertThat(tracker.isVoter()).isFalse();
+            }
+            addition.get();
         }
     }
 }

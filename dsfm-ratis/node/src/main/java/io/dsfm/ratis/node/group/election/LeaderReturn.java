@@ -107,13 +107,13 @@ public final class LeaderReturn {
     /**
      * Runs on each slow tick.
      *
-     * @param isNew whether this node is still being added, so that only its own file may list it as a voter
+     * @param isVoter false for a learner, even while its own file lists it as a voter
      * @param isHealthy tells whether this node is in a good state to lead
      */
-    public void tick(boolean isNew, BooleanSupplier isHealthy) {
+    public void tick(boolean isVoter, BooleanSupplier isHealthy) {
         long nowNanos = System.nanoTime();
         List<String> voters = leadership.members().voters();
-        if (priority > 0 && !isNew && voters.contains(self)) {
+        if (priority > 0 && isVoter && voters.contains(self)) {
             List<String> others =
                     voters.stream().filter(node -> !node.equals(self)).toList();
             publisher.tick(others, isHealthy.getAsBoolean(), nowNanos);

@@ -204,6 +204,18 @@ public final class MembershipTracker {
     }
 
     /**
+     * Whether the group counts this node as a voter. A new node's own file lists it as one. That list is still in use
+     * between the commit of its addition, which Ratis reports on another thread, and the next {@link #follow}.
+     */
+    public boolean isVoter() {
+        if (join.isNew()) {
+            return false;
+        }
+        MemberList list = members.list();
+        return (list.isChanged() || !join.isAdded()) && !list.isObserver(self);
+    }
+
+    /**
      * Whether a leader's report that the configuration at {@code index} excludes this node means that it was removed.
      * It does not if the node is still being added, or a later configuration includes it again.
      */
