@@ -81,7 +81,7 @@
         <skipUnitTests>${skipTests}</skipUnitTests>
         <!-- Seconds until a test JVM is killed as hung. One JVM runs many of a module's test classes. -->
         <surefire.timeout>1500</surefire.timeout>
-        <failsafe.timeout>1800</failsafe.timeout>
+        <failsafe.timeout>2400</failsafe.timeout>
 
         <!-- Libraries -->
         <agrona.version>2.6.1</agrona.version>
@@ -149,7 +149,11 @@
         <spotless-plugin.version>3.11.0</spotless-plugin.version>
         <!-- The JUnit tag of the tests that only -Psystem runs. -->
         <system-tests.tag>slow</system-tests.tag>
-        <!-- The number of JVMs that run test classes in parallel. Modules raise it where tests mostly wait, or use one thread. -->
+        <!-- JUnit tag expressions, with which the jobs of .ci/run select among the slow tests and the *IT classes. -->
+        <slow.tags>!extended</slow.tags>
+        <it.tags>!extended</it.tags>
+        <!-- Test JVMs per module. Two modules build at once (.mvn/maven.config), so raise this only together with -T1:
+             more than one JVM per core starves the nodes' timers. -->
         <test.forks>1</test.forks>
         <it.forks>${test.forks}</it.forks>
         <it.order>alphabetical</it.order>
@@ -829,6 +833,7 @@
                         <forkCount>${it.forks}</forkCount>
                         <useModulePath>false</useModulePath>
                         <runOrder>${it.order}</runOrder>
+                        <groups>${it.tags}</groups>
                         <!-- Nodes started by a test inherit these flags. -->
                         <argLine>${test.opens} ${jvm.natives} ${jvm.short}</argLine>
                         <systemPropertyVariables>
@@ -1166,9 +1171,9 @@
                                     <goal>test</goal>
                                 </goals>
                                 <configuration>
-                                    <groups>slow</groups>
-                                    <!-- Many parallel tests would starve these, so dsfm-node runs them with one JVM per core. -->
-                                    <excludedGroups>alone</excludedGroups>
+                                    <groups>slow &amp; (${slow.tags})</groups>
+                                    <!-- Overrides the exclusion of the slow tests. -->
+                                    <excludedGroups>nothing</excludedGroups>
                                     <!-- A class with tests of several tiers would overwrite its own report. -->
                                     <reportsDirectory>${project.build.directory}/surefire-reports/slow</reportsDirectory>
                                 </configuration>
@@ -1225,6 +1230,18 @@
             </activation>
             <properties>
                 <system-tests.tag/>
+            </properties>
+        </profile>
+        <profile>
+            <!-- A test named with -Dit.test runs even if it is tagged extended. -->
+            <id>named-integration-test</id>
+            <activation>
+                <property>
+                    <name>it.test</name>
+                </property>
+            </activation>
+            <properties>
+                <it.tags/>
             </properties>
         </profile>
         <profile>

@@ -16,7 +16,6 @@
 
     <properties>
         <java.module.name>io.dsfm.statemachine</java.module.name>
-        <test.forks>2</test.forks>
     </properties>
 
     <dependencies>

@@ -19,7 +19,6 @@
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
         <java.module.name>io.dsfm.maelstrom</java.module.name>
-        <test.forks>2</test.forks>
         <!-- The integration tests share one JVM, which controls their concurrency. -->
         <it.forks>1</it.forks>
     </properties>

@@ -19,7 +19,6 @@
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
         <java.module.name>io.dsfm.sample.matching</java.module.name>
-        <test.forks>2</test.forks>
         <!-- These tests execute millions of commands, so they need the optimizing compiler. -->
         <test.jvm/>
     </properties>

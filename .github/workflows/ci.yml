@@ -4,14 +4,25 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 3 * * 1'
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 jobs:
   test:
+    name: ${{ matrix.job }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # A change runs the default jobs side by side. The weekly or manual run also checks that no job misses a test.
+        job: >-
+          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
+          && '["verify", "model", "nodes", "processes", "compatibility", "install"]' || '["--all"]') }}
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 120
     container:
       image: debian:12 # .ci/run installs Debian's packages, including the JDK and Maven
       # The deployment tests create containers, network namespaces and loop devices.
@@ -27,10 +38,10 @@ jobs:
       - name: Build and test
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          .ci/run
+          .ci/run ${{ matrix.job }}
       - name: Keep the test reports
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports
+          name: test-reports-${{ matrix.job }}
           path: '**/target/*-reports/'

@@ -17,8 +17,6 @@
 
     <properties>
         <java.module.name>io.dsfm.ratis.api</java.module.name>
-        <!-- The slow tests leave more than a core idle. -->
-        <test.forks>2</test.forks>
     </properties>
 
     <dependencies>

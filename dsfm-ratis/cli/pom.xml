@@ -17,7 +17,6 @@
 
     <properties>
         <java.module.name>io.dsfm.cli</java.module.name>
-        <test.forks>3</test.forks>
         <!-- What `dsfm new` copies into the Maven repository of a project. -->
         <bundled.artifacts>${project.build.outputDirectory}/io/dsfm/ratis/template/artifacts</bundled.artifacts>
     </properties>

@@ -17,8 +17,6 @@
 
     <properties>
         <java.module.name>io.dsfm.node.runtime</java.module.name>
-        <!-- More forks than cores, because these tests mostly wait for timeouts. -->
-        <test.forks>6</test.forks>
     </properties>
 
     <dependencies>
@@ -190,35 +188,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <id>system</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>isolated-tests</id>
-                                <phase>integration-test</phase>
-                                <goals>
-                                    <goal>test</goal>
-                                </goals>
-                                <configuration>
-                                    <!-- InterleavingTest mostly waits, and lasts as long as all the others. -->
-                                    <forkCount>2</forkCount>
-                                    <runOrder>reversealphabetical</runOrder>
-                                    <groups>alone</groups>
-                                    <excludedGroups>none</excludedGroups>
-                                    <reportsDirectory>${project.build.directory}/surefire-reports/alone</reportsDirectory>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-    </profiles>
 </project>

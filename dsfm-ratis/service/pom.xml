@@ -19,8 +19,6 @@
         <java.module.name>io.dsfm.service</java.module.name>
         <!-- The code that protoc generates for the tests' group fields calls deprecated methods. -->
         <lint.deprecation>-deprecation</lint.deprecation>
-        <!-- Almost all later modules wait for this one, so the second core is free. -->
-        <test.forks>2</test.forks>
     </properties>
 
     <dependencies>

@@ -18,7 +18,6 @@
 
     <properties>
         <java.module.name>io.dsfm.node</java.module.name>
-        <test.forks>2</test.forks>
     </properties>
 
     <dependencies>

@@ -18,8 +18,6 @@
 
     <properties>
         <maven.deploy.skip>true</maven.deploy.skip>
-        <!-- The deployment tests mostly wait for probes and name servers. -->
-        <it.forks>2</it.forks>
         <lib.directory>${project.build.directory}/lib</lib.directory>
         <release.directory>${project.build.directory}/release</release.directory>
         <!-- Only `dsfm demo`, `dsfm bench` and `dsfm check` load these. -->

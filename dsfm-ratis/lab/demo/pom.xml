@@ -20,7 +20,6 @@
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
         <java.module.name>io.dsfm.demo</java.module.name>
-        <test.forks>2</test.forks>
         <!-- Starts with DemoIT, the longest. -->
         <it.order>reversealphabetical</it.order>
         <!-- For exchange-core. -->

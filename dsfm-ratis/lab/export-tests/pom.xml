@@ -21,7 +21,6 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.install.skip>true</maven.install.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
-        <it.forks>2</it.forks>
     </properties>
 
     <dependencies>

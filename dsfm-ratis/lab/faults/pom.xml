@@ -20,7 +20,6 @@
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
         <java.module.name>io.dsfm.faults</java.module.name>
-        <test.forks>2</test.forks>
     </properties>
 
     <dependencies>

@@ -21,9 +21,6 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <java.module.name>io.dsfm.system</java.module.name>
         <maven.install.skip>true</maven.install.skip>
-        <test.forks>2</test.forks>
-        <!-- More than the cores, because these tests spend much of their time waiting for processes and timeouts. -->
-        <it.forks>3</it.forks>
         <!-- For Agrona. -->
         <test.opens>${jvm.opens}</test.opens>
     </properties>

@@ -21,6 +21,9 @@ import org.w3c.dom.NodeList;
  *
  * <p>The reports name most skipped tests. They omit a test whose factory or argument source aborts, whose JVM dies, or
  * that no tier selects. Every test method in the sources must therefore also appear in a report.
+ *
+ * <p>The argument says which tests the run has selected: {@code all}, {@code default} for those without the tag {@code
+ * extended}, or {@code any} for a run of single jobs, which must have reported at least one test.
  */
 final class CheckReports {
 
@@ -30,6 +33,7 @@ final class CheckReports {
     /** Leaves out the tests of project templates, and copies in build output. */
     private static final Pattern SOURCE = Pattern.compile("(?!.*/(src/main|target)/).*/src/test/java/.*\\.java");
 
+    private static final String EXTENDED = "@Tag(\"extended\")";
     private static final Pattern TEXT_BLOCK = Pattern.compile("(?s)\"\"\".*?\"\"\"");
     private static final Pattern TEST_METHOD = Pattern.compile(
             "(?ms)^ *@(?:Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate)\\b.*?(?:\\bvoid|>) (\\w+)\\(");
@@ -48,8 +52,20 @@ final class CheckReports {
         for (Path report : files(REPORT)) {
             check.readReport(report);
         }
-        for (Path source : files(SOURCE)) {
-            check.readSource(source);
+        String required = String.join(" ", arguments);
+        switch (required) {
+            case "all", "default" -> {
+                for (Path source : files(SOURCE)) {
+                    check.readSource(source, required.equals("all"));
+                }
+            }
+            case "any" -> {
+                if (check.reported.isEmpty()) {
+                    check.problems.add("no test has run");
+                }
+            }
+            default ->
+                throw new IllegalArgumentException("unknown selection '" + required + "'; accepted: all, default, any");
         }
         check.notes.forEach(System.out::println);
         check.problems.forEach(System.out::println);
@@ -84,17 +100,24 @@ final class CheckReports {
                 .map(text -> text.strip().lines().findFirst().orElse(outcome));
     }
 
-    private void readSource(Path source) throws IOException {
+    private void readSource(Path source, boolean includesExtended) throws IOException {
         String className = source.getFileName().toString().replace(".java", "");
         // An inherited test is reported under the names of the subclasses, which may be in other modules.
         String prefix = className.matches(".*(Test|IT)") ? className : "";
-        Matcher method =
-                TEST_METHOD.matcher(TEXT_BLOCK.matcher(Files.readString(source)).replaceAll(""));
+        String text = TEXT_BLOCK.matcher(Files.readString(source)).replaceAll("");
+        Matcher method = TEST_METHOD.matcher(text);
         while (method.find()) {
-            if (!reported.contains(prefix + "#" + method.group(1))) {
+            if ((includesExtended || !isExtended(text, method)) && !reported.contains(prefix + "#" + method.group(1))) {
                 onSkip(className, method.group(1), "in no test report");
             }
         }
+    }
+
+    /** Whether the top-level class or the method has the tag. A method's annotations follow a blank line. */
+    private static boolean isExtended(String source, Matcher method) {
+        int start = source.lastIndexOf("\n\n", method.start()) + 1;
+        return source.contains("\n" + EXTENDED)
+                || source.substring(start, method.end()).contains(EXTENDED);
     }
 
     private void onSkip(String className, String method, String reason) {

@@ -56,6 +56,8 @@ final class CheckReportsIT {
             @Nested @Disabled class Inner {
                 @Test void nested() {}
             }
+
+            @Test @Tag("slow") @Tag("extended") void extended() {}
             """, "SetUpTest", """
             @BeforeAll static void setUp() { abort(); }
             @Test void afterSetUp() {}
@@ -92,6 +94,11 @@ final class CheckReportsIT {
                         "MisnamedTests#neverFound",
                         "SetUpTest#afterSetUp");
 
+        assertThat(problems(module, "# nothing", "all")).contains("MethodsTest#extended");
+        assertThat(problems(module, "# nothing", "any"))
+                .contains("MethodsTest#assumed")
+                .doesNotContain("MethodsTest#notSelected");
+
         String allowed = """
                 MethodsTest: a whole class
                 MisnamedTests#neverFound: one method
@@ -120,11 +127,16 @@ final class CheckReportsIT {
                 .finish();
     }
 
-    /** Returns the tests that the check rejects, and requires an exit code to match. */
     private static List<String> problems(Workspace module, String allowed) throws IOException, InterruptedException {
+        return problems(module, allowed, "default");
+    }
+
+    /** Returns the tests that the check rejects, and requires an exit code to match. */
+    private static List<String> problems(Workspace module, String allowed, String required)
+            throws IOException, InterruptedException {
         module.write(".ci/allowed-skips", allowed);
         String java = System.getProperty("java.home") + "/bin/java";
-        try (Program check = module.start(Map.of(), java, CHECK.toString())) {
+        try (Program check = module.start(Map.of(), java, "-XX:TieredStopAtLevel=1", CHECK.toString(), required)) {
             int exitCode = check.process().waitFor();
             List<String> tests = check.output()
                     .lines()
