@@ -35,7 +35,6 @@
             <!-- Only this profile downloads the other systems. -->
             <id>peers</id>
             <modules>
-                <module>ratis</module>
                 <module>jraft</module>
                 <module>aeron</module>
                 <module>jgroups</module>

@@ -3,29 +3,22 @@
 set -euo pipefail
 unset CDPATH # otherwise `cd` may pick another directory, and prints it
 
-readonly ALL_SYSTEMS=(dsfm ratis-grpc ratis-netty jraft aeron jgroups)
-readonly OPERATED_SYSTEMS=(dsfm jraft aeron jgroups)
+readonly ALL_SYSTEMS=(dsfm jraft aeron jgroups)
 
 usage() {
     cat <<USAGE
 usage: run.sh [SYSTEM...] [OPTION...]
        run.sh --operations [SYSTEM...] [OPTION...]
-       run.sh --stalls [OPTION...]
-       run.sh --network [SYSTEM...] [OPTION...]
        run.sh NAME --class-path PATH [OPTION...]
        run.sh --summary [--results FILE] | --probe
 
   SYSTEM             any of ${ALL_SYSTEMS[*]} (default: all)
   --quick            fewer and shorter measurements, with cold JVMs
-  --operations       snapshots, a leader kill and a rolling restart under load, for ${OPERATED_SYSTEMS[*]}
-  --stalls           DSFM only: the waits during snapshots, restarts, failovers, upgrades and garbage collections
-  --state MIB        with those two: the size of the state (default: 256; --stalls: 1024)
-  --network          latency with a delay between the nodes, none to the client, and a service that takes time
-  --delay MICROS     with --network: the one-way delay, 50 to 9999 (default: 250)
-  --work MICROS      with --network: the service's CPU time per request, 0 to 9999 (default: 200)
-  --rate N           in these three scenarios: requests per second (default: 5000; garbage collection: 20000; --network: 500)
-  --seconds N        the duration of each load (default: 3), or of --operations (300) and --stalls (40, plus its events)
-  --loads LIST       outside these scenarios: the loads to warm up with and measure, such as closed-1,window-64,open-5000
+  --operations       snapshots, a leader kill and a rolling restart under load
+  --state MIB        with --operations: the size of the state (default: 256)
+  --rate N           with --operations: requests per second (default: 5000)
+  --seconds N        the duration of each load (default: 3), or of --operations (300)
+  --loads LIST       without --operations: the loads to warm up with and measure, such as closed-1,window-64,open-5000
   --setups REGEX     run only the setups whose name matches, including optional ones unless --quick is given
   --warm-up S        the warm-up in seconds, except for failover setups (default: 60)
   --repeat N         run N rounds, in each of which the systems take turns
@@ -51,30 +44,26 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 root=${here%/dsfm-ratis/lab/bench/peers}
 java=${BENCH_JAVA:-java}
 results=$here/target/results.jsonl
-action=measure mode=full setups='' repeat=1 wait_quiet=30 failover_rate='' external='' state='' scenario_option=''
-delay=250 work=200 network_option='' warm_up='' loads='' seconds=''
-systems=() properties=() isolate=()
+action=measure mode=full setups='' repeat=1 wait_quiet=30 failover_rate='' external='' state='' rate=''
+warm_up='' loads='' seconds=''
+systems=() properties=()
 while (($#)); do
     case $1 in
         --setups | --results | --class-path) (($# > 1)) || fail "$1 needs a value" ;;
         --repeat | --failover-rate | --kills | --rate | --seconds | --warm-up) [[ ${2:-} =~ ^[1-9][0-9]{0,6}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999999" ;;
         --loads) [[ ${2:-}, =~ ^((closed-1|(window|open)-[1-9][0-9]{0,5}),)+$ ]] || fail "invalid value: $1=${2:-}, accepted: closed-1, window-N or open-RATE, separated by commas" ;;
         --state) [[ ${2:-} =~ ^[1-9][0-9]{0,3}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999" ;;
-        --delay) [[ ${2:-} =~ ^([5-9][0-9]|[1-9][0-9]{2,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 50 to 9999 (microseconds)" ;;
-        --work) [[ ${2:-} =~ ^(0|[1-9][0-9]{0,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 0 to 9999 (microseconds)" ;;
         --wait-quiet) [[ ${2:-} =~ ^[0-9]{1,7}$ ]] || fail "invalid value: $1=${2:-}, accepted: 0 to 9999999" ;;
     esac
     case $1 in
-        --quick | --operations | --stalls | --network)
+        --quick | --operations)
             [[ $mode == full || $mode == "${1#--}" ]] || fail "$1 cannot be combined with --$mode"
             mode=${1#--}
             ;;
         --state) state=$2 && shift ;;
-        --delay) delay=$2 network_option=$1 && shift ;;
-        --work) work=$2 network_option=$1 && shift ;;
         --loads) properties+=("-Dbench.loads=$2") && loads=$2 && shift ;;
         --seconds) properties+=("-Dbench.seconds=$2") && seconds=$2 && shift ;;
-        --rate) properties+=("-Dbench.rate=$2") && scenario_option=$1 && shift ;;
+        --rate) properties+=("-Dbench.rate=$2") && rate=$2 && shift ;;
         --warm-up) properties+=("-Dbench.warm-up=$2") && warm_up=$2 && shift ;;
         --kills) properties+=("-Dbench.kills=$2") && shift ;;
         --setups) setups=$2 && shift ;;
@@ -90,47 +79,26 @@ while (($#)); do
     esac
     shift
 done
-[[ -z $state || $mode == operations || $mode == stalls ]] || fail "--state needs --operations or --stalls"
-[[ -z $network_option || $mode == network ]] || fail "$network_option needs --network"
-[[ -z $warm_up || $mode == full || $mode == network ]] || fail "--warm-up cannot be combined with --$mode"
+[[ -z $state || $mode == operations ]] || fail "--state needs --operations"
+[[ -z $rate || $mode == operations ]] || fail "--rate needs --operations"
+[[ -z $warm_up || $mode == full ]] || fail "--warm-up cannot be combined with --$mode"
 [[ -z $loads || $mode == full || $mode == quick ]] || fail "--loads cannot be combined with --$mode"
 [[ -z $seconds || $mode != quick ]] || fail "--seconds cannot be combined with --quick"
-case $mode in
-    network) accepted=("${ALL_SYSTEMS[@]}") state=0 ;;
-    operations) accepted=("${OPERATED_SYSTEMS[@]}") state=${state:-256} ;;
-    stalls) accepted=(dsfm) state=${state:-1024} ;;
-    *)
-        [[ -z $scenario_option ]] || fail "$scenario_option needs --operations, --stalls or --network"
-        accepted=("${ALL_SYSTEMS[@]}") state=0
-        ;;
-esac
-((${#systems[@]})) || systems=("${accepted[@]}")
+if [[ $mode == operations ]]; then
+    state=${state:-256}
+else
+    state=0
+fi
+((${#systems[@]})) || systems=("${ALL_SYSTEMS[@]}")
 command -v "$java" >/dev/null || fail "BENCH_JAVA is '$java', which does not exist; accepted: the java command of a JDK 17 or newer"
 
 modules=(core)
 if [[ $action == measure && -z $external ]]; then
     for system in "${systems[@]}"; do
-        [[ " ${accepted[*]} " == *" $system "* ]] || fail "unknown system: $system, accepted: ${accepted[*]}"
-        modules+=("${system%%-*}") # ratis-grpc is in the module ratis
+        [[ " ${ALL_SYSTEMS[*]} " == *" $system "* ]] || fail "unknown system: $system, accepted: ${ALL_SYSTEMS[*]}"
+        modules+=("$system")
     done
 fi
-
-# Builds the delay line and tries it, so that an unsuitable machine is refused before the long build.
-prepare_network() {
-    local directory=$here/target/network tool problem
-    for tool in cc ip unshare nsenter; do
-        PATH=$PATH:/usr/sbin:/sbin command -v $tool >/dev/null ||
-            fail "--network needs the command '$tool'; use Linux with a C compiler, iproute2 and util-linux"
-    done
-    mkdir -p "$directory"
-    cc -O2 -pthread -o "$directory/delay-line" "$here/network/delay-line.c" || fail "cannot compile the delay line"
-    isolate=("$here/network/isolate.sh" "$directory")
-    problem=$("${isolate[@]}" "$directory/delay-line" line "$delay" 2>&1 >/dev/null </dev/null) ||
-        fail "cannot set up the delay: $problem; --network needs root or unprivileged user namespaces, and veth devices"
-    properties+=("-Dbench.network.directory=$directory" "-Dbench.delay.micros=$delay" "-Dbench.work.micros=$work")
-}
-
-[[ $mode != network || $action != measure ]] || prepare_network
 
 # Whether a module's class path is complete, and newer than all sources.
 is_built() {
@@ -197,9 +165,9 @@ for ((i = 0; i < repeat; i++)); do
         elif [[ $system == dsfm ]]; then
             configure_dsfm
         else
-            configure_peer "$(class_path_of "${system%%-*}")"
+            configure_peer "$(class_path_of "$system")"
         fi
-        ${isolate[@]+"${isolate[@]}"} "$java" "${HEAP[@]}" "${OPENS[@]}" "${client_flags[@]}" \
+        "$java" "${HEAP[@]}" "${OPENS[@]}" "${client_flags[@]}" \
             "-Dbench.failover.rate=${failover_rate:-500}" "-Dbench.state.mebibytes=$state" ${properties[@]+"${properties[@]}"} \
             "-Dbench.server.flags=${SERVER_HEAP[*]} ${server_flags[*]:-} ${BENCH_SERVER_FLAGS:-}" \
             -cp "$class_path" io.dsfm.ratis.peers.PeerBench \

@@ -19,12 +19,9 @@ import picocli.CommandLine.Spec;
         description = "Measures a ledger on the service library.",
         subcommands = {
             Throughput.class,
-            SnapshotPause.class,
             ScanDelay.class,
             LargeRestart.class,
-            GrpcComparison.class,
             PostgresComparison.class,
-            SustainedKeys.class,
             KeyRetention.class,
             ShardCost.class
         },

@@ -54,11 +54,9 @@ public final class CountingStateMachine {
         table = new PagedTable(mebibytes);
     }
 
-    /** Consumes {@link #REQUEST_LENGTH} bytes. In network setups, it also does the {@link Work}. */
+    /** Consumes {@link #REQUEST_LENGTH} bytes. */
     public synchronized byte[] apply(ByteBuffer request) {
-        if (Work.MICROS > 0 && request.getLong(request.position()) != Work.SKIP) {
-            Work.spin(Work.MICROS, System::nanoTime);
-        }
+        
         for (int i = 0; i < REQUEST_LENGTH; i += Long.BYTES) {
             digest = digest * 31 + request.getLong();
         }
@@ -72,10 +70,6 @@ public final class CountingStateMachine {
         return new State(count, digest);
     }
 
-    /** Returns the sum of the table, in a time that grows with its size. */
-    public synchronized long scan() {
-        return table.sum();
-    }
 
     /** Writes a snapshot on the calling thread. */
     public void writeSnapshot(DataOutput out) throws IOException {

@@ -17,19 +17,21 @@ import java.util.concurrent.TimeoutException;
 import org.HdrHistogram.Histogram;
 
 /**
- * Runs a {@link Scenario} under an open-loop load, and records what clients saw during each event and between events.
- *
- * <p>Setup options: {@code rate} and {@code seconds}. The system properties {@code bench.rate} and
- * {@code bench.seconds} override them.
+ * Runs the {@link OperationsScenario} under an open-loop load, and records what clients saw during each event and between events.
  *
  * <p>Threading: one thread runs the events, while another sends the requests.
  */
-public final class Drill {
+final class Drill {
 
     /** The name of the periods between events. */
     static final String NO_EVENT = "no event";
 
-    private static final Duration WARM_UP = Duration.ofSeconds(20);
+    /** Requests per second. */
+private static final int RATE = Integer.getInteger("bench.rate", 5_000);
+/** The planned duration. The warm-up comes before it, and is at most half as long. */
+private static final Duration DURATION = Duration.ofSeconds(Integer.getInteger("bench.seconds", 300));
+
+private static final Duration WARM_UP = Duration.ofSeconds(20);
     /** An event includes this time after answers flow again, to catch its aftereffects. */
     private static final Duration AFTERMATH = Duration.ofSeconds(2);
     /** No event starts later than this after the planned end, so that a failing system cannot take forever. */
@@ -38,7 +40,7 @@ public final class Drill {
     private static final long POLL_MILLIS = 20;
 
     @FunctionalInterface
-    public interface Action {
+    interface Action {
         void run() throws Exception;
     }
 
@@ -52,9 +54,6 @@ public final class Drill {
     private final ClusterClient client;
     private final Ledger ledger;
     private final Results results;
-    private final int rate;
-    private final Duration duration;
-    private final Map<String, Object> notes = new HashMap<>();
     private final List<String> problems = new ArrayList<>();
     /** Replaced at the end of the warm-up. */
     private volatile StallRecorder recorder = new StallRecorder(System.nanoTime());
@@ -64,32 +63,22 @@ public final class Drill {
         this.client = client;
         this.ledger = ledger;
         this.results = results;
-        this.rate = rate(servers.cluster());
-        this.duration = duration(servers.cluster());
+        
     }
 
-    /** Requests per second. */
-    public static int rate(Cluster cluster) {
-        return Integer.getInteger("bench.rate", cluster.option("rate", 5_000));
-    }
 
-    /** The planned duration. The warm-up comes before it, and is at most half as long. */
-    public static Duration duration(Cluster cluster) {
-        return Duration.ofSeconds(Integer.getInteger("bench.seconds", cluster.option("seconds", 300)));
-    }
 
     /** Warms up and runs the scenario. Returns a description of each event that failed. */
-    List<String> run(Scenario scenario) throws Exception {
+    List<String> run() throws Exception {
         try (FailoverLoad load = FailoverLoad.start(
-                () -> ledger.send(client),
-                rate,
+                () -> ledger.send(client), RATE,
                 (dueNanos, nowNanos, isAnswered) -> recorder.record(dueNanos, nowNanos, isAnswered))) {
-            TimeUnit.NANOSECONDS.sleep(Math.min(WARM_UP.toNanos(), duration.toNanos() / 2));
+            TimeUnit.NANOSECONDS.sleep(Math.min(WARM_UP.toNanos(), DURATION.toNanos() / 2));
             awaitAnswers();
             MachineUse before = MachineUse.now();
             recorder = new StallRecorder(System.nanoTime());
             try {
-                scenario.run(this);
+                OperationsScenario.run(this);
             } catch (IOException | TimeoutException e) {
                 problems.add("the scenario was cut short: " + e.getMessage());
             }
@@ -99,27 +88,27 @@ public final class Drill {
         return problems;
     }
 
-    public ServerCluster servers() {
-        return servers;
-    }
 
-    /** Lets the load run until this share of the planned duration has passed. */
-    public void idleUntil(double share) throws InterruptedException {
-        LoadClock.SYSTEM.awaitNanos(recorder.total().beginNanos() + (long) (share * duration.toNanos()));
+    ServerCluster servers() { return servers; }
+
+/** Lets the load run until this share of the planned duration has passed. */
+    void idleUntil(double share) throws InterruptedException {
+        LoadClock.SYSTEM.awaitNanos(recorder.total().beginNanos() + (long) (share * DURATION.toNanos()));
     }
 
     /** Runs an event, waits until clients have recovered from it, and records it. Returns whether it succeeded. */
-    public boolean event(String name, Action action) throws IOException, InterruptedException, TimeoutException {
+    boolean event(String name, Action action) throws IOException, InterruptedException, TimeoutException {
         long elapsedNanos = System.nanoTime() - recorder.total().beginNanos();
-        if (elapsedNanos > duration.plus(MAX_OVERRUN).toNanos()) {
+        if (elapsedNanos > DURATION.plus(MAX_OVERRUN).toNanos()) {
             throw new TimeoutException("out of time before: " + name);
         }
         endIdlePeriod();
-        boolean isDone = false;
+        Map<String, String> notes = new HashMap<>();
+boolean isDone = false;
         try {
             action.run();
             awaitAnswers();
-            TimeUnit.NANOSECONDS.sleep(Math.min(AFTERMATH.toNanos(), duration.toNanos() / 10));
+            TimeUnit.NANOSECONDS.sleep(Math.min(AFTERMATH.toNanos(), DURATION.toNanos() / 10));
             awaitAnswers();
             isDone = true;
         } catch (InterruptedException e) {
@@ -128,21 +117,17 @@ public final class Drill {
             notes.put("problem", String.valueOf(e.getMessage()));
             problems.add(name + ": " + e.getMessage());
         }
-        endPeriod(name);
+        endPeriod(name, notes);
         return isDone;
     }
 
-    /** Adds a figure to the current event. */
-    public void note(String name, double value) {
-        notes.put(name, value);
-    }
 
-    public Node leader() throws InterruptedException {
+    Node leader() throws InterruptedException {
         return servers.cluster().nodes().get(PeerBench.awaitLeader(client));
     }
 
     /** All nodes, the followers first. */
-    public List<Node> leaderLast() throws InterruptedException {
+    List<Node> leaderLast() throws InterruptedException {
         Node leader = leader();
         List<Node> nodes = new ArrayList<>(servers.cluster().nodes());
         nodes.remove(leader);
@@ -150,16 +135,16 @@ public final class Drill {
         return nodes;
     }
 
-    public void snapshot() throws IOException, InterruptedException {
+    void snapshot() throws IOException, InterruptedException {
         servers.snapshot(leaderLast());
     }
 
     /** Waits until the node keeps up with the answers that the client receives. */
-    public void awaitCaughtUp(Node node) throws IOException, InterruptedException {
+    void awaitCaughtUp(Node node) throws IOException, InterruptedException {
         servers.awaitCount(node, ledger::highestCount);
     }
 
-    public static void await(String what, Duration timeout, Callable<Boolean> condition) throws Exception {
+    static void await(String what, Duration timeout, Callable<Boolean> condition) throws Exception {
         if (!Polling.until(timeout, POLL_MILLIS, condition::call)) {
             throw new TimeoutException("timed out waiting for " + what + ": seconds=" + timeout.toSeconds());
         }
@@ -173,17 +158,17 @@ public final class Drill {
     /** The moment between two consecutive events belongs to the second. */
     private void endIdlePeriod() throws IOException {
         if (System.nanoTime() - recorder.total().endNanos() > TimeUnit.SECONDS.toNanos(1)) {
-            endPeriod(NO_EVENT);
+            endPeriod(NO_EVENT, Map.of());
         }
     }
 
-    private void endPeriod(String name) throws IOException {
+    private void endPeriod(String name, Map<String, String> notes) throws IOException {
         Period period = recorder.endPeriod(System.nanoTime());
         Map<String, Object> figures = figures(period);
         figures.put("event", name);
         figures.put("atSeconds", (period.beginNanos() - recorder.total().beginNanos()) / 1e9);
         figures.putAll(notes);
-        notes.clear();
+        
         results.record("event", figures);
     }
 
@@ -192,7 +177,7 @@ public final class Drill {
         Histogram waits = recorder.waits();
         Map<String, Object> figures = figures(recorder.total());
         figures.putAll(machineUse);
-        figures.put("rate", rate);
+        figures.put("rate", RATE);
         figures.put("stateMebibytes", CountingStateMachine.STATE_MEBIBYTES);
         figures.put("requests", waits.getTotalCount());
         figures.put("p50Millis", waits.getValueAtPercentile(50) / 1e6);

@@ -16,13 +16,9 @@ public record Node(Cluster cluster, int index) {
         return cluster.basePort() + index * Cluster.PORTS_PER_NODE + offset;
     }
 
-    /** The address at which the other nodes and the client reach this node. */
-    public String host() {
-        return cluster.hasPrivateNetwork() ? PrivateNetwork.host(index) : Cluster.HOST;
-    }
 
     public String address(int portOffset) {
-        return host() + ":" + port(portOffset);
+        return Cluster.HOST + ":" + port(portOffset);
     }
 
     /** The data directory on disk, which survives a restart. */
@@ -41,7 +37,6 @@ public record Node(Cluster cluster, int index) {
         options.removeIf(String::isEmpty);
         options.add("-Djava.io.tmpdir=" + temporaryDirectory()); // A killed process leaves its files there.
         options.add("-D" + CountingStateMachine.STATE_PROPERTY + "=" + CountingStateMachine.STATE_MEBIBYTES);
-        options.add("-D" + Work.PROPERTY + "=" + Work.MICROS);
         options.add(new GcLogs(cluster.sharedMemory()).jvmOption("node" + index));
         return options;
     }

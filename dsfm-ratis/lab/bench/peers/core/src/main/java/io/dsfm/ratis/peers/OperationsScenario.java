@@ -6,10 +6,11 @@ import java.util.List;
  * The schedule that every system goes through: five snapshots at equal intervals, a leader kill, and a rolling restart.
  * An event that is due while another is in progress waits for it.
  */
-final class OperationsScenario implements Scenario {
+final class OperationsScenario {
 
-    @Override
-    public void run(Drill drill) throws Exception {
+private OperationsScenario() {}
+
+static void run(Drill drill) throws Exception {
         snapshot(drill, 0.1);
         snapshot(drill, 0.3);
         drill.idleUntil(0.35);

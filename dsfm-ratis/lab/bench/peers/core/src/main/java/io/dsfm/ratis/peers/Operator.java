@@ -39,10 +39,6 @@ public interface Operator extends AutoCloseable {
     /** Shuts a server down gracefully for a rolling restart, and returns whether it exited in time. */
     boolean stop(Node node, LineProcess server) throws IOException, InterruptedException;
 
-    /** The events to measure, for the setups that have any. */
-    default Scenario scenario() {
-        return new OperationsScenario();
-    }
 
     @Override
     default void close() {}

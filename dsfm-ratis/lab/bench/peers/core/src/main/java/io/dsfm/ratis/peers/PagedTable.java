@@ -78,15 +78,6 @@ final class PagedTable {
         return new ArrayList<>(pages);
     }
 
-    long sum() {
-        long sum = 0;
-        for (byte[] page : pages) {
-            for (int offset = 0; offset < PAGE_BYTES; offset += Long.BYTES) {
-                sum += (long) NUMBER.get(page, offset);
-            }
-        }
-        return sum;
-    }
 
     /** Ends one frozen view. */
     void release() {

@@ -43,7 +43,6 @@ public final class PeerBench {
     private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger(WARM_UP_PROPERTY, 60));
     private static final Duration QUICK_WARM_UP = Duration.ofSeconds(5);
     private static final int FAILOVER_RATE = Integer.getInteger("bench.failover.rate", 500);
-    private static final int NETWORK_RATE = Integer.getInteger("bench.rate", 500);
     private static final Duration LOAD_TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 3));
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int FILL_WINDOW = 16;
@@ -66,18 +65,11 @@ public final class PeerBench {
         commonFields.put("peer", system.name());
         commonFields.put("setup", setup.name());
         commonFields.put("durability", setup.durability());
-        // The published setups are those that also run with a network delay, where they name a common durability.
-        system.setups().stream()
-                .filter(other ->
-                        other.kind() == Setup.Kind.NETWORK && other.name().equals(setup.name()))
-                .forEach(other -> commonFields.put("promise", other.durability()));
+        if (setup.promise() != null) { commonFields.put("promise", setup.promise().title()); }
         commonFields.put("mode", mode);
         commonFields.put("java", Runtime.version().feature());
         commonFields.put("processors", Runtime.getRuntime().availableProcessors());
-        if (setup.kind() == Setup.Kind.NETWORK) {
-            commonFields.put("delayMicros", DelayLine.DELAY_MICROS);
-            commonFields.put("workMicros", Work.MICROS);
-        }
+        
         Integer warmUpSeconds = Integer.getInteger(WARM_UP_PROPERTY);
         if (warmUpSeconds != null && setup.kind() != Setup.Kind.FAILOVER) {
             commonFields.put("warmUpSeconds", warmUpSeconds);
@@ -86,8 +78,8 @@ public final class PeerBench {
 
     /**
      * Runs the benchmark. Arguments: system, run id, results file, log directory, mode, seconds to wait for a quiet
-     * machine, and a regular expression that selects setups (may be empty). The mode is {@code quick}, {@code full},
-     * {@code operations}, {@code stalls} or {@code network}.
+     * machine, and a regular expression that selects setups (may be empty). The mode is {@code quick}, {@code full} or
+     * {@code operations}.
      */
     public static void main(String[] args) throws IOException, InterruptedException {
         SystemUnderTest system = SystemUnderTest.named(args[0]);
@@ -126,23 +118,13 @@ public final class PeerBench {
         return switch (setup.kind()) {
             case LOAD, FAILOVER -> mode.equals("quick") || mode.equals("full");
             case OPERATIONS -> mode.equals("operations");
-            case STALLS -> mode.equals("stalls");
-            case NETWORK -> mode.equals("network");
+            
         };
     }
 
     /** Returns whether the verdict is "ok". */
     private boolean measure(Path logs) throws Exception {
-        if (setup.kind() != Setup.Kind.NETWORK) {
-            return measure(logs, null);
-        }
-        try (DelayLine line = DelayLine.start(logs)) {
-            record("round-trip", line.probe());
-            return measure(logs, line);
-        }
-    }
-
-    private boolean measure(Path logs, @Nullable DelayLine line) throws Exception {
+        
         try (ServerCluster servers = ServerCluster.start(system, setup, logs);
                 ClusterClient client = system.connect(servers.cluster())) {
             Sender sender = () -> ledger.send(client);
@@ -151,14 +133,14 @@ public final class PeerBench {
             List<String> problems = new ArrayList<>();
             switch (setup.kind()) {
                 case LOAD -> measureLoad(generator);
-                case NETWORK -> problems.addAll(measureNetwork(generator, Objects.requireNonNull(line)));
+                
                 case FAILOVER -> {
                     generator.closedLoop(64, Duration.ofSeconds(isQuick ? 2 : 10));
                     measureFailovers(servers, client, sender);
                 }
-                case OPERATIONS, STALLS -> {
+                case OPERATIONS -> {
                     fillState(generator);
-                    problems.addAll(new Drill(servers, client, ledger, this::record).run(servers.scenario()));
+                    problems.addAll(new Drill(servers, client, ledger, this::record).run());
                     ledger.drain(DRAIN_TIMEOUT);
                 }
             }
@@ -233,32 +215,7 @@ public final class PeerBench {
         }
     }
 
-    /** Returns the problems with the delay. */
-    private List<String> measureNetwork(LoadGenerator generator, DelayLine line) throws Exception {
-        Duration fifth = WARM_UP.dividedBy(5);
-        ledger.skipWork(true); // otherwise the JIT compiler gets too few requests, and too little CPU time
-        generator.closedLoop(64, fifth.multipliedBy(3));
-        generator.closedLoop(1, fifth);
-        ledger.skipWork(false);
-        generator.closedLoop(1, fifth);
 
-        List<String> problems =
-                new ArrayList<>(recordDelayedLoad("closed-1", line, () -> generator.closedLoop(1, LOAD_TIME)));
-        problems.addAll(recordDelayedLoad(
-                "open-" + NETWORK_RATE, line, () -> generator.openLoopUntilSaturated(NETWORK_RATE, LOAD_TIME)));
-        return problems;
-    }
-
-    private List<String> recordDelayedLoad(String name, DelayLine line, Callable<Measurement> load) throws Exception {
-        line.takeTraffic();
-        MachineUse before = MachineUse.now();
-        Measurement measured = load.call();
-        Map<String, Object> figures = figures(measured, before);
-        DelayLine.Traffic traffic = line.takeTraffic();
-        figures.putAll(traffic.figures(measured.latencies().getTotalCount()));
-        record(name, figures);
-        return traffic.problems(DelayLine.DELAY_MICROS);
-    }
 
     /** The figures of a load that has just ended. */
     private static Map<String, Object> figures(Measurement measured, MachineUse before) throws IOException {

@@ -74,9 +74,7 @@ public final class ServerCluster implements AutoCloseable {
         Files.createDirectories(node.temporaryDirectory());
         String name = "node" + node.index();
         ProcessBuilder process = operator.process(node);
-        if (cluster.hasPrivateNetwork()) {
-            process = PrivateNetwork.onNode(node.index(), process);
-        }
+        
         servers.put(node, LineProcess.start(name, process, logs.resolve(name + ".log")));
     }
 
@@ -88,9 +86,6 @@ public final class ServerCluster implements AutoCloseable {
         return cluster;
     }
 
-    Scenario scenario() {
-        return operator.scenario();
-    }
 
     GcLogs gcLogs() {
         return new GcLogs(cluster.sharedMemory());

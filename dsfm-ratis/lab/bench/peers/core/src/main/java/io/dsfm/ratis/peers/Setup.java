@@ -10,23 +10,20 @@ import java.util.Map;
  * @param extent which runs include it
  * @param durability where a request is stored when it is acknowledged, for the tables
  * @param options passed unchanged to the servers and the client
+ * @param promise its group in the comparison with other systems, or null to leave it out
  */
-public record Setup(String name, Kind kind, Extent extent, String durability, Map<String, String> options) {
+public record Setup(String name, Kind kind, Extent extent, String durability, Map<String, String> options, @Nullable Durability promise) {
 
-    public enum Kind {
+public enum Kind {
         /** Latency and throughput. */
         LOAD,
         /** Failover time. */
         FAILOVER,
         /** The waits during the scenario that all systems share. Runs with {@code --operations}. */
-        OPERATIONS,
-        /** The waits during a scenario of the system's own. Runs with {@code --stalls}. */
-        STALLS,
-        /** Latency with a delay between the nodes, and a service that takes time. Runs with {@code --network}. */
-        NETWORK
+        OPERATIONS
     }
 
-    /** The groups in which network setups are compared. */
+    /** The groups in which the setups of different systems are compared. */
     public enum Durability {
         DISK("on disk at a majority"),
         MEMORY("in memory at a majority"),
@@ -51,30 +48,23 @@ public record Setup(String name, Kind kind, Extent extent, String durability, Ma
     }
 
     public static Setup load(String name, String durability, Map<String, String> options) {
-        return new Setup(name, Kind.LOAD, Extent.FULL, durability, options);
+        return new Setup(name, Kind.LOAD, Extent.FULL, durability, options, null);
     }
 
     public static Setup failover(String name, String durability, Map<String, String> options) {
-        return new Setup(name, Kind.FAILOVER, Extent.FULL, durability, options);
+        return new Setup(name, Kind.FAILOVER, Extent.FULL, durability, options, null);
     }
 
     public static Setup operations(String name, String durability, Map<String, String> options) {
-        return new Setup(name, Kind.OPERATIONS, Extent.FULL, durability, options);
+        return new Setup(name, Kind.OPERATIONS, Extent.FULL, durability, options, null);
     }
 
-    public static Setup stalls(String name, String durability, Map<String, String> options) {
-        return new Setup(name, Kind.STALLS, Extent.FULL, durability, options);
-    }
 
-    /** The system must use {@link Node#host} and {@link Cluster#clientHost}, since its nodes share no loopback device. */
-    public static Setup network(String name, Durability durability, Map<String, String> options) {
-        Map<String, String> all = merge(options, Map.of(PrivateNetwork.OPTION, "true"));
-        return new Setup(name, Kind.NETWORK, Extent.FULL, durability.title(), all);
-    }
 
     public Setup in(Extent otherExtent) {
-        return new Setup(name, kind, otherExtent, durability, options);
-    }
+        return new Setup(name, kind, otherExtent, durability, options, promise);}
+
+public Setup comparedAt(Durability common) { return new Setup(name, kind, extent, durability, options, common); }
 
     /** Combines options. The second map takes precedence. */
     public static Map<String, String> merge(Map<String, String> options, Map<String, String> more) {

@@ -37,16 +37,11 @@ final class DsfmOperator implements Operator {
     /** Kept open, so that polling costs the machine little. */
     private final Map<Node, NodeClient> connections = new HashMap<>();
 
-    private int version = 1;
 
     DsfmOperator(Cluster cluster) {
         this.cluster = cluster;
     }
 
-    /** From now on, nodes start with this version of the application. */
-    void install(int newVersion) {
-        version = newVersion;
-    }
 
     @Override
     public ProcessBuilder process(Node node) throws IOException {
@@ -54,8 +49,7 @@ final class DsfmOperator implements Operator {
         Files.writeString(configFile(node), config(node));
         ProcessBuilder process = new ProcessBuilder(
                 launcher(), "node", "--config", configFile(node).toString());
-        String options = String.join(" ", node.jvmOptions()) + " -D" + TableProvider.VERSION_PROPERTY + "=" + version;
-        process.environment().put("DSFM_JAVA_OPTS", options);
+        process.environment().put("DSFM_JAVA_OPTS", String.join(" ", node.jvmOptions()));
         return process;
     }
 
@@ -68,17 +62,16 @@ final class DsfmOperator implements Operator {
     }
 
     private String config(Node node) {
-        boolean hasShadow = node.index() == 0 && scenarioName().equals(StallScenarios.SHADOW);
-        String shadow = hasShadow ? ", " + StallScenarios.shadowVariant() : "";
+        
         List<String> lines = new ArrayList<>(List.of(
                 "group: " + DsfmSystem.GROUP,
                 "node: " + DsfmSystem.id(node),
                 "data-directory: data",
                 "application: " + cluster.option(DsfmSystem.APPLICATION, CounterProvider.APPLICATION),
-                "variants: [" + cluster.option(DsfmSystem.VARIANTS, "") + shadow + "]",
+                "variants: [" + cluster.option(DsfmSystem.VARIANTS, "") + "]",
                 "release: " + cluster.option(DsfmSystem.RELEASE, ""),
                 cluster.option(DsfmSystem.MORE_SETTINGS, ""),
-                scenarioName().equals(StallScenarios.SNAPSHOTS) ? StallScenarios.snapshotThreshold(cluster) : "",
+                
                 "members:"));
         for (Node member : cluster.nodes()) {
             lines.add("  - {node: " + DsfmSystem.id(member) + ", raft-address: '" + member.address(DsfmSystem.RAFT_PORT)
@@ -102,18 +95,10 @@ final class DsfmOperator implements Operator {
     /** The full status would interrupt the instances and collect every metric, whereas the peers only read a field. */
     @Override
     public long count(Node node, LineProcess server) throws IOException {
-        return glance(node).getInstances(0).getSequence();
+        return ask(node, NodeClient::glance).getInstances(0).getSequence();
     }
 
-    /** The node's status without digests and metrics. */
-    Status glance(Node node) throws IOException {
-        return ask(node, NodeClient::glance);
-    }
 
-    /** The last sequence that the node's shadow has compared. */
-    long comparedThrough(Node node) throws IOException {
-        return ask(node, NodeClient::differences).getComparisons(0).getLastSequence();
-    }
 
     private <T> T ask(Node node, Function<NodeClient, CompletableFuture<T>> request) throws IOException {
         try {
@@ -146,7 +131,7 @@ final class DsfmOperator implements Operator {
     }
 
     /** Runs an administrative command, and fails with the end of its output unless it succeeds in time. */
-    void command(String name, List<String> arguments) throws IOException, InterruptedException {
+    private void command(String name, List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(launcher(), name));
         command.addAll(arguments);
         command.addAll(List.of("--config", configFile(cluster.nodes().get(0)).toString()));
@@ -164,22 +149,7 @@ final class DsfmOperator implements Operator {
         }
     }
 
-    private String scenarioName() {
-        return cluster.option(DsfmSystem.SCENARIO, "");
-    }
 
-    @Override
-    public Scenario scenario() {
-        StallScenarios stalls = new StallScenarios(this);
-        return switch (scenarioName()) {
-            case StallScenarios.SNAPSHOTS -> stalls::snapshots;
-            case StallScenarios.UPGRADE -> stalls::upgrade;
-            case StallScenarios.FAILOVER -> stalls::failover;
-            case StallScenarios.SHADOW -> stalls::shadow;
-            case StallScenarios.STEADY -> drill -> drill.idleUntil(1);
-            default -> Operator.super.scenario();
-        };
-    }
 
     @Override
     public void close() {

@@ -20,7 +20,7 @@ import java.util.Map;
  * DSFM with default settings, run by {@code dsfm node}, and used through the standard client.
  *
  * <p>Options: {@code release}, {@code application} and {@code variants}, as in a node's configuration; {@code settings},
- * one more line for that file; {@code scenario}, one of {@link StallScenarios}.
+ * one more line for that file.
  */
 public final class DsfmSystem implements SystemUnderTest {
 
@@ -29,7 +29,6 @@ public final class DsfmSystem implements SystemUnderTest {
     static final String APPLICATION = "application";
     static final String VARIANTS = "variants";
     static final String MORE_SETTINGS = "settings";
-    static final String SCENARIO = "scenario";
     static final int RAFT_PORT = 0;
 
     private static final int CLIENT_PORT = 1;
@@ -46,8 +45,8 @@ public final class DsfmSystem implements SystemUnderTest {
         List<Setup> setups = new ArrayList<>();
         for (Release level : Release.values()) {
             for (int instances = 1; instances <= COUNTERS.size(); instances++) {
-                setups.add(Setup.load(title(level, instances), durability(level), counters(level, instances))
-                        .in(instances == DEFAULT_INSTANCES ? Extent.QUICK : Extent.FULL));
+                Setup setup = Setup.load(title(level, instances), durability(level), counters(level, instances)).in(instances == DEFAULT_INSTANCES ? Extent.QUICK : Extent.FULL);
+setups.add(instances == 1 ? setup.comparedAt(comparedAt(level)) : setup);
             }
         }
         for (Release level : Release.values()) {
@@ -62,8 +61,8 @@ public final class DsfmSystem implements SystemUnderTest {
                     .in(Extent.ON_REQUEST));
         }
         for (Release level : Release.values()) {
-            setups.addAll(withLargeState(level));
-            setups.add(Setup.network(title(level, 1), comparedAt(level), plain(level)));
+            boolean isDefault = level == Release.COMMITTED;
+setups.add(Setup.operations((isDefault ? "defaults, " : "") + name(level), durability(level), table(level)).in(isDefault ? Extent.FULL : Extent.ON_REQUEST));
         }
         Map<String, String> majority =
                 Setup.merge(counters(Release.COMMITTED, 1), Map.of(MORE_SETTINGS, "arbiter: {policy: majority}"));
@@ -73,39 +72,10 @@ public final class DsfmSystem implements SystemUnderTest {
     }
 
     /** Runs the same class as the other systems' servers. */
-    private static Map<String, String> plain(Release level) {
-        return Map.of(RELEASE, name(level), APPLICATION, TableProvider.APPLICATION, VARIANTS, TableProvider.PLAIN);
+    private static Map<String, String> table(Release level) {
+        return Map.of(RELEASE, name(level), APPLICATION, TableProvider.APPLICATION, VARIANTS, TableProvider.VARIANT);
     }
 
-    private static List<Setup> withLargeState(Release level) {
-        String name = name(level);
-        String durability = durability(level);
-        Map<String, String> plain = plain(level);
-        Map<String, String> frozen = Map.of(VARIANTS, TableProvider.FROZEN);
-        Map<String, String> brief = Setup.merge(plain, Map.of("seconds", "40"));
-        Map<String, String> snapshots = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.SNAPSHOTS));
-        Map<String, String> upgrade = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.UPGRADE));
-        Map<String, String> steady = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.STEADY, "rate", "20000"));
-        Map<String, String> failover = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.FAILOVER));
-        Map<String, String> shadow = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.SHADOW));
-        Map<String, String> scanning =
-                Setup.merge(brief, Map.of(SCENARIO, StallScenarios.STEADY, VARIANTS, TableProvider.SCANNING));
-        boolean isDefault = level == Release.COMMITTED;
-        Extent extent = isDefault ? Extent.FULL : Extent.ON_REQUEST;
-        return List.of(
-                Setup.operations((isDefault ? "defaults, " : "") + name, durability, plain)
-                        .in(extent),
-                Setup.operations(name + ", frozen view", durability, Setup.merge(plain, frozen))
-                        .in(Extent.ON_REQUEST),
-                Setup.stalls("snapshots, " + name, durability, snapshots),
-                Setup.stalls("snapshots, " + name + ", frozen view", durability, Setup.merge(snapshots, frozen))
-                        .in(extent),
-                Setup.stalls("upgrade, " + name, durability, upgrade).in(extent),
-                Setup.stalls("leader kills, " + name, durability, failover).in(extent),
-                Setup.stalls("scanning digest, " + name, durability, scanning).in(extent),
-                Setup.stalls("shadow, " + name, durability, shadow).in(extent),
-                Setup.stalls("garbage collection, " + name, durability, steady).in(extent));
-    }
 
     private static String title(Release level, int instances) {
         return name(level) + ", " + instances + (instances == 1 ? " instance" : " instances");
@@ -145,7 +115,7 @@ public final class DsfmSystem implements SystemUnderTest {
     }
 
     static HostPort clientAddress(Node node) {
-        return new HostPort(node.host(), node.port(CLIENT_PORT));
+        return new HostPort(Cluster.HOST, node.port(CLIENT_PORT));
     }
 
     static Release release(Cluster cluster) {

@@ -16,83 +16,43 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 
-/**
- * The {@link CountingStateMachine} as a DSFM application, for setups with a large state or with work per request.
- *
- * <p>A system property selects the specification version, and so stands in for installing a new jar. All versions have
- * the same rules.
- */
-public abstract sealed class TableProvider implements StateMachineProvider {
+/** The {@link CountingStateMachine} as a DSFM application without any optional capability, for setups with a large state. */
+public final class TableProvider implements StateMachineProvider {
 
     static final String APPLICATION = "bench-table";
-    static final String VERSION_PROPERTY = "bench.version";
-    static final String PLAIN = "plain";
-    static final String FROZEN = "frozen";
-    static final String SCANNING = "scanning";
+    static final String VARIANT = "plain";
 
-    private final String variant;
-    private final Supplier<StateMachine> factory;
+/** For {@link java.util.ServiceLoader}. */
+public TableProvider() {}
 
-    private TableProvider(String variant, Supplier<StateMachine> factory) {
-        this.variant = variant;
-        this.factory = factory;
+
+
+    @Override
+    public String variant() {
+        return VARIANT;
     }
 
     @Override
-    public final String variant() {
-        return variant;
+    public StateMachine create() {
+        return new Machine();
     }
 
     @Override
-    public final StateMachine create() {
-        return factory.get();
-    }
-
-    @Override
-    public final String application() {
+    public String application() {
         return APPLICATION;
     }
 
     @Override
-    public final int specificationVersion() {
-        return Integer.getInteger(VERSION_PROPERTY, 1);
-    }
-
-    @Override
-    public final int minSpecificationVersion() {
+    public int specificationVersion() {
         return 1;
     }
 
-    /** Implements only {@link StateMachine}, without any optional capability. */
-    public static final class Plain extends TableProvider {
-        /** For {@link java.util.ServiceLoader}. */
-        public Plain() {
-            super(PLAIN, Machine::new);
-        }
-    }
 
-    public static final class Frozen extends TableProvider {
-        /** For {@link java.util.ServiceLoader}. */
-        public Frozen() {
-            super(FROZEN, FreezableMachine::new);
-        }
-    }
 
-    /** Has a digest that reads the whole state. */
-    public static final class Scanning extends TableProvider {
-        /** For {@link java.util.ServiceLoader}. */
-        public Scanning() {
-            super(SCANNING, () -> new Machine() {
-                @Override
-                public long digest() {
-                    return Digest64.append(super.digest(), counter.scan());
-                }
-            });
-        }
-    }
 
-    private static class Machine implements StateMachine {
-        final CountingStateMachine counter = new CountingStateMachine();
+
+    private static final class Machine implements StateMachine {
+        private final CountingStateMachine counter = new CountingStateMachine();
 
         @Override
         public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
@@ -121,22 +81,4 @@ public abstract sealed class TableProvider implements StateMachineProvider {
         }
     }
 
-    private static final class FreezableMachine extends Machine implements Freezable {
-
-        @Override
-        public View freeze() {
-            CountingStateMachine.View frozen = counter.freeze();
-            return new View() {
-                @Override
-                public void writeSnapshot(OutputStream out) throws IOException {
-                    frozen.writeSnapshot(new DataOutputStream(out));
-                }
-
-                @Override
-                public void release() {
-                    frozen.close();
-                }
-            };
-        }
-    }
 }
