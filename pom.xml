@@ -1150,9 +1150,8 @@
             <!-- Adds the tests tagged slow and the integration tests (*IT). -->
             <id>system</id>
             <modules>
-                <module>dsfm-ratis/lab/bench/ledger</module>
                 <module>dsfm-ratis/lab/bench/peers</module>
-                <module>dsfm-ratis/lab/bench/variants</module>
+                <module>dsfm-ratis/lab/bench/scenarios</module>
                 <module>dsfm-ratis/lab/export-tests</module>
             </modules>
             <properties>
@@ -1188,17 +1187,10 @@
             </build>
         </profile>
         <profile>
-            <!-- Adds the ledger benchmark. -->
-            <id>ledger</id>
+            <!-- Adds the ledger scenarios and the variant race. -->
+            <id>scenarios</id>
             <modules>
-                <module>dsfm-ratis/lab/bench/ledger</module>
-            </modules>
-        </profile>
-        <profile>
-            <!-- Adds the variant race. -->
-            <id>variants</id>
-            <modules>
-                <module>dsfm-ratis/lab/bench/variants</module>
+                <module>dsfm-ratis/lab/bench/scenarios</module>
             </modules>
         </profile>
         <profile>

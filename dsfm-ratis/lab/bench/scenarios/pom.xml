@@ -11,12 +11,12 @@
         <relativePath>../../../../pom.xml</relativePath>
     </parent>
 
-    <artifactId>dsfm-bench-variants</artifactId>
-    <name>Variant race</name>
-    <description>Compares the latency of two racing instances with that of each alone.</description>
+    <artifactId>dsfm-bench-scenarios</artifactId>
+    <name>Benchmark scenarios</name>
+    <description>The ledger scenarios and the variant race.</description>
 
     <properties>
-        <java.module.name>io.dsfm.bench.variants</java.module.name>
+        <java.module.name>io.dsfm.bench.scenarios</java.module.name>
         <!-- Not published. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.install.skip>true</maven.install.skip>
@@ -28,10 +28,19 @@
             <groupId>io.dsfm</groupId>
             <artifactId>dsfm-bench</artifactId>
         </dependency>
-        <!-- Runs the node under test. -->
+        <!-- Runs the nodes under test. -->
         <dependency>
             <groupId>io.dsfm</groupId>
             <artifactId>dsfm-cli-unshaded</artifactId>
+        </dependency>
+        <!-- The nodes' API port, and grpc-java for its client. -->
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-api-port-unshaded</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.grpc</groupId>
+            <artifactId>grpc-protobuf</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
@@ -48,7 +57,7 @@
                 </exclusion>
             </exclusions>
         </dependency>
-        <!-- For all platforms. In the build of run.sh, the disk engine would bring only the jar for Linux. -->
+        <!-- For all platforms. In the build of launch.sh, the disk engine would bring only the jar for Linux. -->
         <dependency>
             <groupId>org.rocksdb</groupId>
             <artifactId>rocksdbjni</artifactId>
@@ -77,7 +86,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
-                    <!-- For run.sh. -->
+                    <!-- For launch.sh. -->
                     <execution>
                         <id>write-class-path</id>
                         <phase>package</phase>
