@@ -1,5 +1,6 @@
 package io.dsfm.ratis.bench;
 
+import io.dsfm.ratis.bench.driver.Rounds;
 import io.dsfm.ratis.harness.load.Load;
 import io.dsfm.ratis.harness.load.LoadClock;
 import io.dsfm.ratis.harness.load.Measurement;
@@ -148,21 +149,19 @@ public record Bench(BenchOptions options, Consumer<String> progress, List<Side> 
 
     private Column measure(Load load, List<Side> active) throws InterruptedException {
         List<List<Round>> rounds = List.of(new ArrayList<>(), new ArrayList<>());
-        for (int i = 0; i < options.schedule().rounds(); i++) {
-            for (Side side : active) {
-                Round round = measure(side, load);
-                rounds.get(sides.indexOf(side)).add(round);
-                progress.accept(String.format(
-                        Locale.ROOT,
-                        "%s, round %d of %d, %s: p50 %.2f ms, %.0f per second",
-                        load.title(),
-                        i + 1,
-                        options.schedule().rounds(),
-                        side.system().name(),
-                        round.p50Nanos() / 1e6,
-                        round.measurement().perSecond()));
-            }
-        }
+        Rounds.of(options.schedule().rounds()).run(active, (side, number) -> {
+            Round round = measure(side, load);
+            rounds.get(sides.indexOf(side)).add(round);
+            progress.accept(String.format(
+                    Locale.ROOT,
+                    "%s, round %d of %d, %s: p50 %.2f ms, %.0f per second",
+                    load.title(),
+                    number,
+                    options.schedule().rounds(),
+                    side.system().name(),
+                    round.p50Nanos() / 1e6,
+                    round.measurement().perSecond()));
+        });
         return new Column(load, rounds.get(0), rounds.get(1));
     }
 

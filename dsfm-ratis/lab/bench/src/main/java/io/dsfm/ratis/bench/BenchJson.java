@@ -1,5 +1,6 @@
 package io.dsfm.ratis.bench;
 
+import io.dsfm.ratis.bench.driver.Spread;
 import io.dsfm.ratis.harness.load.Load;
 import io.dsfm.ratis.harness.load.Measurement;
 import io.dsfm.ratis.harness.process.ProcessUsage;
@@ -147,12 +148,12 @@ final class BenchJson {
         return json;
     }
 
-    private static Map<String, @Nullable Object> ratio(Ratio ratio) {
+    private static Map<String, @Nullable Object> ratio(Spread ratio) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("median", number(ratio.median()));
         json.put("least", number(ratio.least()));
         json.put("most", number(ratio.most()));
-        json.put("pairs", ratio.pairs().stream().map(BenchJson::number).toList());
+        json.put("pairs", ratio.values().stream().map(BenchJson::number).toList());
         return json;
     }
 

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.bench;
 
+import io.dsfm.ratis.bench.driver.Spread;
 import io.dsfm.ratis.config.SizeText;
 import io.dsfm.ratis.harness.load.Load;
 import io.dsfm.ratis.harness.load.Measurement;
@@ -123,13 +124,13 @@ final class BenchTables {
                         range(column.latencyRatio()),
                         Numbers.fixed(column.tailRatio(), 2),
                         range(column.throughputRatio()),
-                        column.latencyRatio().pairs().size());
+                        column.latencyRatio().values().size());
             }
         }
         return table;
     }
 
-    private static String range(Ratio ratio) {
+    private static String range(Spread ratio) {
         return Numbers.fixed(ratio.median(), 2) + " (" + Numbers.fixed(ratio.least(), 2) + " to "
                 + Numbers.fixed(ratio.most(), 2) + ")";
     }

@@ -1,8 +1,10 @@
 package io.dsfm.ratis.bench;
 
+import io.dsfm.ratis.bench.driver.Spread;
 import io.dsfm.ratis.harness.load.Load;
 import io.dsfm.ratis.harness.load.Measurement;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
 
@@ -20,8 +22,8 @@ record Column(Load load, List<Round> group, List<Round> plain) {
     }
 
     /** The ratio of median latencies; below 1 if DSFM is faster. */
-    Ratio latencyRatio() {
-        return Ratio.of(group, plain, Round::p50Nanos);
+    Spread latencyRatio() {
+        return ratio(Round::p50Nanos);
     }
 
     /** The ratio of p99 latencies over all rounds; below 1 if DSFM is faster. */
@@ -33,8 +35,12 @@ record Column(Load load, List<Round> group, List<Round> plain) {
     }
 
     /** The ratio of throughputs; above 1 if DSFM is faster. */
-    Ratio throughputRatio() {
-        return Ratio.of(group, plain, round -> round.measurement().perSecond());
+    Spread throughputRatio() {
+        return ratio(round -> round.measurement().perSecond());
+    }
+
+    private Spread ratio(ToDoubleFunction<Round> figure) {
+        return Spread.of(group, figure).dividedBy(Spread.of(plain, figure));
     }
 
     /** Merges the rounds of one system. */

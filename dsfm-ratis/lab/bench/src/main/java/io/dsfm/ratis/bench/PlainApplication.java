@@ -1,6 +1,5 @@
 package io.dsfm.ratis.bench;
 
-import io.dsfm.ratis.bench.driver.PlainServer;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.StateMachine;
 import java.nio.ByteBuffer;
@@ -9,14 +8,14 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * Runs one instance of a DSFM state machine on a {@link PlainServer}.
+ * Runs one instance of a DSFM state machine in a {@link PlainStateMachine}.
  *
  * <p>A request is the client id (8 bytes) followed by the input. The leader prepends its timestamp to the log entry, so
  * that execution is deterministic.
  *
  * <p>Threading: called by Ratis, which applies entries on one thread.
  */
-final class PlainApplication implements PlainServer.Application {
+final class PlainApplication {
 
     private static final int TIMESTAMP_BYTES = 8;
 
@@ -29,16 +28,16 @@ final class PlainApplication implements PlainServer.Application {
         this.machine = machine;
     }
 
-    @Override
-    public ByteString toEntry(ByteString request) {
+    /** The log entry for a request. Called on the leader, by any thread. */
+    ByteString toEntry(ByteString request) {
         Instant now = Instant.now();
         ByteBuffer timestamp = ByteBuffer.allocate(TIMESTAMP_BYTES);
         timestamp.putLong(0, now.getEpochSecond() * 1_000_000_000L + now.getNano());
         return UnsafeByteOperations.unsafeWrap(timestamp).concat(request);
     }
 
-    @Override
-    public byte[] apply(long index, ByteBuffer entry) {
+    /** Executes a committed entry, and returns the reply. */
+    byte[] apply(long index, ByteBuffer entry) {
         timestampNanos = Math.max(timestampNanos, entry.getLong()); // a new leader's clock may be behind
         long clientId = entry.getLong();
         sequence++;

@@ -2,14 +2,13 @@ package io.dsfm.ratis.bench;
 
 import static io.dsfm.ratis.bench.BenchOptions.HEAP_MEGABYTES;
 
+import io.dsfm.ratis.bench.driver.ServerProcesses;
 import io.dsfm.ratis.cluster.Certificates;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigWriter;
-import io.dsfm.ratis.harness.process.Polling;
-import io.dsfm.ratis.support.process.SupervisedProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -30,14 +29,13 @@ import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 final class PlainProcesses implements AutoCloseable {
 
     private static final String GROUP = "plain";
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     private static final int CONNECT_MILLIS = 1_000;
-    private static final long POLL_MILLIS = 100;
 
     private final BenchOptions options;
     private final Path directory;
     private final List<NodeConfig> configs = new ArrayList<>();
-    private final List<SupervisedProcess> processes = new ArrayList<>();
+    private final ServerProcesses processes =
+            new ServerProcesses(server -> home(server).resolve("node.log"));
 
     private PlainProcesses(BenchOptions options, Path directory) {
         this.options = options;
@@ -49,8 +47,8 @@ final class PlainProcesses implements AutoCloseable {
         PlainProcesses started = new PlainProcesses(options, directory);
         try {
             started.prepare();
-            for (NodeConfig config : started.configs) {
-                started.processes.add(started.launch(config, StartupOption.FORMAT));
+            for (int server = 0; server < started.configs.size(); server++) {
+                started.launch(server, StartupOption.FORMAT);
             }
             return started;
         } catch (IOException | RuntimeException e) {
@@ -95,14 +93,17 @@ final class PlainProcesses implements AutoCloseable {
 
     /** Sends SIGKILL to a server and waits for it to exit. */
     void kill(int server) throws InterruptedException {
-        processes.get(server).kill();
-        processes.get(server).awaitExit(SupervisedProcess.SIGNAL_TIMEOUT);
+        try {
+            processes.get(server).kill();
+        } catch (IOException e) {
+            throw new BenchException("cannot kill a plain Ratis server: directory=" + directory, e);
+        }
     }
 
     /** Restarts a killed server without waiting for it. */
     void restart(int server) {
         try {
-            processes.set(server, launch(configs.get(server), StartupOption.RECOVER));
+            launch(server, StartupOption.RECOVER);
         } catch (IOException e) {
             throw new BenchException("cannot restart a plain Ratis server: directory=" + directory, e);
         }
@@ -110,16 +111,20 @@ final class PlainProcesses implements AutoCloseable {
 
     /** Returns whether the condition held before the timeout. Throws if a server exits meanwhile. */
     boolean await(Duration timeout, BooleanSupplier condition) throws InterruptedException {
-        return Polling.until(timeout, POLL_MILLIS, () -> {
-            requireAlive();
-            return condition.getAsBoolean();
-        });
+        try {
+            return processes.await(timeout, condition);
+        } catch (IOException e) {
+            throw new BenchException("plain Ratis failed: " + e.getMessage(), e);
+        }
     }
 
-    private SupervisedProcess launch(NodeConfig config, StartupOption startup) throws IOException {
-        Path home = Files.createDirectories(directory.resolve(config.node()));
-        Path file = home.resolve("node.yaml");
-        NodeConfigWriter.write(config, file);
+    private Path home(int server) {
+        return directory.resolve(configs.get(server).node());
+    }
+
+    private void launch(int server, StartupOption startup) throws IOException {
+        Path file = Files.createDirectories(home(server)).resolve("node.yaml");
+        NodeConfigWriter.write(configs.get(server), file);
         List<String> command = NodeCommandLine.of(
                 PlainRatisNode.class,
                 HEAP_MEGABYTES,
@@ -129,7 +134,7 @@ final class PlainProcesses implements AutoCloseable {
                         options.baseline().transport().name(),
                         options.durability().name(),
                         startup.name()));
-        return SupervisedProcess.start(command, home.resolve("node.log"));
+        processes.launch(server, command);
     }
 
     List<NodeConfig> configs() {
@@ -137,17 +142,7 @@ final class PlainProcesses implements AutoCloseable {
     }
 
     List<Long> ids() {
-        return processes.stream().map(SupervisedProcess::pid).toList();
-    }
-
-    private void requireAlive() {
-        for (int i = 0; i < processes.size(); i++) {
-            if (!processes.get(i).isAlive()) {
-                throw new BenchException("a plain Ratis server exited: node="
-                        + configs.get(i).node() + ", exitStatus="
-                        + processes.get(i).exitStatus() + ", directory=" + directory);
-            }
-        }
+        return processes.pids();
     }
 
     boolean areListening() {
@@ -164,17 +159,6 @@ final class PlainProcesses implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.forEach(SupervisedProcess::closeStdin);
-        try {
-            for (SupervisedProcess process : processes) {
-                if (!process.awaitExit(STOP_TIMEOUT)) {
-                    process.kill();
-                    process.awaitExit(STOP_TIMEOUT);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            processes.forEach(SupervisedProcess::kill);
-        }
+        processes.close();
     }
 }

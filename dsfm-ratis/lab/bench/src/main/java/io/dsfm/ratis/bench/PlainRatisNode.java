@@ -1,6 +1,5 @@
 package io.dsfm.ratis.bench;
 
-import io.dsfm.ratis.bench.driver.PlainServer;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
@@ -57,12 +56,15 @@ public final class PlainRatisNode {
                         config, "configuration", StateMachineCatalog.load().providers())
                 .full()
                 .get(0);
-        RaftServer.Builder builder = RaftServer.newBuilder()
+        RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.node()))
                 .setGroup(RatisSettings.group(config))
                 .setProperties(settings.server(config, transport, config.dataDirectory(), durability))
                 .setParameters(PlainSettings.tls(config))
-                .setOption(startup);
-        return PlainServer.start(builder, new PlainApplication(provider.create()));
+                .setOption(startup)
+                .setStateMachine(new PlainStateMachine(new PlainApplication(provider.create())))
+                .build();
+        server.start();
+        return server;
     }
 }

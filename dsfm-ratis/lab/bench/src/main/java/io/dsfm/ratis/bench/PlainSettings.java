@@ -1,6 +1,5 @@
 package io.dsfm.ratis.bench;
 
-import io.dsfm.ratis.bench.driver.PlainServer;
 import io.dsfm.ratis.config.DurationText;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
@@ -9,6 +8,7 @@ import io.dsfm.ratis.raft.server.RatisSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -19,6 +19,7 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.netty.NettyConfigKeys;
 import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
@@ -55,7 +56,11 @@ public enum PlainSettings {
         RatisSettings.setDurability(properties, durability);
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.valueOf(transport.name()));
         HostPort address = config.self().raftAddress();
-        PlainServer.setLocation(properties, address.host(), address.port(), storage);
+        GrpcConfigKeys.Server.setHost(properties, address.host());
+        GrpcConfigKeys.Server.setPort(properties, address.port());
+        NettyConfigKeys.Server.setHost(properties, address.host());
+        NettyConfigKeys.Server.setPort(properties, address.port());
+        RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
         // Plain Ratis needs its retry cache to deduplicate client retries; DSFM uses sessions instead.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, RaftServerConfigKeys.RetryCache.EXPIRY_TIME_DEFAULT);
         // The client reads once at startup to find the leader. For a linearizable read, a follower would ask the

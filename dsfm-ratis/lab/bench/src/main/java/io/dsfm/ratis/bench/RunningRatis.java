@@ -2,7 +2,6 @@ package io.dsfm.ratis.bench;
 
 import static io.dsfm.ratis.bench.BenchOptions.START_TIMEOUT;
 
-import io.dsfm.ratis.bench.driver.PlainClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.harness.process.Polling;

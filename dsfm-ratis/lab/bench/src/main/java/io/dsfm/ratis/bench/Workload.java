@@ -40,12 +40,7 @@ final class Workload {
     /** Applies a load, and passes every result to the check. */
     Measurement measure(Load load, Duration time, ResultCheck check, LoadClock clock) throws InterruptedException {
         LoadGenerator generator = new LoadGenerator(() -> sendChecked(check), REQUEST_TIMEOUT, MAX_FAILURES, clock);
-        Measurement measured;
-        if (load instanceof Load.Closed closed) {
-            measured = closed.window() == 1 ? generator.pingPong(time) : generator.closedLoop(closed.window(), time);
-        } else {
-            measured = generator.openLoop(((Load.Open) load).perSecond(), RunningSystem.MAX_IN_FLIGHT, time);
-        }
+        Measurement measured = generator.apply(load, RunningSystem.MAX_IN_FLIGHT, time);
         check.onUnanswered(measured.unanswered());
         return measured;
     }

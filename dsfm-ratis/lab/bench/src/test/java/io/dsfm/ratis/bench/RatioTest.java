@@ -2,6 +2,7 @@ package io.dsfm.ratis.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.bench.driver.Spread;
 import io.dsfm.ratis.harness.load.Load;
 import io.dsfm.ratis.harness.load.Measurement;
 import io.dsfm.ratis.harness.process.ProcessUsage;
@@ -21,19 +22,19 @@ final class RatioTest {
                 List.of(round(1_000, 100), round(4_000, 50), round(2_000, 90)),
                 List.of(round(2_000, 50), round(2_000, 100), round(2_000, 90)));
 
-        assertThat(column.latencyRatio().pairs().get(0)).isCloseTo(0.5, CLOSE);
-        assertThat(column.latencyRatio().pairs().get(1)).isCloseTo(2.0, CLOSE);
+        assertThat(column.latencyRatio().values().get(0)).isCloseTo(0.5, CLOSE);
+        assertThat(column.latencyRatio().values().get(1)).isCloseTo(2.0, CLOSE);
         assertThat(column.latencyRatio().median()).isCloseTo(1.0, CLOSE);
         assertThat(column.latencyRatio().least()).isCloseTo(0.5, CLOSE);
         assertThat(column.latencyRatio().most()).isCloseTo(2.0, CLOSE);
-        assertThat(column.throughputRatio().pairs()).containsExactly(2.0, 0.5, 1.0);
+        assertThat(column.throughputRatio().values()).containsExactly(2.0, 0.5, 1.0);
     }
 
     @Test
     void takesTheMiddleOfTwo() {
-        assertThat(new Ratio(List.of(1.0, 3.0)).median()).isEqualTo(2.0);
-        assertThat(new Ratio(List.of(1.0, Double.NaN, 3.0, 2.0)).median()).isEqualTo(2.0);
-        assertThat(new Ratio(List.of(Double.NaN)).median()).isNaN();
+        assertThat(new Spread(List.of(1.0, 3.0)).median()).isEqualTo(2.0);
+        assertThat(new Spread(List.of(1.0, Double.NaN, 3.0, 2.0)).median()).isEqualTo(2.0);
+        assertThat(new Spread(List.of(Double.NaN)).median()).isNaN();
     }
 
     @Test
@@ -41,7 +42,7 @@ final class RatioTest {
         Column column = new Column(
                 new Load.Closed(1), List.of(round(1_000, 10), round(1_000, 10)), List.of(empty(), round(1_000, 10)));
 
-        assertThat(column.latencyRatio().pairs().get(0)).isNaN();
+        assertThat(column.latencyRatio().values().get(0)).isNaN();
         assertThat(column.latencyRatio().median()).isCloseTo(1.0, CLOSE);
     }
 

@@ -36,6 +36,17 @@ final class BenchCommandTest {
     }
 
     @Test
+    void refusesTlsWithATransportOfPlainRatisThatHasNone() {
+        StringWriter err = new StringWriter();
+
+        int exitCode =
+                new CommandLine(new BenchCommand()).setErr(new PrintWriter(err)).execute("--tls", "--transport=NETTY");
+
+        assertThat(exitCode).isEqualTo(ExitCode.USAGE.code());
+        assertThat(err.toString()).contains("transport=NETTY", "GRPC, because plain Ratis needs it for TLS");
+    }
+
+    @Test
     void helpNamesTheSizesThatAreAccepted() {
         String help = new CommandLine(new BenchCommand()).getUsageMessage().replaceAll("\\s+", " ");
 

@@ -13,7 +13,6 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** One grpc-java connection to an API port. Calls complete on its event loop. */
 final class GrpcSender implements AutoCloseable {
@@ -37,11 +36,9 @@ final class GrpcSender implements AutoCloseable {
     }
 
     /** Starts a call. The future fails unless the status is OK. */
-    CompletableFuture<Void> send(TransferRequest request, @Nullable String key) {
+    CompletableFuture<Void> send(TransferRequest request, String key) {
         Metadata headers = new Metadata();
-        if (key != null) {
-            headers.put(KEY, key);
-        }
+        headers.put(KEY, key);
         CompletableFuture<Void> done = new CompletableFuture<>();
         ClientCall<TransferRequest, Done> call = channel.newCall(TRANSFER, CallOptions.DEFAULT);
         call.start(

@@ -1,6 +1,8 @@
 package io.dsfm.ratis.ledger;
 
 import io.dsfm.bench.ledger.TableLedger;
+import io.dsfm.ratis.bench.driver.Figures;
+import io.dsfm.ratis.bench.driver.Recorder;
 import io.dsfm.ratis.config.Idempotency;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.Input;
@@ -16,6 +18,7 @@ import io.dsfm.ratis.core.base.replica.LocalSnapshot;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.scenario.ScenarioCommand;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotStore;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
@@ -37,7 +40,7 @@ import picocli.CommandLine.Option;
 
 /** Executes keyed transfers on one replica in accelerated log time, restores both kinds of snapshot, and retries old keys. */
 @Command(name = "keys", description = "Measures the cost of retaining idempotency keys.")
-final class KeyRetention extends LedgerBench.Benchmark {
+final class KeyRetention extends ScenarioCommand {
 
     /** Stands for the input that opens the accounts. The keys of transfers count from 0. */
     private static final long OPENING_KEY = -1;
@@ -59,17 +62,19 @@ final class KeyRetention extends LedgerBench.Benchmark {
 
     private final List<byte[]> transfers =
             List.of(Requests.TABLES.transfer(1, 2, 500), Requests.TABLES.transfer(2, 1, 500));
+    private Recorder recorder;
     private long number;
     private long nowNanos;
 
     @Override
-    int run() throws Exception {
+    protected void run(Recorder recorder) throws Exception {
+        this.recorder = recorder;
         long count = 60L * minutes * perSecond + CHANGES;
         long nanos = Duration.ofMinutes(retentionMinutes).toNanos();
         var limits = new KeyLimits(nanos, nanos, Long.MAX_VALUE, Idempotency.DEFAULT.softMaxBytes(), KeyFormat.COMPACT);
         var identity = new SnapshotFile.Identity("bench", "ledger", 1);
-        Path file = LedgerBench.scratchDirectory().resolve("snapshot");
-        RaftDirectory group = new RaftDirectory(LedgerBench.scratchDirectory());
+        Path file = scratchDirectory().resolve("snapshot");
+        RaftDirectory group = new RaftDirectory(scratchDirectory());
         LocalSnapshotStore local = new LocalSnapshotStore(group, identity);
         try (Replica replica = replica()) {
             List<Input> first = List.of(new Input.ChangeKeyLimits(limits), new Input.OpenSession(1, 1));
@@ -105,10 +110,9 @@ final class KeyRetention extends LedgerBench.Benchmark {
             report(replica, "restore of the local snapshot", start);
             retry(replica, count);
         }
-        return 0;
     }
 
-    private void transfer(Replica replica, long firstKey, long endKey) {
+    private void transfer(Replica replica, long firstKey, long endKey) throws IOException {
         long start = System.nanoTime();
         for (long key = firstKey; key < endKey; key++) {
             nowNanos += 1_000_000_000L / perSecond;
@@ -132,7 +136,7 @@ final class KeyRetention extends LedgerBench.Benchmark {
         report(replica, "local snapshot of " + control.bytes() + " new bytes", start);
     }
 
-    private void retry(Replica replica, long count) {
+    private void retry(Replica replica, long count) throws IOException {
         long retained = Math.min(count, 60L * retentionMinutes * perSecond);
         long start = System.nanoTime();
         for (int i = 0; i < RETRIES; i++) {
@@ -143,8 +147,7 @@ final class KeyRetention extends LedgerBench.Benchmark {
 
     private static Replica replica() {
         var machine = Services.variant(TableLedger.class, "heap").create();
-        return new Replica(
-                machine, Versions.ANY, Versions.NONE, 1 << 20, KeyFile.named(LedgerBench.scratchDirectory()));
+        return new Replica(machine, Versions.ANY, Versions.NONE, 1 << 20, KeyFile.named(scratchDirectory()));
     }
 
     /** Executes one entry speculatively, as a node does. */
@@ -173,11 +176,16 @@ final class KeyRetention extends LedgerBench.Benchmark {
         });
     }
 
-    private void report(Replica replica, String step, long startNanos) {
+    private void report(Replica replica, String step, long startNanos) throws IOException {
         double millis = (System.nanoTime() - startNanos) / 1e6;
         System.gc();
         long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20;
         var keys = replica.keyUsage();
-        out().printf("%s: %,.1f ms, keys=%,d, bytes=%,d, heapMiB=%d%n", step, millis, keys.keys(), keys.bytes(), heap);
+        Figures figures = new Figures()
+                .add("millis", millis)
+                .add("keys", keys.keys())
+                .add("keyBytes", keys.bytes())
+                .add("heapMebibytes", heap);
+        recorder.record("keys", step, figures);
     }
 }

@@ -2,6 +2,11 @@ package io.dsfm.ratis.ledger;
 
 import io.dsfm.bench.ledger.TableLedger;
 import io.dsfm.bench.ledger.proto.OpenRequest;
+import io.dsfm.ratis.bench.driver.Contender;
+import io.dsfm.ratis.bench.driver.Figures;
+import io.dsfm.ratis.bench.driver.Recorder;
+import io.dsfm.ratis.bench.driver.Results;
+import io.dsfm.ratis.bench.driver.Rounds;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
@@ -10,19 +15,19 @@ import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.ratis.cluster.WarmUpMode;
 import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.harness.report.Columns;
+import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.scenario.ScenarioCommand;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.service.wire.Envelope;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,7 +39,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "restart",
         description = "Measures snapshots and restarts of the disk engine, by the size of the state.")
-final class LargeRestart extends LedgerBench.Benchmark {
+final class LargeRestart extends ScenarioCommand {
 
     private static final Duration TIMEOUT = Duration.ofHours(1);
     private static final int WINDOW = 256;
@@ -60,59 +65,78 @@ final class LargeRestart extends LedgerBench.Benchmark {
     private final SplittableRandom random = new SplittableRandom(1);
 
     @Override
-    int run() throws Exception {
+    protected void run(Recorder recorder) throws Exception {
         for (int accounts : sizes) {
-            Path directory = LedgerBench.scratchDirectory().resolve(String.valueOf(accounts));
+            Path directory = scratchDirectory().resolve(String.valueOf(accounts));
             Path tables = directory.resolve("tables");
             InstanceProfile disk = new InstanceProfile("disk", "", Map.of("directory", tables.toString()), null);
             ClusterOptions options = ClusterOptions.of(TableLedger.APPLICATION, directory, List.of(List.of("disk")))
                     .withStartTimeout(TIMEOUT)
                     .withConfiguration(config -> config.withInstances(List.of(disk)));
             try (LocalCluster cluster = LocalCluster.start(options, WarmUpMode.NEVER)) {
-                measure(cluster.nodes().get(0), Math.max(2, accounts), tables);
+                measure(cluster.nodes().get(0), Math.max(2, accounts), tables, recorder);
             }
             FileTree.delete(directory);
         }
-        return 0;
+        Columns<Results> columns = new Columns<Results>()
+                .add("state", Results::setup)
+                .add("step", Results::measurement)
+                .add(">seconds", step -> step.spread("seconds").text());
+        print("Snapshots and restarts", columns.table(recorder.results().groupBy(Results.SETUP, Results.MEASUREMENT)));
     }
 
-    private void measure(NodeProcess node, int accounts, Path tables) throws IOException {
-        out().printf("%,d accounts%n", accounts);
+    private void measure(NodeProcess node, int accounts, Path tables, Recorder recorder) throws Exception {
+        String setup = Numbers.count(accounts, "account");
         OpenRequest open = OpenRequest.newBuilder()
                 .setAccounts(accountsPerCall)
                 .setCents(Requests.OPENING_CENTS)
                 .build();
         byte[] opening = new Envelope("Open", open.toByteArray()).encode();
-        time("load", () -> submit(node, (accounts - 1) / accountsPerCall + 1, () -> opening));
-        time("first snapshot", () -> snapshot(node, true));
+        int calls = (accounts - 1) / accountsPerCall + 1;
+        recorder.record(setup, "load", time(() -> submit(node, calls, () -> opening)));
+        recorder.record(setup, "first snapshot", time(() -> snapshot(node, true)));
+
         Supplier<byte[]> transfers = () -> Requests.TABLES.randomTransfer(random, accounts);
-        for (int round = 1; round <= rounds; round++) {
+        Contender snapshot = new Contender(setup, "snapshot", () -> {
             submit(node, changes, transfers);
-            time("snapshot", () -> snapshot(node, true));
+            return time(() -> snapshot(node, true));
+        });
+        Contender restart = new Contender(setup, "restart", () -> {
             submit(node, changes, transfers);
             kill(node);
-            time("restart", () -> restart(node, transfers));
-        }
-        long logBytes = 0;
-        for (Path file : FileTree.files(
-                RaftDirectory.of(node.config().dataDirectory(), node.config().group())
-                        .segments())) {
-            logBytes += Files.size(file);
-        }
-        out().printf("  the log has %,d MB%n", logBytes / 1_000_000);
-        for (int round = 1; isFull && round <= rounds; round++) {
-            submit(node, changes, transfers);
-            time("portable snapshot", () -> snapshot(node, false));
-            kill(node);
-            FileTree.delete(tables);
-            time("restart with a full restore", () -> restart(node, transfers));
+            return time(() -> restart(node, transfers));
+        });
+        Rounds.of(rounds).record(List.of(snapshot, restart), recorder);
+        out().printf("%s: the log has %,d MB%n", setup, logBytes(node) / 1_000_000);
+
+        if (isFull) {
+            Contender portable = new Contender(setup, "portable snapshot", () -> {
+                submit(node, changes, transfers);
+                return time(() -> snapshot(node, false));
+            });
+            Contender restore = new Contender(setup, "restart with a full restore", () -> {
+                kill(node);
+                FileTree.delete(tables);
+                return time(() -> restart(node, transfers));
+            });
+            Rounds.of(rounds).record(List.of(portable, restore), recorder);
         }
     }
 
-    private void time(String step, Runnable action) {
+    private static long logBytes(NodeProcess node) throws IOException {
+        RaftDirectory raft =
+                RaftDirectory.of(node.config().dataDirectory(), node.config().group());
+        long bytes = 0;
+        for (Path file : FileTree.files(raft.segments())) {
+            bytes += Files.size(file);
+        }
+        return bytes;
+    }
+
+    private static Figures time(Runnable action) {
         long startNanos = System.nanoTime();
         action.run();
-        out().printf("  %s: %.2f s%n", step, (System.nanoTime() - startNanos) / 1e9);
+        return new Figures().add("seconds", (System.nanoTime() - startNanos) / 1e9);
     }
 
     private static void kill(NodeProcess node) {
@@ -137,14 +161,7 @@ final class LargeRestart extends LedgerBench.Benchmark {
         var options =
                 new ClientOptions(List.of(node.clientAddress()), node.config().group(), clientId, WINDOW, TIMEOUT);
         try (GroupClient client = GroupClient.connect(options)) {
-            Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
-            for (int i = 0; i < count; i++) {
-                if (inFlight.size() == WINDOW) {
-                    inFlight.removeFirst().join();
-                }
-                inFlight.add(client.submit(inputs.get()));
-            }
-            inFlight.forEach(CompletableFuture::join);
+            LedgerGroup.submitAll(client, count, WINDOW, inputs);
         }
     }
 }

@@ -14,7 +14,7 @@ import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.harness.load.Sender;
-import io.dsfm.ratis.harness.process.GcLogs;
+import io.dsfm.ratis.scenario.ScenarioCommand;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
 import java.io.IOException;
@@ -23,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
@@ -34,6 +33,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -51,7 +51,6 @@ final class LedgerGroup implements Servers, AutoCloseable {
     private final LocalCluster cluster;
     private final GroupClient client;
     private final Map<NodeProcess, GrpcSender> ports = new LinkedHashMap<>();
-    private final GcLogs gcLogs;
     private int accounts;
 
     LedgerGroup(Requests requests, String variant, Path directory, int window, UnaryOperator<NodeConfig> change) {
@@ -59,17 +58,15 @@ final class LedgerGroup implements Servers, AutoCloseable {
         this.requests = requests;
         ClusterOptions options =
                 ClusterOptions.of(application, directory, Collections.nCopies(NODES, List.of(variant)));
-        gcLogs = new GcLogs(LedgerBench.scratchDirectory());
-        cluster = LocalCluster.start(options.withFlags(List.of("-Xlog:async", gcLogs.jvmOption(variant)))
-                .withHeapMegabytes(HEAP_MEGABYTES)
-                .withConfiguration(change));
+
+        cluster = LocalCluster.start(options.withHeapMegabytes(HEAP_MEGABYTES).withConfiguration(change));
         client = GroupClient.connect(new ClientOptions(cluster.clientAddresses(), options.group(), 1, window, TIMEOUT));
     }
 
     /** Starts the ledger on heap tables, with an API port on each node. */
     static LedgerGroup withApiPorts(int window) {
         return new LedgerGroup(
-                Requests.TABLES, "heap", LedgerBench.scratchDirectory(), window, LedgerGroup::addApiPort);
+                Requests.TABLES, "heap", ScenarioCommand.scratchDirectory(), window, LedgerGroup::addApiPort);
     }
 
     private static NodeConfig addApiPort(NodeConfig config) {
@@ -77,31 +74,24 @@ final class LedgerGroup implements Servers, AutoCloseable {
         return config.withApi(Api.at(new HostPort("127.0.0.1", port)));
     }
 
-    /** Returns a connection to each API port, starting with the current leader's. */
-    List<GrpcSender> ports() {
-        List<NodeProcess> nodes = new ArrayList<>(cluster.nodes());
-        Collections.rotate(nodes, -nodes.indexOf(cluster.awaitLeader(TIMEOUT)));
-        return nodes.stream()
-                .map(node -> ports.computeIfAbsent(node, LedgerGroup::connect))
-                .toList();
-    }
-
     private static GrpcSender connect(NodeProcess node) {
         return new GrpcSender(Objects.requireNonNull(node.config().api()).address());
     }
 
-    GcLogs gcLogs() {
-        return gcLogs;
-    }
-
     void openAccounts(int count) {
         cluster.awaitLeader(TIMEOUT);
+        accounts = Requests.roundedUp(count);
+        submitAll(client, accounts / Requests.ACCOUNTS_PER_OPEN, OPENS_IN_FLIGHT, requests::open);
+    }
+
+    /** Submits this many inputs, and waits for their results. */
+    static void submitAll(GroupClient client, int count, int window, Supplier<byte[]> inputs) {
         Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
-        for (; accounts < count; accounts += Requests.ACCOUNTS_PER_OPEN) {
-            if (inFlight.size() == OPENS_IN_FLIGHT) {
+        for (int i = 0; i < count; i++) {
+            if (inFlight.size() == window) {
                 inFlight.removeFirst().join();
             }
-            inFlight.add(client.submit(requests.open()));
+            inFlight.add(client.submit(inputs.get()));
         }
         inFlight.forEach(CompletableFuture::join);
     }
@@ -118,22 +108,17 @@ final class LedgerGroup implements Servers, AutoCloseable {
         }
     }
 
-    /** Returns the transfers per second in a closed loop. */
-    double measure(int inFlight, Duration time) throws InterruptedException {
-        return Comparison.measure(nativeClient(false), inFlight, time).perSecond();
-    }
-
-    TransferRequest nextRequest(boolean isHot) {
+    private TransferRequest nextRequest(boolean isHot) {
         return isHot ? Requests.hotRequest(random, accounts) : Requests.randomRequest(random, accounts);
     }
 
     /** Returns a random UUID, as most callers use, without the cost of a secure generator. */
-    String nextKey() {
+    private String nextKey() {
         return new UUID(random.nextLong(), random.nextLong()).toString();
     }
 
     Sender leaderPortWithKeys(boolean isHot) {
-        GrpcSender leader = ports().get(0);
+        GrpcSender leader = ports.computeIfAbsent(cluster.awaitLeader(TIMEOUT), LedgerGroup::connect);
         return () -> leader.send(nextRequest(isHot), nextKey());
     }
 

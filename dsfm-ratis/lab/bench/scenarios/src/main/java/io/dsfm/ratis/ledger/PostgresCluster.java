@@ -1,5 +1,6 @@
 package io.dsfm.ratis.ledger;
 
+import io.dsfm.ratis.bench.driver.Figures;
 import io.dsfm.ratis.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,14 +18,14 @@ record PostgresCluster(Path directory, int accounts) implements Servers {
         return script("start", FreePorts.find(1).get(0), accounts, connections);
     }
 
-    Comparison.Sample pgbench(String load, int clients, Duration time) throws IOException, InterruptedException {
+    Figures pgbench(String load, int clients, Duration time) throws IOException, InterruptedException {
         List<String> lines = script("load", load, accounts, clients, Math.max(1, time.toSeconds()))
                 .lines()
                 .toList();
         Histogram nanos = new Histogram(3);
         int last = lines.size() - 1;
         lines.subList(0, last).forEach(micros -> nanos.recordValue(1_000 * Long.parseLong(micros)));
-        return new Comparison.Sample(nanos, Double.parseDouble(lines.get(last)));
+        return Figures.of(nanos, Double.parseDouble(lines.get(last)));
     }
 
     @Override

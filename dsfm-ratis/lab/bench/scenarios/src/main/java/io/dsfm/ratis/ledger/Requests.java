@@ -56,6 +56,11 @@ enum Requests {
 
     private static final int TRANSFER_CENTS_MAX = 10_000;
 
+    /** The number of accounts that opening at least this many leaves. */
+    static int roundedUp(int accounts) {
+        return ((accounts - 1) / ACCOUNTS_PER_OPEN + 1) * ACCOUNTS_PER_OPEN;
+    }
+
     abstract byte[] open();
 
     abstract byte[] transfer(long from, long to, long cents);

@@ -1,15 +1,21 @@
 package io.dsfm.ratis.ledger;
 
-import io.dsfm.ratis.harness.load.LoadClock;
-import io.dsfm.ratis.harness.load.LoadGenerator;
+import io.dsfm.ratis.bench.driver.Contender;
+import io.dsfm.ratis.bench.driver.Figures;
+import io.dsfm.ratis.bench.driver.Recorder;
+import io.dsfm.ratis.bench.driver.Results;
+import io.dsfm.ratis.bench.driver.Rounds;
+import io.dsfm.ratis.bench.driver.StrictLoad;
 import io.dsfm.ratis.harness.load.Measurement;
-import java.io.PrintWriter;
+import io.dsfm.ratis.harness.report.Columns;
+import io.dsfm.ratis.harness.report.Table;
+import io.dsfm.ratis.scenario.ScenarioCommand;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
-import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,10 +24,9 @@ import picocli.CommandLine.Option;
  * both. A transfer's latency counts from the time at which it was due.
  */
 @Command(name = "scan", description = "Measures how much a query that scans all accounts delays transfers.")
-final class ScanDelay extends LedgerBench.Benchmark {
+final class ScanDelay extends ScenarioCommand {
 
     private static final int WINDOW = 16_384;
-    private static final double GOAL_MILLIS = 20;
 
     @Option(names = "--accounts", defaultValue = "5000000", description = "Accounts, rounded up to thousands.")
     int accounts;
@@ -41,55 +46,46 @@ final class ScanDelay extends LedgerBench.Benchmark {
     @Option(names = "--seconds", defaultValue = "10", description = "Seconds per turn.")
     int seconds;
 
-    private record Scanned(Histogram latencyNanos, double secondsPerScan) {}
-
     @Override
-    int run() throws Exception {
+    protected void run(Recorder recorder) throws Exception {
         for (LedgerBench.EngineName engine : engines) {
             String variant = engine.variant();
             try (LedgerGroup group = new LedgerGroup(
-                    Requests.TABLES,
-                    variant,
-                    LedgerBench.scratchDirectory().resolve(variant),
-                    WINDOW,
-                    UnaryOperator.identity())) {
+                    Requests.TABLES, variant, scratchDirectory().resolve(variant), WINDOW, UnaryOperator.identity())) {
                 out().printf("%s: opening %,d accounts, and warming up for %d s%n", variant, accounts, warmUpSeconds);
                 group.openAccounts(accounts);
                 transferAndScan(group, warmUpSeconds);
-                measure(variant, group);
+                List<Contender> turns = List.of(
+                        new Contender(variant, "without scans", () -> transfer(group, seconds)),
+                        new Contender(variant, "with scans", () -> transferAndScan(group, seconds)));
+                Rounds.of(rounds).record(turns, recorder);
             }
         }
-        return 0;
+        print("Latency of a transfer (milliseconds)", table(recorder.results()));
     }
 
-    private void measure(String variant, LedgerGroup group) throws Exception {
-        PrintWriter out = out();
-        out.printf("round  p99 ms: without  with  longest ms: without    with  s per scan  snapshots%n");
-        double longestWithout = 0;
-        double longestWith = 0;
-        for (int round = 1; round <= rounds; round++) {
-            long snapshots = group.checkpoints();
-            Histogram without = transfer(group, seconds);
-            Scanned with = transferAndScan(group, seconds);
-            out.printf(
-                    "%5d  %15.1f  %4.1f  %19.1f  %6.1f  %10.2f  %9d%n",
-                    round,
-                    millis(without, 99),
-                    millis(with.latencyNanos(), 99),
-                    millis(without, 100),
-                    millis(with.latencyNanos(), 100),
-                    with.secondsPerScan(),
-                    group.checkpoints() - snapshots);
-            longestWithout = Math.max(longestWithout, millis(without, 100));
-            longestWith = Math.max(longestWith, millis(with.latencyNanos(), 100));
-        }
-        out.printf(
-                "%s: the longest transfer took %.1f ms without scans and %.1f ms with them: %+.1f ms (goal: up to +%.0f ms)%n",
-                variant, longestWithout, longestWith, longestWith - longestWithout, GOAL_MILLIS);
+    private static Table table(Results results) {
+        return new Columns<Results>()
+                .add("engine", Results::setup)
+                .add("turns", Results::measurement)
+                .add(">p99", turns -> turns.millis(Figures.P99).text())
+                .add(">longest", turns -> turns.millis(Figures.MAX).text())
+                .add(">s per scan", turns -> turns.spread("scanSeconds").text())
+                .add(
+                        ">snapshots",
+                        turns -> Figures.text(turns.spread("snapshots").sum()))
+                .table(results.groupBy(Results.SETUP, Results.MEASUREMENT));
+    }
+
+    private Figures transfer(LedgerGroup group, int turnSeconds) throws IOException, InterruptedException {
+        long snapshots = group.checkpoints();
+        Measurement measured =
+                StrictLoad.open(perSecond, WINDOW).apply(group.nativeClient(false), Duration.ofSeconds(turnSeconds));
+        return Figures.of(measured).add("snapshots", group.checkpoints() - snapshots);
     }
 
     /** Also waits for the last scan, so that it does not disturb the next turn. */
-    private Scanned transferAndScan(LedgerGroup group, int turnSeconds) throws Exception {
+    private Figures transferAndScan(LedgerGroup group, int turnSeconds) throws Exception {
         AtomicBoolean isOver = new AtomicBoolean();
         FutureTask<Double> scanning = new FutureTask<>(() -> {
             long startNanos = System.nanoTime();
@@ -101,26 +97,12 @@ final class ScanDelay extends LedgerBench.Benchmark {
             return (System.nanoTime() - startNanos) / 1e9 / scans;
         });
         new Thread(scanning, "scans").start();
-        Histogram latencyNanos;
+        Figures figures;
         try {
-            latencyNanos = transfer(group, turnSeconds);
+            figures = transfer(group, turnSeconds);
         } finally {
             isOver.set(true);
         }
-        return new Scanned(latencyNanos, scanning.get());
-    }
-
-    private Histogram transfer(LedgerGroup group, int turnSeconds) throws InterruptedException {
-        Measurement measured = new LoadGenerator(group.nativeClient(false), Comparison.TIMEOUT, 1, LoadClock.SYSTEM)
-                .openLoop(perSecond, WINDOW, Duration.ofSeconds(turnSeconds));
-        if (measured.failed() + measured.unanswered() > 0) {
-            throw new IllegalStateException(
-                    "transfers failed: failed=" + measured.failed() + ", unanswered=" + measured.unanswered());
-        }
-        return measured.latencies();
-    }
-
-    private static double millis(Histogram latencyNanos, double percentile) {
-        return latencyNanos.getValueAtPercentile(percentile) / 1e6;
+        return figures.add("scanSeconds", scanning.get());
     }
 }

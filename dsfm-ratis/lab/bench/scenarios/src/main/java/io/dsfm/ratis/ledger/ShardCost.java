@@ -1,17 +1,22 @@
 package io.dsfm.ratis.ledger;
 
+import io.dsfm.ratis.bench.driver.Contender;
+import io.dsfm.ratis.bench.driver.Figures;
+import io.dsfm.ratis.bench.driver.Recorder;
+import io.dsfm.ratis.bench.driver.Results;
+import io.dsfm.ratis.bench.driver.Rounds;
+import io.dsfm.ratis.bench.driver.Spread;
+import io.dsfm.ratis.bench.driver.StrictLoad;
+import io.dsfm.ratis.harness.report.Columns;
 import io.dsfm.ratis.harness.report.Numbers;
-import io.dsfm.ratis.ledger.ShardHosts.Footprint;
-import io.dsfm.ratis.ledger.ShardLoad.Turn;
+import io.dsfm.ratis.harness.report.Table;
+import io.dsfm.ratis.scenario.ScenarioCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,9 +25,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "shards",
         description = "Measures the CPU time of a transfer within and across shards, and the cost of an idle shard.")
-final class ShardCost extends LedgerBench.Benchmark {
+final class ShardCost extends ScenarioCommand {
 
-    private static final double MEGABYTE = 1 << 20;
     private static final int WARM_UP_TURN_SECONDS = 5;
 
     @Option(names = "--shards", defaultValue = "1,2,8", split = ",", description = "Numbers of shards.")
@@ -58,12 +62,10 @@ final class ShardCost extends LedgerBench.Benchmark {
         int shards() {
             return hosts.map().size();
         }
-    }
 
-    private record Load(Setup setup, boolean isAcross, List<Turn> turns) {
-
-        String name() {
-            return setup.name() + (isAcross ? ", across" : ", within");
+        /** For each of the setup's loads, whether its transfers cross shards. */
+        List<Boolean> crossings() {
+            return shards() > 1 ? List.of(false, true) : List.of(false);
         }
     }
 
@@ -71,22 +73,22 @@ final class ShardCost extends LedgerBench.Benchmark {
     private final List<Setup> setups = new ArrayList<>();
 
     @Override
-    int run() throws IOException, InterruptedException {
+    protected void run(Recorder recorder) throws Exception {
         try {
             start("unsharded", 1, false);
             for (int shards : shardCounts.stream().distinct().sorted().toList()) {
                 start(Numbers.count(shards, "shard"), shards, true);
             }
-            measureIdle("without accounts");
-            List<Load> loads = new ArrayList<>();
+            measureIdle("without accounts", recorder);
+            List<Contender> loads = new ArrayList<>();
             for (Setup setup : setups) {
-                loads.addAll(warmUp(setup));
+                warmUp(setup);
+                setup.crossings().forEach(isAcross -> loads.add(contender(setup, isAcross)));
             }
-            measureRounds(loads);
+            Rounds.of(rounds).reversing().record(loads, recorder);
             setups.forEach(setup -> setup.client().requireConstantTotal());
-            printCosts(loads);
-            measureIdle("after the load");
-            return 0;
+            print("CPU time per transfer", costs(recorder.results().where(turn -> turn.has("nodeMicros"))));
+            measureIdle("after the load", recorder);
         } finally {
             setups.forEach(setup -> setup.client().close());
             setups.forEach(setup -> setup.hosts().close());
@@ -95,81 +97,50 @@ final class ShardCost extends LedgerBench.Benchmark {
 
     private void start(String name, int shards, boolean isSharded) throws IOException, InterruptedException {
         out().printf("starting %s on %s%n", name, Numbers.count(nodes, "node"));
-        ShardHosts hosts = new ShardHosts(
-                LedgerBench.scratchDirectory().resolve("setup-" + setups.size()), nodes, shards, isSharded);
-        ShardLoad client = new ShardLoad(hosts, isSharded, new ShardLoad.Pace(window, rate == null ? 0 : rate));
+        ShardHosts hosts =
+                new ShardHosts(scratchDirectory().resolve("setup-" + setups.size()), nodes, shards, isSharded);
+        StrictLoad load = rate == null ? StrictLoad.closed(window) : StrictLoad.open(rate, window);
+        ShardLoad client = new ShardLoad(hosts, isSharded, load);
         setups.add(new Setup(name, hosts, client));
         hosts.awaitLeaders();
         client.awaitOpen();
     }
 
-    /** Alternates the setup's loads, so that the JIT compiler sees both, and returns them. */
-    private List<Load> warmUp(Setup setup) throws InterruptedException {
+    /** Alternates the setup's loads, so that the JIT compiler sees both. */
+    private void warmUp(Setup setup) throws InterruptedException {
         out().printf("warming up %s for %d s%n", setup.name(), warmUpSeconds);
         setup.client().openAccounts(accounts);
-        List<Load> loads = new ArrayList<>(List.of(new Load(setup, false, new ArrayList<>())));
-        if (setup.shards() > 1) {
-            loads.add(new Load(setup, true, new ArrayList<>()));
-        }
+        List<Boolean> crossings = setup.crossings();
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUpSeconds);
         Duration time = Duration.ofSeconds(Math.min(WARM_UP_TURN_SECONDS, warmUpSeconds));
         for (int turn = 0; System.nanoTime() - endNanos < 0; turn++) {
-            setup.client().measure(loads.get(turn % loads.size()).isAcross(), time);
-        }
-        return loads;
-    }
-
-    private void measureRounds(List<Load> loads) throws InterruptedException {
-        List<Load> order = new ArrayList<>(loads);
-        for (int round = 1; round <= rounds; round++) {
-            for (Load load : order) {
-                Turn turn = load.setup().client().measure(load.isAcross(), Duration.ofSeconds(seconds));
-                load.turns().add(turn);
-                out().printf(
-                                "round %d, %s: %.1f us per transfer, %,.0f/s%n",
-                                round, load.name(), turn.nodeMicros(), turn.perSecond());
-            }
-            Collections.reverse(order);
+            setup.client().measure(crossings.get(turn % crossings.size()), time);
         }
     }
 
-    private void printCosts(List<Load> loads) {
-        String row = "%-18s %24s %21s %20s %12s %8s%n";
-        out().printf("%nCPU time per transfer: median (lowest to highest) of %s%n", Numbers.count(rounds, "round"));
-        out().printf(row, "", "all nodes, us", "times unsharded", "client, us", "transfers/s", "backlog");
-        double[] unsharded = column(loads.get(0), Turn::nodeMicros);
-        for (Load load : loads) {
-            double[] micros = column(load, Turn::nodeMicros);
-            double[] ratios = IntStream.range(0, rounds)
-                    .mapToDouble(round -> micros[round] / unsharded[round])
-                    .toArray();
-            out().printf(
-                            row,
-                            load.name(),
-                            spread(micros, 1),
-                            spread(ratios, 2),
-                            spread(column(load, Turn::clientMicros), 1),
-                            Numbers.count(Math.round(median(column(load, Turn::perSecond)))),
-                            Numbers.count(Math.round(median(column(load, Turn::backlog)))));
-        }
+    private Contender contender(Setup setup, boolean isAcross) {
+        Duration time = Duration.ofSeconds(seconds);
+        return new Contender(
+                setup.name(),
+                isAcross ? "across" : "within",
+                () -> setup.client().measure(isAcross, time));
     }
 
-    private static double[] column(Load load, ToDoubleFunction<Turn> figure) {
-        return load.turns().stream().mapToDouble(figure).toArray();
+    private static Table costs(Results results) {
+        Spread unsharded = results.ofSetup("unsharded").spread("nodeMicros");
+        return new Columns<Results>()
+                .add("", load -> load.setup() + ", " + load.measurement())
+                .add(">all nodes, us", load -> load.spread("nodeMicros").text())
+                .add(
+                        ">times unsharded",
+                        load -> load.spread("nodeMicros").dividedBy(unsharded).text())
+                .add(">client, us", load -> load.spread("clientMicros").text())
+                .add(">transfers/s", load -> load.spread(Figures.PER_SECOND).text())
+                .add(">backlog", load -> load.spread("backlog").text())
+                .table(results.groupBy(Results.SETUP, Results.MEASUREMENT));
     }
 
-    private static double median(double[] values) {
-        return Numbers.median(Arrays.stream(values).sorted().toArray());
-    }
-
-    private static String spread(double[] values, int decimals) {
-        var range = Arrays.stream(values).summaryStatistics();
-        return Numbers.fixed(median(values), decimals) + " (" + Numbers.fixed(range.getMin(), decimals) + " to "
-                + Numbers.fixed(range.getMax(), decimals) + ")";
-    }
-
-    /** The last row is the difference between the most and the fewest shards, divided by the shards between them. */
-    private void measureIdle(String when) throws IOException, InterruptedException {
+    private void measureIdle(String when, Recorder recorder) throws IOException, InterruptedException {
         TimeUnit.SECONDS.sleep(idleSeconds);
         long startNanos = System.nanoTime();
         long[] before =
@@ -179,36 +150,44 @@ final class ShardCost extends LedgerBench.Benchmark {
                 setups.stream().mapToLong(setup -> setup.hosts().cpuNanos()).toArray();
         double nanos = System.nanoTime() - startNanos;
 
-        out().printf("%nIdle, %s: per process, and in the last two columns per node%n", when);
-        out().printf(
-                        "%-18s %12s %12s %12s %12s %12s %12s%n",
-                        "", "% of a core", "heap, MiB", "RSS, MiB", "threads", "connections", "sessions");
-        List<double[]> rows = new ArrayList<>();
         for (int i = 0; i < setups.size(); i++) {
-            Footprint footprint = setups.get(i).hosts().footprint();
+            Setup setup = setups.get(i);
             double cpuPercent = 100 * (after[i] - before[i]) / nanos / nodes;
-            rows.add(new double[] {
-                cpuPercent,
-                footprint.heapBytes() / MEGABYTE,
-                footprint.residentBytes() / MEGABYTE,
-                footprint.threads(),
-                footprint.connections(),
-                footprint.sessions()
-            });
-            printRow(setups.get(i).name(), rows.get(i));
+            recorder.record(setup.name(), when, setup.hosts().footprint().add("cpuPercent", cpuPercent));
         }
-        int last = setups.size() - 1;
-        int added = setups.get(last).shards() - setups.get(1).shards();
-        if (added > 0) {
-            double[] increments = new double[rows.get(last).length];
-            Arrays.setAll(increments, column -> (rows.get(last)[column] - rows.get(1)[column]) / added);
-            printRow("each further shard", increments);
-        }
+        print(
+                "Idle, " + when + ": per process, and in the last two columns per node",
+                idleCosts(recorder.results().of(when)));
     }
 
-    private void printRow(String name, double[] figures) {
-        out().printf("%-18s", name);
-        Arrays.stream(figures).forEach(figure -> out().printf(" %12s", Numbers.fixed(figure, 2)));
-        out().println();
+    /** The last row is the difference between the most and the fewest shards, divided by the shards between them. */
+    private Table idleCosts(Results results) {
+        Table table = new Table("", ">% of a core", ">heap, MiB", ">RSS, MiB", ">threads", ">connections", ">sessions");
+        for (Setup setup : setups) {
+            addIdleRow(table, setup.name(), figure -> value(results, setup, figure));
+        }
+        Setup fewest = setups.get(1);
+        Setup most = setups.get(setups.size() - 1);
+        int added = most.shards() - fewest.shards();
+        if (added > 0) {
+            addIdleRow(
+                    table,
+                    "each further shard",
+                    figure -> (value(results, most, figure) - value(results, fewest, figure)) / added);
+        }
+        return table;
+    }
+
+    private static double value(Results results, Setup setup, String figure) {
+        return results.ofSetup(setup.name()).spread(figure).median();
+    }
+
+    private static void addIdleRow(Table table, String name, ToDoubleFunction<String> value) {
+        List<String> cells = new ArrayList<>(List.of(name));
+        for (String figure :
+                List.of("cpuPercent", "heapMebibytes", "residentMebibytes", "threads", "connections", "sessions")) {
+            cells.add(Numbers.fixed(value.applyAsDouble(figure), 2));
+        }
+        table.row(cells.toArray());
     }
 }

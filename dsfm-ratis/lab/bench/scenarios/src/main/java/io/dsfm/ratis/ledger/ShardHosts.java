@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.bench.ledger.ShardedLedger;
 import io.dsfm.bench.ledger.TableLedger;
+import io.dsfm.ratis.bench.driver.Figures;
+import io.dsfm.ratis.bench.driver.ServerProcesses;
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.cluster.FreePorts;
@@ -30,16 +32,14 @@ final class ShardHosts implements AutoCloseable {
 
     private static final String HOST = "127.0.0.1";
     private static final int HEAP_MEGABYTES = 1024;
+    private static final int MEBIBYTE = 1 << 20;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)\\s*$");
 
     private final Path directory;
     private final int nodes;
     private final ShardMap map;
-    private final List<Process> processes = new ArrayList<>();
-
-    /** The mean of the processes, or for connections and sessions, of the nodes. */
-    record Footprint(double heapBytes, double residentBytes, double threads, double connections, double sessions) {}
+    private final ServerProcesses processes = new ServerProcesses(this::log);
 
     /** Starts the processes without waiting for them. */
     ShardHosts(Path directory, int nodes, int shards, boolean isSharded) throws IOException {
@@ -58,10 +58,7 @@ final class ShardHosts implements AutoCloseable {
                 Path file = directory.resolve(name(node) + "-" + files.size() + ".yaml");
                 files.add(Files.writeString(file, "node: " + name(node) + "\n" + config));
             }
-            processes.add(new ProcessBuilder(NodeCommandLine.ofNodes(files, HEAP_MEGABYTES))
-                    .redirectErrorStream(true)
-                    .redirectOutput(log(node).toFile())
-                    .start());
+            processes.launch(node, NodeCommandLine.ofNodes(files, HEAP_MEGABYTES));
         }
     }
 
@@ -116,7 +113,7 @@ final class ShardHosts implements AutoCloseable {
     }
 
     private boolean leads(NamedGroup group, int node) throws IOException {
-        if (!processes.get(node).isAlive()) {
+        if (!processes.get(node).process().isAlive()) {
             throw new IllegalStateException(name(node) + " has exited:\n" + Files.readString(log(node)));
         }
         try {
@@ -134,7 +131,7 @@ final class ShardHosts implements AutoCloseable {
 
     /** Returns the CPU time of all processes. */
     long cpuNanos() {
-        long nanos = ProcessUsage.cpuNanos(pids());
+        long nanos = ProcessUsage.cpuNanos(processes.pids());
         if (nanos == ProcessUsage.UNKNOWN) {
             throw new IllegalStateException(
                     "a node process has exited, or its CPU time is unknown: directory=" + directory);
@@ -142,15 +139,11 @@ final class ShardHosts implements AutoCloseable {
         return nanos;
     }
 
-    private List<Long> pids() {
-        return processes.stream().map(Process::pid).toList();
-    }
-
-    /** Runs a full garbage collection in each process. */
-    Footprint footprint() throws IOException, InterruptedException {
+    /** The mean of the processes, or for connections and sessions, of the nodes. Runs a full garbage collection in each process. */
+    Figures footprint() throws IOException, InterruptedException {
         double heapBytes = 0;
         double threads = 0;
-        for (long pid : pids()) {
+        for (long pid : processes.pids()) {
             heapBytes += liveBytes(pid);
             threads += ProcessUsage.threads(pid);
         }
@@ -163,10 +156,14 @@ final class ShardHosts implements AutoCloseable {
                 sessions += status.getSessions();
             }
         }
-        double residentBytes = ProcessUsage.residentBytes(pids());
+        double residentBytes = ProcessUsage.residentBytes(processes.pids());
         int allNodes = nodes * map.size();
-        return new Footprint(
-                heapBytes / nodes, residentBytes / nodes, threads / nodes, connections / allNodes, sessions / allNodes);
+        return new Figures()
+                .add("heapMebibytes", heapBytes / MEBIBYTE / nodes)
+                .add("residentMebibytes", residentBytes / MEBIBYTE / nodes)
+                .add("threads", threads / nodes)
+                .add("connections", connections / allNodes)
+                .add("sessions", sessions / allNodes);
     }
 
     /** A histogram forces a full collection, whereas the nodes' options make {@code GC.run} concurrent. */
@@ -185,7 +182,6 @@ final class ShardHosts implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.forEach(Process::destroyForcibly);
-        processes.forEach(process -> process.onExit().join());
+        processes.close();
     }
 }

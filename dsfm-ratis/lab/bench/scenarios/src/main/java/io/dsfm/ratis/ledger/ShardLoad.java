@@ -3,14 +3,13 @@ package io.dsfm.ratis.ledger;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.dsfm.bench.ledger.proto.Account;
+import io.dsfm.ratis.bench.driver.Figures;
+import io.dsfm.ratis.bench.driver.StrictLoad;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.ShardedClient;
 import io.dsfm.ratis.config.NamedGroup;
-import io.dsfm.ratis.harness.load.LoadClock;
-import io.dsfm.ratis.harness.load.LoadGenerator;
-import io.dsfm.ratis.harness.load.Measurement;
 import io.dsfm.ratis.harness.load.Sender;
 import io.dsfm.ratis.harness.process.Polling;
 import io.dsfm.ratis.proto.Calls;
@@ -27,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
 /** The client of {@link ShardHosts}. It sends the same load to every shard, and measures the CPU time of complete transfers. */
 final class ShardLoad implements AutoCloseable {
@@ -36,18 +34,10 @@ final class ShardLoad implements AutoCloseable {
     private static final int DRAIN_POLL_MILLIS = 20;
     private static final int CENTS_MAX = 10_000;
 
-    /** The load on each shard: at most {@code window} transfers in flight, and {@code rate} per second unless that is 0. */
-    record Pace(int window, int rate) {}
-
-    /**
-     * One period of load.
-     *
-     * @param backlog the pending calls per shard when the client had its last reply
-     */
-    record Turn(double nodeMicros, double clientMicros, double perSecond, double backlog) {}
-
     private final ShardHosts hosts;
-    private final Pace pace;
+    /** The load on each shard. */
+    private final StrictLoad load;
+
     private final List<GroupClient> shards = new ArrayList<>();
     private final Function<byte[], CompletableFuture<Result>> router;
     private final Runnable disconnect;
@@ -55,11 +45,10 @@ final class ShardLoad implements AutoCloseable {
     private final List<long[]> accounts = new ArrayList<>();
 
     private final SplittableRandom seeds = new SplittableRandom(1);
-    private volatile @Nullable Throwable failure;
 
-    ShardLoad(ShardHosts hosts, boolean isSharded, Pace pace) {
+    ShardLoad(ShardHosts hosts, boolean isSharded, StrictLoad load) {
         this.hosts = hosts;
-        this.pace = pace;
+        this.load = load;
         if (isSharded) {
             ShardedClient client = ShardedClient.connect(hosts.map(), this::configure);
             hosts.map().names().forEach(name -> shards.add(client.shard(name)));
@@ -76,7 +65,7 @@ final class ShardLoad implements AutoCloseable {
     }
 
     private ClientOptions.Builder configure(ClientOptions.Builder options) {
-        return options.window(pace.window()).deadline(TIMEOUT);
+        return options.window(load.window()).deadline(TIMEOUT);
     }
 
     /** Waits until every shard is open. */
@@ -86,7 +75,7 @@ final class ShardLoad implements AutoCloseable {
 
     /** Opens this many accounts on each shard, rounded up to thousands. They get the first ids that hash to the shard. */
     void openAccounts(int count) {
-        int calls = (count + Requests.ACCOUNTS_PER_OPEN - 1) / Requests.ACCOUNTS_PER_OPEN;
+        int calls = Requests.roundedUp(count) / Requests.ACCOUNTS_PER_OPEN;
         for (GroupClient shard : shards) {
             for (int call = 0; call < calls; call++) {
                 response(shard.submit(Requests.TABLES.open()).join().reply());
@@ -99,8 +88,11 @@ final class ShardLoad implements AutoCloseable {
         }
     }
 
-    /** Starts and ends with empty outboxes, so the CPU time includes the credit and the reply handler of every counted transfer. */
-    Turn measure(boolean isAcross, Duration time) throws InterruptedException {
+    /**
+     * Starts and ends with empty outboxes, so the CPU time includes the credit and the reply handler of every counted transfer. The
+     * backlog is the pending calls per shard when the client had its last reply.
+     */
+    Figures measure(boolean isAcross, Duration time) throws InterruptedException {
         long nodeNanos = hosts.cpuNanos();
         long clientNanos = ownCpuNanos();
         long startNanos = System.nanoTime();
@@ -118,11 +110,11 @@ final class ShardLoad implements AutoCloseable {
         }
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         nodeNanos = hosts.cpuNanos() - nodeNanos;
-        return new Turn(
-                nodeNanos / 1e3 / transfers,
-                clientNanos / 1e3 / transfers,
-                transfers / seconds,
-                backlog / shards.size());
+        return new Figures()
+                .add("nodeMicros", nodeNanos / 1e3 / transfers)
+                .add("clientMicros", clientNanos / 1e3 / transfers)
+                .add(Figures.PER_SECOND, transfers / seconds)
+                .add("backlog", backlog / shards.size());
     }
 
     private static long ownCpuNanos() {
@@ -130,15 +122,8 @@ final class ShardLoad implements AutoCloseable {
     }
 
     private long generate(Sender sender, Duration time) {
-        LoadGenerator generator = new LoadGenerator(sender, TIMEOUT, 1, LoadClock.SYSTEM);
         try {
-            Measurement load = pace.rate() == 0
-                    ? generator.closedLoop(pace.window(), time)
-                    : generator.openLoop(pace.rate(), pace.window(), time);
-            if (load.failed() + load.unanswered() > 0) {
-                throw new IllegalStateException("a transfer has failed: unanswered=" + load.unanswered(), failure);
-            }
-            return load.sent();
+            return load.apply(sender, time).sent();
         } catch (InterruptedException e) {
             throw new CompletionException(e);
         }
@@ -153,12 +138,7 @@ final class ShardLoad implements AutoCloseable {
             long[] payees =
                     isAcross ? accounts.get((shard + random.nextInt(1, shards.size())) % shards.size()) : payers;
             return router.apply(Requests.TABLES.transfer(payers[from], payees[to], random.nextInt(1, CENTS_MAX)))
-                    .thenAccept(result -> response(result.reply()))
-                    .whenComplete((done, cause) -> {
-                        if (cause != null) {
-                            failure = cause;
-                        }
-                    });
+                    .thenAccept(result -> response(result.reply()));
         };
     }
 

@@ -1,19 +1,27 @@
 package io.dsfm.ratis.ledger;
 
-import io.dsfm.ratis.harness.report.Numbers;
+import io.dsfm.ratis.bench.driver.Contender;
+import io.dsfm.ratis.bench.driver.Figures;
+import io.dsfm.ratis.bench.driver.Recorder;
+import io.dsfm.ratis.bench.driver.Results;
+import io.dsfm.ratis.bench.driver.Rounds;
+import io.dsfm.ratis.bench.driver.Spread;
+import io.dsfm.ratis.bench.driver.StrictLoad;
+import io.dsfm.ratis.harness.report.Table;
+import io.dsfm.ratis.scenario.ScenarioCommand;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Compares groups that stay up and take turns, so that other load on the machine affects all alike. */
 @Command(name = "throughput", description = "Compares the group throughput of the ledger on tables and on the SPI.")
-final class Throughput extends LedgerBench.Benchmark {
+final class Throughput extends ScenarioCommand {
+
+    private static final String TABLES = "tables";
 
     @Option(names = "--accounts", defaultValue = "1000000", description = "Accounts, rounded up to thousands.")
     int accounts;
@@ -34,7 +42,7 @@ final class Throughput extends LedgerBench.Benchmark {
     int seconds;
 
     @Override
-    int run() throws InterruptedException {
+    protected void run(Recorder recorder) throws Exception {
         PrintWriter out = out();
         out.printf("starting three groups of three nodes, with %,d accounts each%n", accounts);
         try (LedgerGroup tables = start(engine.variant(), Requests.TABLES);
@@ -43,42 +51,41 @@ final class Throughput extends LedgerBench.Benchmark {
             out.printf("warming up for 3 x %d s%n", warmUpSeconds);
             for (LedgerGroup group : List.of(tables, tree, hash)) {
                 group.openAccounts(accounts);
-                group.measure(Collections.max(windows), Duration.ofSeconds(warmUpSeconds));
+                StrictLoad.closed(Collections.max(windows))
+                        .apply(group.nativeClient(false), Duration.ofSeconds(warmUpSeconds));
             }
             for (int window : windows) {
-                compare(window, tables, tree, hash);
+                StrictLoad load = StrictLoad.closed(window);
+                List<Contender> groups = List.of(
+                        contender(TABLES, tables, load),
+                        contender("SPI, tree", tree, load),
+                        contender("SPI, hash", hash, load));
+                Rounds.of(rounds).record(groups, recorder);
+                print("Throughput, " + load.title(), table(recorder.results().of(load.title())));
             }
         }
-        return 0;
+    }
+
+    private Contender contender(String name, LedgerGroup group, StrictLoad load) {
+        Duration time = Duration.ofSeconds(seconds);
+        return new Contender(name, load.title(), () -> Figures.of(load.apply(group.nativeClient(false), time)));
+    }
+
+    private static Table table(Results results) {
+        Spread tables = results.ofSetup(TABLES).spread(Figures.PER_SECOND);
+        Table table = new Table("ledger", ">transfers/s", ">tables reach, %");
+        for (Results ledger : results.groupBy(Results.SETUP)) {
+            Spread rate = ledger.spread(Figures.PER_SECOND);
+            table.row(
+                    ledger.setup(),
+                    rate.text(),
+                    tables.dividedBy(rate).times(100).text());
+        }
+        return table;
     }
 
     private LedgerGroup start(String variant, Requests requests) {
-        Path directory = LedgerBench.scratchDirectory().resolve(variant);
+        Path directory = scratchDirectory().resolve(variant);
         return new LedgerGroup(requests, variant, directory, Collections.max(windows), config -> config);
-    }
-
-    private void compare(int window, LedgerGroup tables, LedgerGroup tree, LedgerGroup hash)
-            throws InterruptedException {
-        PrintWriter out = out();
-        Duration time = Duration.ofSeconds(seconds);
-        double[] ofTree = new double[rounds];
-        double[] ofHash = new double[rounds];
-        out.printf("transfers per second with %,d in flight%nround   tables  SPI, tree  SPI, hash%n", window);
-        for (int round = 0; round < rounds; round++) {
-            double byTables = tables.measure(window, time);
-            double byTree = tree.measure(window, time);
-            double byHash = hash.measure(window, time);
-            ofTree[round] = 100 * byTables / byTree;
-            ofHash[round] = 100 * byTables / byHash;
-            out.printf("%5d  %,7.0f  %,9.0f  %,9.0f%n", round + 1, byTables, byTree, byHash);
-        }
-        out.printf("tables reach %s of the tree, and %s of the hash map%n", median(ofTree), median(ofHash));
-    }
-
-    private static String median(double[] percents) {
-        Arrays.sort(percents);
-        int last = percents.length - 1;
-        double median = Numbers.median(percents);
-        return String.format(Locale.ROOT, "%.0f %% (%.0f to %.0f)", median, percents[0], percents[last]);
     }
 }

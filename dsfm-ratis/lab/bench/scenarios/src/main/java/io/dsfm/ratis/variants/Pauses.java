@@ -1,24 +1,33 @@
 package io.dsfm.ratis.variants;
 
+import io.dsfm.ratis.bench.driver.Figures;
 import io.dsfm.ratis.harness.process.GcLogs.Pause;
 import java.util.List;
 
-/**
- * The garbage collection pauses of a run, which explain its waits.
- *
- * @param totalMillis for each instance, the sum of its pauses
- * @param longestMillis the longest pause of any instance
- * @param togetherMillis how long both instances of a pair were paused at once; 0 for a single instance
- * @param nodeLongestMillis the longest pause of the node itself, which no race hides
- */
-record Pauses(List<Double> totalMillis, double longestMillis, double togetherMillis, double nodeLongestMillis) {
+/** The garbage collection pauses of a run, which explain its waits. */
+final class Pauses {
 
-    static Pauses of(List<List<Pause>> ofInstances, List<Pause> ofNode) {
-        return new Pauses(
-                ofInstances.stream().map(Pauses::total).toList(),
-                longest(ofInstances.stream().flatMap(List::stream).toList()),
-                ofInstances.size() == 2 ? together(ofInstances.get(0), ofInstances.get(1)) : 0,
-                longest(ofNode));
+    /** The sum of the first instance's pauses. */
+    static final String FIRST = "firstPausedMillis";
+    /** The sum of the second instance's pauses, in a pair. */
+    static final String SECOND = "secondPausedMillis";
+    /** How long both instances of a pair were paused at once. */
+    static final String TOGETHER = "bothPausedMillis";
+    /** The longest pause of any instance. */
+    static final String LONGEST = "longestPauseMillis";
+    /** The longest pause of the node itself, which no race hides. */
+    static final String NODE_LONGEST = "longestNodePauseMillis";
+
+    private Pauses() {}
+
+    static void addTo(Figures figures, List<List<Pause>> ofInstances, List<Pause> ofNode) {
+        figures.add(FIRST, total(ofInstances.get(0)));
+        figures.add(LONGEST, longest(ofInstances.stream().flatMap(List::stream).toList()));
+        figures.add(NODE_LONGEST, longest(ofNode));
+        if (ofInstances.size() == 2) {
+            figures.add(SECOND, total(ofInstances.get(1)));
+            figures.add(TOGETHER, together(ofInstances.get(0), ofInstances.get(1)));
+        }
     }
 
     private static double total(List<Pause> pauses) {

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.variants;
 
+import io.dsfm.ratis.bench.driver.Figures;
+import io.dsfm.ratis.bench.driver.StrictLoad;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
@@ -12,8 +14,6 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.SessionLimits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.config.ProcessOptions;
-import io.dsfm.ratis.harness.load.LoadClock;
-import io.dsfm.ratis.harness.load.LoadGenerator;
 import io.dsfm.ratis.harness.load.Measurement;
 import io.dsfm.ratis.harness.load.Sender;
 import io.dsfm.ratis.harness.process.GcLogs;
@@ -115,7 +115,7 @@ final class RaceNode implements AutoCloseable {
     }
 
     /** Creates the state, warms up, and measures. */
-    Run run() throws IOException, InterruptedException {
+    Figures run() throws IOException, InterruptedException {
         Workload workload = setup.scenario().workload;
         client.ready().join();
         for (byte[] input : workload.initialInputs()) {
@@ -131,11 +131,10 @@ final class RaceNode implements AutoCloseable {
         System.gc(); // the client's young generation then lasts for the whole run
         Sender sender = () -> client.submit(workload.request(random, conditions), Release.LOCAL)
                 .released();
-        LoadGenerator generator = new LoadGenerator(sender, TIMEOUT, 1, LoadClock.SYSTEM);
-        generator.openLoop(conditions.perSecond(), WINDOW, Duration.ofSeconds(conditions.warmUpSeconds()));
+        StrictLoad load = StrictLoad.open(conditions.perSecond(), WINDOW);
+        load.apply(sender, Duration.ofSeconds(conditions.warmUpSeconds()));
         long beginNanos = System.nanoTime();
-        Measurement measured =
-                generator.openLoop(conditions.perSecond(), WINDOW, Duration.ofSeconds(conditions.seconds()));
+        Measurement measured = load.apply(sender, Duration.ofSeconds(conditions.seconds()));
         long endNanos = System.nanoTime();
         requireComplete(measured);
         awaitCaughtUp(); // so that every output has been compared
@@ -144,8 +143,9 @@ final class RaceNode implements AutoCloseable {
         for (int number = 0; number < instances.size(); number++) {
             ofInstances.add(gcLogs.pauses(instanceName(number), beginNanos, endNanos));
         }
-        Pauses pauses = Pauses.of(ofInstances, gcLogs.pauses(NODE_LOG, beginNanos, endNanos));
-        return Run.of(setup, conditions, measured.latencies(), pauses);
+        Figures figures = Figures.of(measured).addHistogram(measured.latencies());
+        Pauses.addTo(figures, ofInstances, gcLogs.pauses(NODE_LOG, beginNanos, endNanos));
+        return figures;
     }
 
     /** Percentiles without the requests that were not sent or not answered would flatter the setup. */

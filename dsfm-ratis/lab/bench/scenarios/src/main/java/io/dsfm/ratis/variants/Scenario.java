@@ -2,6 +2,7 @@ package io.dsfm.ratis.variants;
 
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.scenario.ScenarioCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +34,7 @@ enum Scenario {
                     "disk",
                     Map.of(
                             "directory",
-                            VariantRace.scratchDirectory().resolve("tables").toString()),
+                            ScenarioCommand.scratchDirectory().resolve("tables").toString()),
                     "-XX:+UseG1GC",
                     "-Xms256m",
                     "-Xmx256m")),

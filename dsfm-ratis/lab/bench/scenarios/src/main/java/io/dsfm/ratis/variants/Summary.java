@@ -1,15 +1,19 @@
 package io.dsfm.ratis.variants;
 
+import io.dsfm.ratis.bench.driver.Figures;
+import io.dsfm.ratis.bench.driver.Results;
 import io.dsfm.ratis.harness.report.Axis;
+import io.dsfm.ratis.harness.report.Columns;
 import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.harness.report.Plot;
 import io.dsfm.ratis.harness.report.Series;
 import io.dsfm.ratis.harness.report.Table;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 
 /** Presents the results as tables and as a plot. */
 record Summary(Results results) {
@@ -19,55 +23,63 @@ record Summary(Results results) {
 
     private static final int POINTS_PER_NINE = 10;
 
-    /** Each run on a line of its own, so that the spread between rounds shows. */
-    Table runs() {
-        Table table = new Table(
-                "setup",
-                ">p50",
-                ">p99.9",
-                ">longest",
-                ">GC pauses, sum",
-                ">longest",
-                ">both at once",
-                ">node's longest");
-        for (Scenario scenario : Scenario.values()) {
-            for (Setup setup : scenario.setups()) {
-                results.of(setup).forEach(run -> addRow(table, run));
-            }
-        }
-        return table;
+    Table waits() {
+        return new Columns<Results>()
+                .add("setup", Results::setup)
+                .add(">p50", runs -> runs.millis(Figures.P50).text())
+                .add(">p99.9", runs -> runs.millis(Figures.P999).text())
+                .add(">longest", runs -> runs.millis(Figures.MAX).text())
+                .add(">runs", Results::size)
+                .table(results.groupBy(Results.SETUP));
     }
 
-    private static void addRow(Table table, Run run) {
-        Waits waits = run.waits();
-        Pauses pauses = run.pauses();
-        boolean isPair = pauses.totalMillis().size() > 1;
-        table.row(
-                run.setup(),
-                Numbers.fixed(waits.medianMillis(), 3),
-                Numbers.fixed(waits.tailMillis(), 1),
-                Numbers.fixed(waits.longestMillis(), 1),
-                pauses.totalMillis().stream().map(sum -> Numbers.fixed(sum, 0)).collect(Collectors.joining(" + ")),
-                Numbers.fixed(pauses.longestMillis(), 0),
-                isPair ? Numbers.fixed(pauses.togetherMillis(), 0) : "",
-                Numbers.fixed(pauses.nodeLongestMillis(), 0));
+    Table pauses() {
+        return new Columns<Results>()
+                .add("setup", Results::setup)
+                .add(">sum, first instance", runs -> runs.spread(Pauses.FIRST).text())
+                .add(">second", runs -> runs.spread(Pauses.SECOND).text())
+                .add(">both at once", runs -> runs.spread(Pauses.TOGETHER).text())
+                .add(">longest", runs -> runs.spread(Pauses.LONGEST).text())
+                .add(">node's longest", runs -> runs.spread(Pauses.NODE_LONGEST).text())
+                .table(results.groupBy(Results.SETUP));
     }
 
     /** Each pair's waits as multiples of those of its better instance alone, over all rounds. */
     Table ratios() {
         Table table = new Table("pair / better instance alone", ">p50", ">p99.9", ">longest");
         for (Scenario scenario : Scenario.values()) {
-            Optional<Waits> pair = scenario.isRace() ? results.waits(scenario.pair()) : Optional.empty();
-            Optional<Waits> alone = results.betterAlone(scenario);
+            Optional<Histogram> pair = scenario.isRace() ? merged(scenario.pair()) : Optional.empty();
+            Optional<Histogram> alone = betterAlone(scenario);
             if (pair.isPresent() && alone.isPresent()) {
                 table.row(
                         scenario.pair().title(),
-                        Numbers.fixed(pair.get().medianMillis() / alone.get().medianMillis(), 2),
-                        Numbers.fixed(pair.get().tailMillis() / alone.get().tailMillis(), 3),
-                        Numbers.fixed(pair.get().longestMillis() / alone.get().longestMillis(), 3));
+                        Numbers.fixed(millis(pair.get(), 50) / millis(alone.get(), 50), 2),
+                        Numbers.fixed(millis(pair.get(), 99.9) / millis(alone.get(), 99.9), 3),
+                        Numbers.fixed(millis(pair.get(), 100) / millis(alone.get(), 100), 3));
             }
         }
         return table;
+    }
+
+    /** The waits of all runs of the setup together, or empty if it has none. */
+    private Optional<Histogram> merged(Setup setup) {
+        Results runs = results.ofSetup(setup.title());
+        return runs.isEmpty() ? Optional.empty() : Optional.of(runs.latencies());
+    }
+
+    /** The waits of the instance with the lower p99.9 alone, or empty until each instance has run alone. */
+    private Optional<Histogram> betterAlone(Scenario scenario) {
+        List<Histogram> measured = scenario.singles().stream()
+                .flatMap(setup -> merged(setup).stream())
+                .toList();
+        if (measured.size() < scenario.singles().size()) {
+            return Optional.empty();
+        }
+        return measured.stream().min(Comparator.comparingDouble(waits -> millis(waits, 99.9)));
+    }
+
+    private static double millis(Histogram nanos, double percentile) {
+        return nanos.getValueAtPercentile(percentile) / 1e6;
     }
 
     /** The waits by percentile under each collector, over all rounds. */
@@ -75,7 +87,7 @@ record Summary(Results results) {
         List<Series> lines = new ArrayList<>();
         addRace(lines, Scenario.PARALLEL, "Parallel", Series.ORANGE);
         addRace(lines, Scenario.G1, "G1", Series.BLUE);
-        results.betterAlone(Scenario.ZGC).ifPresent(waits -> lines.add(line("ZGC alone", Series.TEAL, true, waits)));
+        betterAlone(Scenario.ZGC).ifPresent(waits -> lines.add(line("ZGC alone", Series.TEAL, true, waits)));
         return new Plot(
                 "Latency with a live heap of 1 GiB",
                 Axis.percentiles("percentile", Series.xs(lines)),
@@ -84,15 +96,15 @@ record Summary(Results results) {
     }
 
     private void addRace(List<Series> lines, Scenario scenario, String collector, String colour) {
-        results.betterAlone(scenario).ifPresent(waits -> lines.add(line(collector + " alone", colour, true, waits)));
-        results.waits(scenario.pair()).ifPresent(waits -> lines.add(line(collector + " pair", colour, false, waits)));
+        betterAlone(scenario).ifPresent(waits -> lines.add(line(collector + " alone", colour, true, waits)));
+        merged(scenario.pair()).ifPresent(waits -> lines.add(line(collector + " pair", colour, false, waits)));
     }
 
-    private static Series line(String name, String colour, boolean isDashed, Waits waits) {
+    private static Series line(String name, String colour, boolean isDashed, Histogram waits) {
         Series line = new Series(name, colour, Series.Shape.LINE, isDashed);
         IntStream.rangeClosed(1, NINES * POINTS_PER_NINE)
                 .mapToDouble(point -> 100 - Math.pow(10, 2 - (double) point / POINTS_PER_NINE))
-                .forEach(percentile -> line.add(percentile, waits.millisAt(percentile)));
+                .forEach(percentile -> line.add(percentile, millis(waits, percentile)));
         return line;
     }
 }

@@ -1,34 +1,30 @@
 package io.dsfm.ratis.variants;
 
+import io.dsfm.ratis.bench.driver.Contender;
+import io.dsfm.ratis.bench.driver.Figures;
+import io.dsfm.ratis.bench.driver.Recorder;
+import io.dsfm.ratis.bench.driver.Rounds;
 import io.dsfm.ratis.harness.process.GcLogs;
 import io.dsfm.ratis.harness.report.Plot;
+import io.dsfm.ratis.scenario.ScenarioCommand;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The program behind {@code run.sh}. */
 @Command(
         name = "run.sh",
         description = "Compares two racing instances with each alone. The summary includes earlier runs with the same"
-                + " options and JDK, so delete target/results.jsonl after you change DSFM.",
+                + " options and JDK, so delete scenarios/target/results after you change DSFM.",
         mixinStandardHelpOptions = true,
         showDefaultValues = true)
-public final class VariantRace implements Callable<Integer> {
-
-    @Spec
-    CommandSpec spec;
+public final class VariantRace extends ScenarioCommand {
 
     @Option(
             names = "--setups",
@@ -58,56 +54,45 @@ public final class VariantRace implements Callable<Integer> {
     private VariantRace() {}
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new VariantRace())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(arguments));
-    }
-
-    /** An empty directory, which {@code run.sh} creates and deletes. */
-    static Path scratchDirectory() {
-        return Path.of(System.getProperty("dsfm.bench.scratch", ""));
+        execute(new VariantRace(), arguments);
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        requireAtLeast("--rounds", rounds, 0);
-        requireAtLeast("--rate", perSecond, 1);
-        requireAtLeast("--warm-up", warmUpSeconds, 1);
-        requireAtLeast("--seconds", seconds, 1);
-        List<Setup> setups = selectedSetups();
-        Conditions conditions = new Conditions(
+    protected int minimum(String option) {
+        return option.equals("--rounds") ? 0 : 1;
+    }
+
+    @Override
+    protected String conditions() {
+        return raceConditions().toString();
+    }
+
+    private Conditions raceConditions() {
+        return new Conditions(
                 perSecond,
                 warmUpSeconds,
                 seconds,
                 nodeCollector,
                 Runtime.version().toString());
-        Path output = Files.createDirectories(Path.of(System.getProperty("dsfm.bench.output")));
-        Results results = new Results(output.resolve("results.jsonl"), conditions);
-
-        PrintWriter out = spec.commandLine().getOut();
-        for (int round = 1; round <= rounds; round++) {
-            for (Setup setup : setups) {
-                out.printf("round %d of %d: %s%n", round, rounds, setup.title());
-                results.add(measure(setup, results.of(setup).size(), conditions, output));
-            }
-        }
-
-        Summary summary = new Summary(results);
-        out.printf(
-                "%nmilliseconds, at %,d requests per second for %d s, with the node on %s%n",
-                perSecond, seconds, nodeCollector);
-        out.printf("%s%n%s", summary.runs().text(), summary.ratios().text());
-        Plot plot = summary.plot();
-        if (!plot.isEmpty()) {
-            out.printf("%nplot: %s%n", Files.writeString(output.resolve("race.svg"), plot.svg()));
-        }
-        return 0;
     }
 
-    private void requireAtLeast(String option, int value, int min) {
-        if (value < min) {
-            throw new ParameterException(
-                    spec.commandLine(), option + " is " + value + "; accepted: " + min + " or more");
+    @Override
+    protected void run(Recorder recorder) throws Exception {
+        List<Contender> contenders = selectedSetups().stream()
+                .map(setup -> new Contender(setup.title(), "race", () -> measure(setup)))
+                .toList();
+        Rounds.of(rounds).record(contenders, recorder);
+
+        Summary summary = new Summary(comparableResults());
+        print(
+                "Milliseconds, at " + perSecond + " requests per second for " + seconds + " s, with the node on "
+                        + nodeCollector,
+                summary.waits());
+        print("Garbage collection pauses (milliseconds)", summary.pauses());
+        print("All rounds together", summary.ratios());
+        Plot plot = summary.plot();
+        if (!plot.isEmpty()) {
+            out().printf("%nplot: %s%n", Files.writeString(outputDirectory().resolve("race.svg"), plot.svg()));
         }
     }
 
@@ -120,19 +105,20 @@ public final class VariantRace implements Callable<Integer> {
                 .toList();
         if (selected.isEmpty()) {
             List<String> titles = all.stream().map(Setup::title).toList();
-            throw new ParameterException(spec.commandLine(), "--setups matches none of " + titles);
+            throw usageError("--setups matches none of " + titles);
         }
         return selected;
     }
 
     /** Runs a setup on a new node. Its garbage collection logs replace those of the setup's previous run. */
-    private static Run measure(Setup setup, int round, Conditions conditions, Path output)
-            throws IOException, InterruptedException {
-        Path logs = output.resolve("logs").resolve(setup.title().replace(' ', '-'));
+    private Figures measure(Setup setup) throws IOException, InterruptedException {
+        out().println("starting " + setup.title());
+        int round = comparableResults().ofSetup(setup.title()).size();
+        Path logs = outputDirectory().resolve("logs").resolve(setup.title().replace(' ', '-'));
         FileTree.delete(logs);
         GcLogs gcLogs = new GcLogs(Files.createDirectories(logs));
         Path directory = Files.createTempDirectory(scratchDirectory(), "group");
-        try (RaceNode node = new RaceNode(setup, conditions, round, directory, gcLogs)) {
+        try (RaceNode node = new RaceNode(setup, raceConditions(), round, directory, gcLogs)) {
             return node.run();
         }
     }

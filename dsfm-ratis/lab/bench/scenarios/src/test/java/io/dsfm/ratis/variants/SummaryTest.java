@@ -2,9 +2,12 @@ package io.dsfm.ratis.variants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.bench.driver.Figures;
+import io.dsfm.ratis.bench.driver.Recorder;
+import io.dsfm.ratis.bench.driver.Results;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow") // a plain `mvn verify` does not build this module
 class SummaryTest {
 
-    private static final Conditions CONDITIONS = atRate(2_000);
+    private static final String CONDITIONS = "2000 per second";
     private static final Setup FIRST = Scenario.G1.singles().get(0);
     private static final Setup SECOND = Scenario.G1.singles().get(1);
     private static final Setup PAIR = Scenario.G1.pair();
@@ -36,29 +39,22 @@ class SummaryTest {
     @Test
     void comparesNothingUntilBothInstancesHaveRunAloneUnderTheseConditions() throws IOException {
         store(FIRST, CONDITIONS, 1, 400);
-        store(SECOND, atRate(500), 2, 100);
+        store(SECOND, "500 per second", 2, 100);
         store(PAIR, CONDITIONS, 3, 20);
 
         assertThat(summary().ratios().isEmpty()).isTrue();
     }
 
-    private static Conditions atRate(int perSecond) {
-        return new Conditions(perSecond, 5, 20, NodeCollector.ZGC, "25");
-    }
-
     /** Stores a run in which one request in a hundred is slow. */
-    private void store(Setup setup, Conditions conditions, long usualMillis, long slowMillis) throws IOException {
+    private void store(Setup setup, String conditions, long usualMillis, long slowMillis) throws IOException {
         Histogram waits = new Histogram(3);
         waits.recordValueWithCount(TimeUnit.MILLISECONDS.toNanos(usualMillis), 990);
         waits.recordValueWithCount(TimeUnit.MILLISECONDS.toNanos(slowMillis), 10);
-        results().add(Run.of(setup, conditions, waits, Pauses.of(List.of(List.of()), List.of())));
+        new Recorder(directory.resolve("results.jsonl"), Map.of("conditions", conditions), line -> {})
+                .record(setup.title(), "race", new Figures().addHistogram(waits));
     }
 
     private Summary summary() throws IOException {
-        return new Summary(results());
-    }
-
-    private Results results() throws IOException {
-        return new Results(directory.resolve("results.jsonl"), CONDITIONS);
+        return new Summary(Results.read(directory.resolve("results.jsonl")).where("conditions", CONDITIONS));
     }
 }

@@ -27,6 +27,14 @@ public record LoadGenerator(Sender sender, Duration timeout, long maxFailures, L
 
     private static final int SIGNIFICANT_DIGITS = 3;
 
+    /** Applies any load. {@code maxInFlight} limits an open loop, and a closed loop of one request is a {@link #pingPong}. */
+    public Measurement apply(Load load, int maxInFlight, Duration time) throws InterruptedException {
+        if (load instanceof Load.Closed closed) {
+            return closed.window() == 1 ? pingPong(time) : closedLoop(closed.window(), time);
+        }
+        return openLoop(((Load.Open) load).perSecond(), maxInFlight, time);
+    }
+
     /** Keeps {@code window} requests in flight. */
     public Measurement closedLoop(int window, Duration time) throws InterruptedException {
         Run run = new Run(0, window, time);

@@ -29,8 +29,6 @@ public record Cluster(
         return IntStream.range(0, size).mapToObj(i -> new Node(this, i)).toList();
     }
 
-
-
     public String option(String name, String otherwise) {
         return options.getOrDefault(name, otherwise);
     }

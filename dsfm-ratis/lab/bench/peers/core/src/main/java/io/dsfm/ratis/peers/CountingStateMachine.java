@@ -56,7 +56,7 @@ public final class CountingStateMachine {
 
     /** Consumes {@link #REQUEST_LENGTH} bytes. */
     public synchronized byte[] apply(ByteBuffer request) {
-        
+
         for (int i = 0; i < REQUEST_LENGTH; i += Long.BYTES) {
             digest = digest * 31 + request.getLong();
         }
@@ -69,7 +69,6 @@ public final class CountingStateMachine {
     public synchronized State state() {
         return new State(count, digest);
     }
-
 
     /** Writes a snapshot on the calling thread. */
     public void writeSnapshot(DataOutput out) throws IOException {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peers;
 
+import io.dsfm.ratis.bench.driver.Figures;
 import io.dsfm.ratis.harness.load.FailoverLoad;
 import io.dsfm.ratis.harness.load.LoadClock;
 import io.dsfm.ratis.harness.load.StallRecorder;
@@ -27,11 +28,11 @@ final class Drill {
     static final String NO_EVENT = "no event";
 
     /** Requests per second. */
-private static final int RATE = Integer.getInteger("bench.rate", 5_000);
-/** The planned duration. The warm-up comes before it, and is at most half as long. */
-private static final Duration DURATION = Duration.ofSeconds(Integer.getInteger("bench.seconds", 300));
+    private static final int RATE = Integer.getInteger("bench.rate", 5_000);
+    /** The planned duration. The warm-up comes before it, and is at most half as long. */
+    private static final Duration DURATION = Duration.ofSeconds(Integer.getInteger("bench.seconds", 300));
 
-private static final Duration WARM_UP = Duration.ofSeconds(20);
+    private static final Duration WARM_UP = Duration.ofSeconds(20);
     /** An event includes this time after answers flow again, to catch its aftereffects. */
     private static final Duration AFTERMATH = Duration.ofSeconds(2);
     /** No event starts later than this after the planned end, so that a failing system cannot take forever. */
@@ -46,32 +47,30 @@ private static final Duration WARM_UP = Duration.ofSeconds(20);
 
     /** Receives each measurement as soon as it is known. */
     @FunctionalInterface
-    interface Results {
-        void record(String measurement, Map<String, ?> figures) throws IOException;
+    interface Listener {
+        void record(String measurement, Figures figures) throws IOException;
     }
 
     private final ServerCluster servers;
     private final ClusterClient client;
     private final Ledger ledger;
-    private final Results results;
+    private final Listener listener;
     private final List<String> problems = new ArrayList<>();
     /** Replaced at the end of the warm-up. */
     private volatile StallRecorder recorder = new StallRecorder(System.nanoTime());
 
-    Drill(ServerCluster servers, ClusterClient client, Ledger ledger, Results results) {
+    Drill(ServerCluster servers, ClusterClient client, Ledger ledger, Listener listener) {
         this.servers = servers;
         this.client = client;
         this.ledger = ledger;
-        this.results = results;
-        
+        this.listener = listener;
     }
-
-
 
     /** Warms up and runs the scenario. Returns a description of each event that failed. */
     List<String> run() throws Exception {
         try (FailoverLoad load = FailoverLoad.start(
-                () -> ledger.send(client), RATE,
+                () -> ledger.send(client),
+                RATE,
                 (dueNanos, nowNanos, isAnswered) -> recorder.record(dueNanos, nowNanos, isAnswered))) {
             TimeUnit.NANOSECONDS.sleep(Math.min(WARM_UP.toNanos(), DURATION.toNanos() / 2));
             awaitAnswers();
@@ -88,10 +87,11 @@ private static final Duration WARM_UP = Duration.ofSeconds(20);
         return problems;
     }
 
+    ServerCluster servers() {
+        return servers;
+    }
 
-    ServerCluster servers() { return servers; }
-
-/** Lets the load run until this share of the planned duration has passed. */
+    /** Lets the load run until this share of the planned duration has passed. */
     void idleUntil(double share) throws InterruptedException {
         LoadClock.SYSTEM.awaitNanos(recorder.total().beginNanos() + (long) (share * DURATION.toNanos()));
     }
@@ -104,7 +104,7 @@ private static final Duration WARM_UP = Duration.ofSeconds(20);
         }
         endIdlePeriod();
         Map<String, String> notes = new HashMap<>();
-boolean isDone = false;
+        boolean isDone = false;
         try {
             action.run();
             awaitAnswers();
@@ -120,7 +120,6 @@ boolean isDone = false;
         endPeriod(name, notes);
         return isDone;
     }
-
 
     Node leader() throws InterruptedException {
         return servers.cluster().nodes().get(PeerBench.awaitLeader(client));
@@ -164,34 +163,35 @@ boolean isDone = false;
 
     private void endPeriod(String name, Map<String, String> notes) throws IOException {
         Period period = recorder.endPeriod(System.nanoTime());
-        Map<String, Object> figures = figures(period);
-        figures.put("event", name);
-        figures.put("atSeconds", (period.beginNanos() - recorder.total().beginNanos()) / 1e9);
-        figures.putAll(notes);
-        
-        results.record("event", figures);
+        Figures figures = figures(period);
+        figures.add("event", name);
+        figures.add("atSeconds", (period.beginNanos() - recorder.total().beginNanos()) / 1e9);
+        figures.addAll(notes);
+
+        listener.record("event", figures);
     }
 
     private void recordTotal(Map<String, Double> machineUse) throws IOException {
         recorder.endPeriod(System.nanoTime());
         Histogram waits = recorder.waits();
-        Map<String, Object> figures = figures(recorder.total());
-        figures.putAll(machineUse);
-        figures.put("rate", RATE);
-        figures.put("stateMebibytes", CountingStateMachine.STATE_MEBIBYTES);
-        figures.put("requests", waits.getTotalCount());
-        figures.put("p50Millis", waits.getValueAtPercentile(50) / 1e6);
-        figures.put("p99Millis", waits.getValueAtPercentile(99) / 1e6);
-        figures.put("p9999Millis", waits.getValueAtPercentile(99.99) / 1e6);
-        results.record("scenario", figures);
+        Figures figures = figures(recorder.total());
+        figures.addAll(machineUse);
+        figures.add("rate", RATE);
+        figures.add("stateMebibytes", CountingStateMachine.STATE_MEBIBYTES);
+        figures.add("requests", waits.getTotalCount());
+        figures.add("p50Millis", waits.getValueAtPercentile(50) / 1e6);
+        figures.add("p99Millis", waits.getValueAtPercentile(99) / 1e6);
+        figures.add("p9999Millis", waits.getValueAtPercentile(99.99) / 1e6);
+        listener.record("scenario", figures);
     }
 
-    private Map<String, Object> figures(Period period) throws IOException {
-        return new HashMap<>(Map.of(
-                "seconds", (period.endNanos() - period.beginNanos()) / 1e9,
-                "maxMillis", period.longestWaitNanos() / 1e6,
-                "stalledMillis", period.stalledNanos() / 1e6,
-                "failures", period.failed(),
-                "gcMillis", servers.gcLogs().longestPauseMillis(period.beginNanos(), period.endNanos())));
+    private Figures figures(Period period) throws IOException {
+        return new Figures()
+                .addAll(Map.of(
+                        "seconds", (period.endNanos() - period.beginNanos()) / 1e9,
+                        "maxMillis", period.longestWaitNanos() / 1e6,
+                        "stalledMillis", period.stalledNanos() / 1e6,
+                        "failures", period.failed(),
+                        "gcMillis", servers.gcLogs().longestPauseMillis(period.beginNanos(), period.endNanos())));
     }
 }

@@ -15,14 +15,12 @@ import org.jspecify.annotations.Nullable;
 /** Generates the requests and tallies their outcomes, to check them against the servers' final state. */
 final class Ledger {
 
-
     private final AtomicLong submitted = new AtomicLong();
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder unknown = new LongAdder();
     private final LongAdder sumOfCounts = new LongAdder();
     private final LongAccumulator highestCount = new LongAccumulator(Math::max, 0);
     private volatile @Nullable Throwable lastFailure;
-
 
     CompletableFuture<byte[]> send(ClusterClient client) {
         byte[] request = nextRequest();

@@ -16,7 +16,6 @@ public record Node(Cluster cluster, int index) {
         return cluster.basePort() + index * Cluster.PORTS_PER_NODE + offset;
     }
 
-
     public String address(int portOffset) {
         return Cluster.HOST + ":" + port(portOffset);
     }

@@ -8,9 +8,9 @@ import java.util.List;
  */
 final class OperationsScenario {
 
-private OperationsScenario() {}
+    private OperationsScenario() {}
 
-static void run(Drill drill) throws Exception {
+    static void run(Drill drill) throws Exception {
         snapshot(drill, 0.1);
         snapshot(drill, 0.3);
         drill.idleUntil(0.35);

@@ -39,7 +39,6 @@ public interface Operator extends AutoCloseable {
     /** Shuts a server down gracefully for a rolling restart, and returns whether it exited in time. */
     boolean stop(Node node, LineProcess server) throws IOException, InterruptedException;
 
-
     @Override
     default void close() {}
 }

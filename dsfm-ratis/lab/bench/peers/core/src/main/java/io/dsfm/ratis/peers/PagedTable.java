@@ -78,7 +78,6 @@ final class PagedTable {
         return new ArrayList<>(pages);
     }
 
-
     /** Ends one frozen view. */
     void release() {
         openViews--;

@@ -1,34 +1,22 @@
 package io.dsfm.ratis.peers;
 
-import static java.nio.file.StandardOpenOption.APPEND;
-import static java.nio.file.StandardOpenOption.CREATE;
-
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.dsfm.ratis.bench.driver.Figures;
+import io.dsfm.ratis.bench.driver.Recorder;
 import io.dsfm.ratis.harness.load.FailoverLoad;
 import io.dsfm.ratis.harness.load.LoadClock;
 import io.dsfm.ratis.harness.load.LoadGenerator;
 import io.dsfm.ratis.harness.load.Measurement;
 import io.dsfm.ratis.harness.load.Sender;
-import io.dsfm.ratis.harness.report.Numbers;
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
-import org.HdrHistogram.Histogram;
-import org.jspecify.annotations.Nullable;
 
 /** Measures the setups of one system. This process runs the client and the load generator. */
 public final class PeerBench {
@@ -40,11 +28,7 @@ public final class PeerBench {
             "closed-1,window-64,window-256,window-1024,open-1000,open-5000,open-10000,open-20000";
     private static final String QUICK_LOADS = "closed-1,window-256,open-1000";
     private static final String WARM_UP_PROPERTY = "bench.warm-up";
-    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger(WARM_UP_PROPERTY, 60));
-    private static final Duration QUICK_WARM_UP = Duration.ofSeconds(5);
     private static final int FAILOVER_RATE = Integer.getInteger("bench.failover.rate", 500);
-    private static final Duration LOAD_TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 3));
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int FILL_WINDOW = 16;
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
@@ -52,28 +36,27 @@ public final class PeerBench {
     private final SystemUnderTest system;
     private final Setup setup;
     private final boolean isQuick;
-    private final Path results;
-    private final Map<String, Object> commonFields = new LinkedHashMap<>();
+    private final Recorder recorder;
     private final Ledger ledger = new Ledger();
 
     private PeerBench(SystemUnderTest system, Setup setup, String mode, Path results, String run) {
         this.system = system;
         this.setup = setup;
         this.isQuick = mode.equals("quick");
-        this.results = results;
+        Map<String, Object> commonFields = new LinkedHashMap<>();
         commonFields.put("run", run);
         commonFields.put("peer", system.name());
-        commonFields.put("setup", setup.name());
         commonFields.put("durability", setup.durability());
-        if (setup.promise() != null) { commonFields.put("promise", setup.promise().title()); }
+        if (setup.promise() != null) {
+            commonFields.put("promise", setup.promise().title());
+        }
         commonFields.put("mode", mode);
-        commonFields.put("java", Runtime.version().feature());
-        commonFields.put("processors", Runtime.getRuntime().availableProcessors());
-        
+
         Integer warmUpSeconds = Integer.getInteger(WARM_UP_PROPERTY);
         if (warmUpSeconds != null && setup.kind() != Setup.Kind.FAILOVER) {
             commonFields.put("warmUpSeconds", warmUpSeconds);
         }
+        recorder = new Recorder(results, commonFields, line -> System.err.println(system.name() + ": " + line));
     }
 
     /**
@@ -100,7 +83,7 @@ public final class PeerBench {
                 } catch (Exception e) {
                     hasFailed = true;
                     e.printStackTrace();
-                    bench.record("verdict", Map.of("verdict", "failed: " + e));
+                    bench.record("verdict", new Figures().add("verdict", "failed: " + e));
                 }
             }
         }
@@ -118,13 +101,12 @@ public final class PeerBench {
         return switch (setup.kind()) {
             case LOAD, FAILOVER -> mode.equals("quick") || mode.equals("full");
             case OPERATIONS -> mode.equals("operations");
-            
         };
     }
 
     /** Returns whether the verdict is "ok". */
     private boolean measure(Path logs) throws Exception {
-        
+
         try (ServerCluster servers = ServerCluster.start(system, setup, logs);
                 ClusterClient client = system.connect(servers.cluster())) {
             Sender sender = () -> ledger.send(client);
@@ -133,7 +115,7 @@ public final class PeerBench {
             List<String> problems = new ArrayList<>();
             switch (setup.kind()) {
                 case LOAD -> measureLoad(generator);
-                
+
                 case FAILOVER -> {
                     generator.closedLoop(64, Duration.ofSeconds(isQuick ? 2 : 10));
                     measureFailovers(servers, client, sender);
@@ -148,15 +130,11 @@ public final class PeerBench {
             String verdict = problems.isEmpty() ? check : "results: " + check + "; " + String.join("; ", problems);
             record(
                     "verdict",
-                    Map.of(
-                            "verdict",
-                            verdict,
-                            "acknowledged",
-                            ledger.acknowledged(),
-                            "unknownOutcomes",
-                            ledger.unknown(),
-                            "peakResidentMegabytes",
-                            servers.peakResidentBytes() >> 20));
+                    new Figures()
+                            .add("verdict", verdict)
+                            .add("acknowledged", ledger.acknowledged())
+                            .add("unknownOutcomes", ledger.unknown())
+                            .add("peakResidentMegabytes", servers.peakResidentBytes() >> 20));
             return verdict.equals("ok");
         }
     }
@@ -181,16 +159,18 @@ public final class PeerBench {
     }
 
     private void measureLoad(LoadGenerator generator) throws Exception {
-        long endNanos = System.nanoTime() + (isQuick ? QUICK_WARM_UP : WARM_UP).toNanos();
+        Duration warmUp = Duration.ofSeconds(Integer.getInteger(WARM_UP_PROPERTY, isQuick ? 5 : 60));
+        Duration loadTime = Duration.ofSeconds(Integer.getInteger("bench.seconds", isQuick ? 2 : 3));
+        long endNanos = System.nanoTime() + warmUp.toNanos();
         while (System.nanoTime() - endNanos < 0) {
             applyLoads(generator, Duration.ofMillis(500), false);
         }
 
         MachineUse beforeIdle = MachineUse.now();
         TimeUnit.SECONDS.sleep(2);
-        record("idle", MachineUse.now().since(beforeIdle));
+        record("idle", new Figures().addAll(MachineUse.now().since(beforeIdle)));
 
-        applyLoads(generator, isQuick ? Duration.ofSeconds(2) : LOAD_TIME, true);
+        applyLoads(generator, loadTime, true);
     }
 
     /** Applies each selected load once, but skips the rates above one that is not sustained. */
@@ -215,22 +195,13 @@ public final class PeerBench {
         }
     }
 
-
-
     /** The figures of a load that has just ended. */
-    private static Map<String, Object> figures(Measurement measured, MachineUse before) throws IOException {
+    private static Figures figures(Measurement measured, MachineUse before) throws IOException {
         MachineUse after = MachineUse.now();
-        Histogram nanos = measured.latencies();
-        Map<String, Object> figures = new TreeMap<>(after.since(before));
-        figures.put("cpuMicrosPerRequest", after.ownMicrosSince(before) / Math.max(1, nanos.getTotalCount()));
-        figures.put("perSecond", measured.perSecond());
-        figures.put("p50Micros", nanos.getValueAtPercentile(50) / 1e3);
-        figures.put("p99Micros", nanos.getValueAtPercentile(99) / 1e3);
-        figures.put("p999Micros", nanos.getValueAtPercentile(99.9) / 1e3);
-        figures.put("maxMicros", nanos.getMaxValue() / 1e3);
-        figures.put("answers", nanos.getTotalCount());
-        figures.put("failures", measured.failed());
-        return figures;
+        long answers = Math.max(1, measured.latencies().getTotalCount());
+        return Figures.of(measured)
+                .addAll(after.since(before))
+                .add("cpuMicrosPerRequest", after.ownMicrosSince(before) / answers);
     }
 
     private void measureFailovers(ServerCluster servers, ClusterClient client, Sender sender) throws Exception {
@@ -269,26 +240,13 @@ public final class PeerBench {
         servers.awaitCount(leader, () -> acknowledged);
         record(
                 "failover-" + FAILOVER_RATE,
-                Map.of(
-                        "failoverMillis", failover.toNanos() / 1e6,
-                        "unknownOutcomes", ledger.unknown() - unknownBefore,
-                        "rejoinMillis", (System.nanoTime() - restartNanos) / 1e6));
+                new Figures()
+                        .add("failoverMillis", failover.toNanos() / 1e6)
+                        .add("unknownOutcomes", ledger.unknown() - unknownBefore)
+                        .add("rejoinMillis", (System.nanoTime() - restartNanos) / 1e6));
     }
 
-    /** Appends one flat object to the results, which are in JSON Lines format. */
-    private void record(String measurement, Map<String, ?> figures) throws IOException {
-        Map<String, Object> sorted = new TreeMap<>(figures);
-        Map<String, Object> row = new LinkedHashMap<>(commonFields);
-        row.put("time", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
-        row.put("measurement", measurement);
-        row.putAll(sorted);
-        row.replaceAll(
-                (name, value) -> value instanceof Double number ? new BigDecimal(Numbers.fixed(number, 3)) : value);
-        Files.createDirectories(results.toAbsolutePath().getParent());
-        Files.writeString(results, JSON.writeValueAsString(row) + "\n", CREATE, APPEND);
-        System.err.printf("%-11s %-33s %-12s", system.name(), setup.name(), measurement);
-        sorted.forEach((name, value) ->
-                System.err.print(" " + name + "=" + (value instanceof Double number ? Summary.figure(number) : value)));
-        System.err.println();
+    private void record(String measurement, Figures figures) throws IOException {
+        recorder.record(setup.name(), measurement, figures);
     }
 }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peers;
 
+import io.dsfm.ratis.bench.driver.ServerProcesses;
 import io.dsfm.ratis.harness.process.GcLogs;
 import io.dsfm.ratis.harness.process.LineProcess;
 import io.dsfm.ratis.harness.process.ProcessUsage;
@@ -15,13 +16,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /** The server processes of one setup. Closing it kills them and deletes their directories. */
-public final class ServerCluster implements AutoCloseable {
+final class ServerCluster implements AutoCloseable {
 
     private static final int SIZE = 3;
     private static final long POLL_MILLIS = 100;
@@ -29,8 +29,7 @@ public final class ServerCluster implements AutoCloseable {
     private final Operator operator;
     private final Cluster cluster;
     private final Path logs;
-    /** The latest process of each node. */
-    private final Map<Node, LineProcess> servers = new ConcurrentHashMap<>();
+    private final ServerProcesses servers;
 
     private final Thread cleanUpAtExit = new Thread(this::cleanUp);
 
@@ -38,6 +37,7 @@ public final class ServerCluster implements AutoCloseable {
         this.operator = system.operator(cluster);
         this.cluster = cluster;
         this.logs = logs;
+        this.servers = new ServerProcesses(node -> logs.resolve("node" + node + ".log"));
         Runtime.getRuntime().addShutdownHook(cleanUpAtExit);
     }
 
@@ -68,36 +68,32 @@ public final class ServerCluster implements AutoCloseable {
     }
 
     /** Starts the node's process, without waiting for it. */
-    public void launch(Node node) throws IOException {
+    void launch(Node node) throws IOException {
         Files.createDirectories(node.directory());
         Files.createDirectories(node.sharedMemory());
         Files.createDirectories(node.temporaryDirectory());
-        String name = "node" + node.index();
-        ProcessBuilder process = operator.process(node);
-        
-        servers.put(node, LineProcess.start(name, process, logs.resolve(name + ".log")));
+        servers.launchInteractive(node.index(), operator.process(node));
     }
 
-    public void awaitStarted(Node node) throws IOException, InterruptedException {
-        servers.get(node).awaitLine(operator.startedLine(node), Operator.TIMEOUT);
+    void awaitStarted(Node node) throws IOException, InterruptedException {
+        servers.get(node.index()).awaitLine(operator.startedLine(node), Operator.TIMEOUT);
     }
 
-    public Cluster cluster() {
+    Cluster cluster() {
         return cluster;
     }
-
 
     GcLogs gcLogs() {
         return new GcLogs(cluster.sharedMemory());
     }
 
     /** Sends SIGKILL, and waits until the process is gone. */
-    public void kill(Node node) throws IOException, InterruptedException {
-        servers.get(node).kill();
+    void kill(Node node) throws IOException, InterruptedException {
+        servers.get(node.index()).kill();
     }
 
-    public void stop(Node node) throws IOException, InterruptedException {
-        if (!operator.stop(node, servers.get(node))) {
+    void stop(Node node) throws IOException, InterruptedException {
+        if (!operator.stop(node, servers.get(node.index()))) {
             throw new IOException("a node did not stop in time: node=" + node.index());
         }
     }
@@ -106,8 +102,8 @@ public final class ServerCluster implements AutoCloseable {
     void snapshot(List<Node> leaderLast) throws IOException, InterruptedException {
         Map<Node, LineProcess> running = new LinkedHashMap<>();
         for (Node node : leaderLast) {
-            if (servers.get(node).process().isAlive()) {
-                running.put(node, servers.get(node));
+            if (servers.get(node.index()).process().isAlive()) {
+                running.put(node, servers.get(node.index()));
             }
         }
         operator.snapshot(running);
@@ -119,7 +115,7 @@ public final class ServerCluster implements AutoCloseable {
         while (true) {
             long expected = count.getAsLong();
             Thread.sleep(POLL_MILLIS);
-            long applied = operator.count(node, servers.get(node));
+            long applied = operator.count(node, servers.get(node.index()));
             if (applied >= expected) {
                 return;
             }
@@ -134,7 +130,7 @@ public final class ServerCluster implements AutoCloseable {
     List<CountingStateMachine.State> states() throws Exception {
         List<CountingStateMachine.State> states = new ArrayList<>();
         for (Node node : cluster.nodes()) {
-            LineProcess server = servers.get(node);
+            LineProcess server = servers.get(node.index());
             if (!server.process().isExitExpected()) {
                 states.add(operator.state(node, server));
             }
@@ -144,9 +140,8 @@ public final class ServerCluster implements AutoCloseable {
 
     /** The highest peak RSS of any server. */
     long peakResidentBytes() {
-        return servers.values().stream()
-                .mapToLong(server ->
-                        ProcessUsage.peakResidentBytes(server.process().pid()))
+        return servers.pids().stream()
+                .mapToLong(ProcessUsage::peakResidentBytes)
                 .max()
                 .orElseThrow();
     }
@@ -159,19 +154,15 @@ public final class ServerCluster implements AutoCloseable {
     }
 
     private void cleanUp() {
+        servers.close();
         try {
-            for (LineProcess server : servers.values()) {
-                server.kill();
-            }
-            if (!servers.isEmpty()) {
+            if (!servers.pids().isEmpty()) {
                 gcLogs().copyTo(logs);
             }
             FileTree.delete(cluster.sharedMemory());
             FileTree.delete(cluster.disk());
         } catch (IOException e) {
             System.err.println("cannot delete the servers' files: directory=" + cluster.disk() + ", " + e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 

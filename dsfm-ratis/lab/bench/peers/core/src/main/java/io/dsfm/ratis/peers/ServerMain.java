@@ -25,16 +25,15 @@ public final class ServerMain {
     private ServerMain() {}
 
     /** A JVM with the class path of this process, but none of its options. */
-static List<String> commandFor(Node node) {
-List<String> command = new ArrayList<>();
-command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-command.addAll(node.jvmOptions());
-command.addAll(List.of("-cp", System.getProperty("java.class.path"), ServerMain.class.getName()));
-command.add(Integer.toString(node.index()));
-command.addAll(node.cluster().toArguments());
-return command;
+    static List<String> commandFor(Node node) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(node.jvmOptions());
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), ServerMain.class.getName()));
+        command.add(Integer.toString(node.index()));
+        command.addAll(node.cluster().toArguments());
+        return command;
     }
-
 
     public static void main(String[] args) throws Exception {
         Cluster cluster = Cluster.fromArguments(Arrays.copyOfRange(args, 1, args.length));

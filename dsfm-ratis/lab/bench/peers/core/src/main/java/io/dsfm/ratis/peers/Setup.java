@@ -2,6 +2,7 @@ package io.dsfm.ratis.peers;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One configuration of a system under test.
@@ -12,9 +13,15 @@ import java.util.Map;
  * @param options passed unchanged to the servers and the client
  * @param promise its group in the comparison with other systems, or null to leave it out
  */
-public record Setup(String name, Kind kind, Extent extent, String durability, Map<String, String> options, @Nullable Durability promise) {
+public record Setup(
+        String name,
+        Kind kind,
+        Extent extent,
+        String durability,
+        Map<String, String> options,
+        @Nullable Durability promise) {
 
-public enum Kind {
+    public enum Kind {
         /** Latency and throughput. */
         LOAD,
         /** Failover time. */
@@ -59,12 +66,13 @@ public enum Kind {
         return new Setup(name, Kind.OPERATIONS, Extent.FULL, durability, options, null);
     }
 
-
-
     public Setup in(Extent otherExtent) {
-        return new Setup(name, kind, otherExtent, durability, options, promise);}
+        return new Setup(name, kind, otherExtent, durability, options, promise);
+    }
 
-public Setup comparedAt(Durability common) { return new Setup(name, kind, extent, durability, options, common); }
+    public Setup comparedAt(Durability common) {
+        return new Setup(name, kind, extent, durability, options, common);
+    }
 
     /** Combines options. The second map takes precedence. */
     public static Map<String, String> merge(Map<String, String> options, Map<String, String> more) {

@@ -73,10 +73,14 @@ public final class AeronSystem implements SystemUnderTest {
     @Override
     public List<Setup> setups() {
         return List.of(
-                Setup.load("sync level 0, yield", "page cache (default)", YIELD).in(Extent.QUICK).comparedAt(Durability.MEMORY),
+                Setup.load("sync level 0, yield", "page cache (default)", YIELD)
+                        .in(Extent.QUICK)
+                        .comparedAt(Durability.MEMORY),
                 Setup.load("sync level 0, backoff (default)", "page cache (default)", Map.of()),
-                Setup.load("sync level 1, yield", "fdatasync", Setup.merge(YIELD, FDATASYNC)).comparedAt(Durability.DISK),
-                Setup.load("sync level 2, yield", "fsync", Setup.merge(YIELD, FSYNC)).comparedAt(Durability.DISK),
+                Setup.load("sync level 1, yield", "fdatasync", Setup.merge(YIELD, FDATASYNC))
+                        .comparedAt(Durability.DISK),
+                Setup.load("sync level 2, yield", "fsync", Setup.merge(YIELD, FSYNC))
+                        .comparedAt(Durability.DISK),
                 Setup.load("sync level 0, backoff, term length 1m", "page cache (default)", Map.of("termLength", "1m"))
                         .in(Extent.ON_REQUEST),
                 Setup.load("sync level 0, sleep 100 us", "page cache (default)", Map.of("idle", "sleep:100"))

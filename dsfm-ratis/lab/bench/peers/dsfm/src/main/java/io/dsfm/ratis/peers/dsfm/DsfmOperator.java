@@ -8,9 +8,7 @@ import io.dsfm.ratis.peers.Cluster;
 import io.dsfm.ratis.peers.CountingStateMachine.State;
 import io.dsfm.ratis.peers.Node;
 import io.dsfm.ratis.peers.Operator;
-import io.dsfm.ratis.peers.Scenario;
 import io.dsfm.ratis.proto.InstanceStatus;
-import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.support.process.SupervisedProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,11 +35,9 @@ final class DsfmOperator implements Operator {
     /** Kept open, so that polling costs the machine little. */
     private final Map<Node, NodeClient> connections = new HashMap<>();
 
-
     DsfmOperator(Cluster cluster) {
         this.cluster = cluster;
     }
-
 
     @Override
     public ProcessBuilder process(Node node) throws IOException {
@@ -62,7 +58,7 @@ final class DsfmOperator implements Operator {
     }
 
     private String config(Node node) {
-        
+
         List<String> lines = new ArrayList<>(List.of(
                 "group: " + DsfmSystem.GROUP,
                 "node: " + DsfmSystem.id(node),
@@ -71,7 +67,6 @@ final class DsfmOperator implements Operator {
                 "variants: [" + cluster.option(DsfmSystem.VARIANTS, "") + "]",
                 "release: " + cluster.option(DsfmSystem.RELEASE, ""),
                 cluster.option(DsfmSystem.MORE_SETTINGS, ""),
-                
                 "members:"));
         for (Node member : cluster.nodes()) {
             lines.add("  - {node: " + DsfmSystem.id(member) + ", raft-address: '" + member.address(DsfmSystem.RAFT_PORT)
@@ -97,8 +92,6 @@ final class DsfmOperator implements Operator {
     public long count(Node node, LineProcess server) throws IOException {
         return ask(node, NodeClient::glance).getInstances(0).getSequence();
     }
-
-
 
     private <T> T ask(Node node, Function<NodeClient, CompletableFuture<T>> request) throws IOException {
         try {
@@ -148,8 +141,6 @@ final class DsfmOperator implements Operator {
                     + String.join(" / ", lines.subList(Math.max(0, lines.size() - REPORTED_LINES), lines.size())));
         }
     }
-
-
 
     @Override
     public void close() {

@@ -45,8 +45,9 @@ public final class DsfmSystem implements SystemUnderTest {
         List<Setup> setups = new ArrayList<>();
         for (Release level : Release.values()) {
             for (int instances = 1; instances <= COUNTERS.size(); instances++) {
-                Setup setup = Setup.load(title(level, instances), durability(level), counters(level, instances)).in(instances == DEFAULT_INSTANCES ? Extent.QUICK : Extent.FULL);
-setups.add(instances == 1 ? setup.comparedAt(comparedAt(level)) : setup);
+                Setup setup = Setup.load(title(level, instances), durability(level), counters(level, instances))
+                        .in(instances == DEFAULT_INSTANCES ? Extent.QUICK : Extent.FULL);
+                setups.add(instances == 1 ? setup.comparedAt(comparedAt(level)) : setup);
             }
         }
         for (Release level : Release.values()) {
@@ -62,7 +63,8 @@ setups.add(instances == 1 ? setup.comparedAt(comparedAt(level)) : setup);
         }
         for (Release level : Release.values()) {
             boolean isDefault = level == Release.COMMITTED;
-setups.add(Setup.operations((isDefault ? "defaults, " : "") + name(level), durability(level), table(level)).in(isDefault ? Extent.FULL : Extent.ON_REQUEST));
+            setups.add(Setup.operations((isDefault ? "defaults, " : "") + name(level), durability(level), table(level))
+                    .in(isDefault ? Extent.FULL : Extent.ON_REQUEST));
         }
         Map<String, String> majority =
                 Setup.merge(counters(Release.COMMITTED, 1), Map.of(MORE_SETTINGS, "arbiter: {policy: majority}"));
@@ -75,7 +77,6 @@ setups.add(Setup.operations((isDefault ? "defaults, " : "") + name(level), durab
     private static Map<String, String> table(Release level) {
         return Map.of(RELEASE, name(level), APPLICATION, TableProvider.APPLICATION, VARIANTS, TableProvider.VARIANT);
     }
-
 
     private static String title(Release level, int instances) {
         return name(level) + ", " + instances + (instances == 1 ? " instance" : " instances");

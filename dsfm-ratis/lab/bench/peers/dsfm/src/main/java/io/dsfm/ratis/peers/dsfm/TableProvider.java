@@ -3,7 +3,6 @@ package io.dsfm.ratis.peers.dsfm;
 import io.dsfm.ratis.peers.CountingStateMachine;
 import io.dsfm.ratis.peers.CountingStateMachine.State;
 import io.dsfm.statemachine.Digest64;
-import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
@@ -14,7 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.function.Supplier;
 
 /** The {@link CountingStateMachine} as a DSFM application without any optional capability, for setups with a large state. */
 public final class TableProvider implements StateMachineProvider {
@@ -22,10 +20,8 @@ public final class TableProvider implements StateMachineProvider {
     static final String APPLICATION = "bench-table";
     static final String VARIANT = "plain";
 
-/** For {@link java.util.ServiceLoader}. */
-public TableProvider() {}
-
-
+    /** For {@link java.util.ServiceLoader}. */
+    public TableProvider() {}
 
     @Override
     public String variant() {
@@ -46,10 +42,6 @@ public TableProvider() {}
     public int specificationVersion() {
         return 1;
     }
-
-
-
-
 
     private static final class Machine implements StateMachine {
         private final CountingStateMachine counter = new CountingStateMachine();
@@ -80,5 +72,4 @@ public TableProvider() {}
             return Digest64.append(Digest64.mix(state.count()), state.digest());
         }
     }
-
 }

@@ -3,8 +3,9 @@ package io.dsfm.ratis.peers.dsfm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.dsfm.ratis.bench.driver.Results;
 import io.dsfm.ratis.peers.PeerBench;
+import io.dsfm.ratis.peers.Summary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,11 +13,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs three short DSFM setups through the peer benchmark, and checks the verdicts. It asserts nothing about speed. */
+@Tag("extended")
 final class PeersIT {
 
     private static final String SETUPS = "^local, 2 instances$|^failover, covered, 2 instances$";
@@ -29,9 +31,11 @@ final class PeersIT {
     void dsfmIsMeasuredAndPassesTheChecks() throws Exception {
         Path results = directory.resolve("results.jsonl");
 
-        assertThat(run(results, "quick", SETUPS)).as("%s", log()).isZero();
+        assertThat(run(results, "quick", SETUPS, "-Dbench.warm-up=1", "-Dbench.seconds=1"))
+                .as("%s", log())
+                .isZero();
 
-        List<JsonNode> rows = rows(results);
+        List<JsonNode> rows = Results.read(results).turns();
         assertThat(rows)
                 .filteredOn(row -> row.path("measurement").asText().equals("verdict"))
                 .hasSize(2)
@@ -39,13 +43,11 @@ final class PeersIT {
         assertThat(rows)
                 .extracting(row -> row.path("measurement").asText())
                 .contains("idle", "closed-1", "window-256", "open-1000", "failover-100");
+        assertThat(Summary.of(Results.read(results)))
+                .contains("256 in flight", "Open loop at 1000", "Failover under 100");
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "dsfm.operations",
-            matches = "true",
-            disabledReason = "takes minutes; use -Ddsfm.operations=true")
     void dsfmGoesThroughTheOperationsScenario() throws Exception {
         Path results = directory.resolve("results.jsonl");
 
@@ -53,7 +55,7 @@ final class PeersIT {
                 run(results, "operations", "", "-Dbench.state.mebibytes=4", "-Dbench.rate=100", "-Dbench.seconds=1");
 
         assertThat(exitCode).as("%s", log()).isZero();
-        List<JsonNode> rows = rows(results);
+        List<JsonNode> rows = Results.read(results).turns();
         assertThat(rows)
                 .extracting(row -> row.path("event").asText())
                 .contains("snapshot", "leader kill", "restart after the kill", "rolling restart");
@@ -61,6 +63,9 @@ final class PeersIT {
         assertThat(directory.resolve("logs/dsfm/defaults-committed/node0.log"))
                 .content()
                 .contains("snapshot restored");
+        assertThat(Summary.of(Results.read(results)))
+                .contains("rolling restart")
+                .doesNotContain("(failed)");
     }
 
     /** Stands in for the real launcher, whose jars may not be packaged yet. Its nodes do not warm up. */
@@ -115,13 +120,5 @@ final class PeersIT {
     private String log() throws IOException {
         Path log = directory.resolve("log");
         return Files.exists(log) ? Files.readString(log) : "";
-    }
-
-    private static List<JsonNode> rows(Path results) throws IOException {
-        List<JsonNode> rows = new ArrayList<>();
-        for (String line : Files.readAllLines(results)) {
-            rows.add(new ObjectMapper().readTree(line));
-        }
-        return rows;
     }
 }

@@ -67,10 +67,14 @@ public final class JGroupsSystem implements SystemUnderTest {
     @Override
     public List<Setup> setups() {
         return List.of(
-                Setup.load("file log", "page cache (default)", Map.of()).in(Extent.QUICK).comparedAt(Durability.MEMORY),
+                Setup.load("file log", "page cache (default)", Map.of())
+                        .in(Extent.QUICK)
+                        .comparedAt(Durability.MEMORY),
                 Setup.load("file log, fsync", "fsync", FSYNC).comparedAt(Durability.DISK),
-                Setup.load("file log, TCP_NODELAY", "page cache (default)", NO_DELAY).comparedAt(Durability.MEMORY),
-                Setup.load("file log, fsync, TCP_NODELAY", "fsync", Setup.merge(FSYNC, NO_DELAY)).comparedAt(Durability.DISK),
+                Setup.load("file log, TCP_NODELAY", "page cache (default)", NO_DELAY)
+                        .comparedAt(Durability.MEMORY),
+                Setup.load("file log, fsync, TCP_NODELAY", "fsync", Setup.merge(FSYNC, NO_DELAY))
+                        .comparedAt(Durability.DISK),
                 Setup.failover("verify suspect 1000 ms (default)", "page cache (default)", RESEND),
                 Setup.failover("verify suspect 150 ms", "page cache (default)", Setup.merge(RESEND, SHORT_TIMEOUT))
                         .in(Extent.QUICK),
@@ -82,7 +86,7 @@ public final class JGroupsSystem implements SystemUnderTest {
     @Override
     public AutoCloseable startServer(Node node, CountingStateMachine machine) throws Exception {
         Cluster cluster = node.cluster();
-        InetAddress host = InetAddress.getByName(Cluster.HOST);
+        InetAddress host = InetAddress.getLoopbackAddress();
         RAFT raft = new RAFT()
                 .members(cluster.nodes().stream().map(JGroupsSystem::raftId).toList())
                 .raftId(raftId(node))
@@ -102,7 +106,7 @@ public final class JGroupsSystem implements SystemUnderTest {
                 transport,
                 new TCPPING()
                         .initialHosts(cluster.nodes().stream()
-                                .map(member -> new InetSocketAddress(Cluster.HOST, member.port(1)))
+                                .map(member -> new InetSocketAddress(host, member.port(1)))
                                 .toList())
                         .portRange(0),
                 new MERGE3(),
@@ -146,7 +150,7 @@ public final class JGroupsSystem implements SystemUnderTest {
     @Override
     public ClusterClient connect(Cluster cluster) {
         return new FrontClient(cluster.nodes().stream()
-                .map(node -> new InetSocketAddress(Cluster.HOST, node.port(0)))
+                .map(node -> new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port(0)))
                 .toList());
     }
 

@@ -95,7 +95,8 @@ public final class JRaftSystem implements SystemUnderTest {
         options.setFsm(new Machine(machine));
         options.setRaftOptions(raftOptions);
 
-        RpcServer rpcServer = new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(Cluster.HOST, node.port(0), true));
+        RpcServer rpcServer =
+                new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(Cluster.HOST, node.port(0), true));
         RaftRpcServerFactory.addRaftRequestProcessors(rpcServer);
         RaftGroupService service = new RaftGroupService(GROUP, peerId(node), options, rpcServer);
         rpcServer.registerProcessor(new Processor(service));

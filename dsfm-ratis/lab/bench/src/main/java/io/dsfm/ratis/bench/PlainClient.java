@@ -1,4 +1,4 @@
-package io.dsfm.ratis.bench.driver;
+package io.dsfm.ratis.bench;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,7 +29,7 @@ import org.apache.ratis.util.TimeDuration;
  *
  * <p>Threading: one thread at a time calls {@link #send}; futures complete on any thread.
  */
-public final class PlainClient implements AutoCloseable {
+final class PlainClient implements AutoCloseable {
 
     /** gRPC logs to standard error through java.util.logging, which forgets the level of an unreferenced logger. */
     private static final Logger GRPC_LOGGER = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
@@ -43,7 +43,7 @@ public final class PlainClient implements AutoCloseable {
     private int next;
 
     /** Builds {@code count} clients that retry forever. Servers deduplicate the retries. */
-    public PlainClient(Supplier<RaftClient.Builder> builders, int count, boolean isBlocking) {
+    PlainClient(Supplier<RaftClient.Builder> builders, int count, boolean isBlocking) {
         GRPC_LOGGER.setLevel(Level.WARNING);
         RetryPolicy retries = RetryPolicies.retryForeverWithSleep(RETRY_PAUSE);
         clients = Stream.generate(() -> builders.get().setRetryPolicy(retries).build())
@@ -55,7 +55,7 @@ public final class PlainClient implements AutoCloseable {
     }
 
     /** Sends a request. The future also fails if the reply reports a failure. */
-    public CompletableFuture<RaftClientReply> send(Message message) {
+    CompletableFuture<RaftClientReply> send(Message message) {
         next = (next + 1) % clients.size();
         RaftClient client = clients.get(next);
         if (threads.isEmpty()) {
@@ -73,7 +73,7 @@ public final class PlainClient implements AutoCloseable {
     }
 
     /** Waits until a leader has responded to every client. */
-    public void awaitLeader() {
+    void awaitLeader() {
         try {
             for (RaftClient client : clients) {
                 requireSuccess(client.io().sendReadOnly(Message.EMPTY));
@@ -91,7 +91,7 @@ public final class PlainClient implements AutoCloseable {
     }
 
     /** The mode, for reports. */
-    public String description() {
+    String description() {
         return threads.isEmpty()
                 ? "one RaftClient, asynchronous ordered requests"
                 : clients.size() + " RaftClients, a blocking thread each";

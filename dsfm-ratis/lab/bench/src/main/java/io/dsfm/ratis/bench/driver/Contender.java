@@ -1,0 +1,10 @@
+package io.dsfm.ratis.bench.driver;
+
+import java.util.concurrent.Callable;
+
+/**
+ * One setup under one load, which takes a turn in each of the {@link Rounds}.
+ *
+ * @param turn measures it once
+ */
+public record Contender(String setup, String measurement, Callable<Figures> turn) {}

@@ -1,0 +1,47 @@
+package io.dsfm.ratis.bench.driver;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Lets the contenders of a comparison take turns, so that the machine's drift affects all alike.
+ *
+ * @param isReversing whether the order reverses after each round
+ */
+public record Rounds(int count, boolean isReversing) {
+
+    /** Measures one contender once. Rounds count from 1. */
+    @FunctionalInterface
+    public interface Turn<C, E extends Exception> {
+        void take(C contender, int round) throws E;
+    }
+
+    public static Rounds of(int count) {
+        return new Rounds(count, false);
+    }
+
+    public Rounds reversing() {
+        return new Rounds(count, true);
+    }
+
+    public <C, E extends Exception> void run(List<C> contenders, Turn<C, E> turn) throws E {
+        List<C> order = new ArrayList<>(contenders);
+        for (int round = 1; round <= count; round++) {
+            for (C contender : order) {
+                turn.take(contender, round);
+            }
+            if (isReversing) {
+                Collections.reverse(order);
+            }
+        }
+    }
+
+    /** Runs the rounds, and records every turn. */
+    public void record(List<Contender> contenders, Recorder recorder) throws Exception {
+        run(contenders, (contender, round) -> {
+            Figures figures = contender.turn().call().add("round", round);
+            recorder.record(contender.setup(), contender.measurement(), figures);
+        });
+    }
+}
