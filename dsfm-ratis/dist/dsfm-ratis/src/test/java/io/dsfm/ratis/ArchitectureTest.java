@@ -195,6 +195,10 @@ final class ArchitectureTest {
             "stored.replay", "client..", "network.gateway..", "wire..", "proto..", "cli..", "bench..", "cluster..");
 
     @ArchTest
+    static final ArchRule loaderConnectsToNoGroup =
+            knowsNothingOf("loader", "client..", "wire..", "node..", "stored..");
+
+    @ArchTest
     static final ArchRule nobodyUsesWhatRatisRelocated =
             noClasses().should().dependOnClassesThat(resideInAPackage("org.apache.ratis.thirdparty.io.."));
 
