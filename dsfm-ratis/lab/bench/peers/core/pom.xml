@@ -51,7 +51,7 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-node-unshaded</artifactId>
+            <artifactId>dsfm-node-runtime</artifactId>
             <exclusions>
                 <exclusion>
                     <groupId>*</groupId>
