@@ -10,6 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.regex.Matcher;
@@ -23,6 +26,9 @@ public final class Releases {
 
     private static final Pattern NAME = Pattern.compile("(?s).*?package ([\\w.]+);.*?class (\\w+).*");
 
+    /** Class files by name, for each list of sources. Many tests need the same ones, and javac would take most of their time. */
+    private static final Map<List<String>, Map<String, byte[]>> COMPILED = new ConcurrentHashMap<>();
+
     private Releases() {}
 
     /**
@@ -32,8 +38,14 @@ public final class Releases {
      * @param sources each with one top-level class
      */
     public static Path compile(Path jar, String provider, String... sources) {
+        Path directory = jar.toAbsolutePath().getParent();
+        pack(COMPILED.computeIfAbsent(List.of(sources), texts -> javac(texts, directory)), jar, provider);
+        return jar;
+    }
+
+    private static Map<String, byte[]> javac(List<String> sources, Path directory) {
         try {
-            Path work = Files.createTempDirectory(jar.toAbsolutePath().getParent(), "release");
+            Path work = Files.createTempDirectory(directory, "release");
             List<String> arguments = new ArrayList<>(List.of(
                     "-d",
                     work.resolve("classes").toString(),
@@ -54,8 +66,7 @@ public final class Releases {
             JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
             assertThat(compiler.run(null, null, null, arguments.toArray(String[]::new)))
                     .isZero();
-            pack(work.resolve("classes"), jar, provider);
-            return jar;
+            return read(work.resolve("classes"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (java.net.URISyntaxException e) {
@@ -63,17 +74,27 @@ public final class Releases {
         }
     }
 
-    private static void pack(Path classes, Path jar, String provider) throws IOException {
-        try (OutputStream file = Files.newOutputStream(jar);
-                JarOutputStream out = new JarOutputStream(file);
-                Stream<Path> all = Files.walk(classes)) {
+    private static Map<String, byte[]> read(Path classes) throws IOException {
+        Map<String, byte[]> files = new TreeMap<>();
+        try (Stream<Path> all = Files.walk(classes)) {
             for (Path each : all.filter(Files::isRegularFile).toList()) {
-                out.putNextEntry(
-                        new JarEntry(classes.relativize(each).toString().replace('\\', '/')));
-                Files.copy(each, out);
+                files.put(classes.relativize(each).toString().replace('\\', '/'), Files.readAllBytes(each));
+            }
+        }
+        return files;
+    }
+
+    private static void pack(Map<String, byte[]> classes, Path jar, String provider) {
+        try (OutputStream file = Files.newOutputStream(jar);
+                JarOutputStream out = new JarOutputStream(file)) {
+            for (Map.Entry<String, byte[]> each : classes.entrySet()) {
+                out.putNextEntry(new JarEntry(each.getKey()));
+                out.write(each.getValue());
             }
             out.putNextEntry(new JarEntry("META-INF/services/" + StateMachineProvider.class.getName()));
             out.write(provider.getBytes(java.nio.charset.StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }
