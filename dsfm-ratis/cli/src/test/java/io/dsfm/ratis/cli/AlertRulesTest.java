@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each fault fires its alert, each alert has a runbook, and rules and dashboard ask for metrics that there are. */
+@Tag("slow")
 final class AlertRulesTest {
 
     private static final Path HOME = Path.of("../..");

@@ -8,16 +8,15 @@ import io.dsfm.demo.ColdNodes;
 import io.dsfm.demo.DemoCommandProvider;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * Runs three node processes at each release level, kills the leader with SIGKILL under load, and checks every result against a
- * model. This is the end-to-end test of a plain {@code mvn verify}; the other tests in this module need {@code -Psystem}.
+ * Runs three node processes, kills the leader with SIGKILL under load, and checks every result against a model. This is the
+ * end-to-end test of a plain {@code mvn verify}. {@code DemoIT} kills leaders at the other release levels.
  */
 @ExtendWith(ColdNodes.class)
 @Timeout(180)
@@ -25,15 +24,13 @@ final class LeaderKillTest {
 
     private static final int ORDERS = 2_000;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"committed", "covered", "local"})
-    void theGroupFailsOverAndKeepsTheGuaranteesOfItsReleaseLevel(String level, @TempDir Path directory)
-            throws IOException {
+    @Test
+    void theGroupFailsOverAndLosesNoResult(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("report.json");
 
         int exitCode = new CommandLine(new DemoCommandProvider().command())
                 .execute(
-                        "--release=" + level,
+                        "--release=committed",
                         "--orders=" + ORDERS,
                         "--rate=1000",
                         "--kills=1",

@@ -41,12 +41,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts from local snapshots in real groups, whose state consists mostly of idempotency keys. */
 @Timeout(120)
+@Tag("slow")
 final class LocalSnapshotsTest {
 
     /** Enough for a portable snapshot of over 1 MiB. */

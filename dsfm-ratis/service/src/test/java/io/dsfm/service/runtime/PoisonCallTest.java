@@ -29,6 +29,7 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -182,6 +183,7 @@ final class PoisonCallTest {
         "write-at-each-level, 4000, 197",
         "write-in-streams, 400, 7"
     })
+    @Tag("slow")
     void theSizeOfTheStackChangesNoResult(String shape, int depthMax, int step) throws Exception {
         for (int depth = 0; depth < depthMax; depth += step) {
             Note request = note(shape + " " + depth);
@@ -266,6 +268,7 @@ final class PoisonCallTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"empty-loop", "overwrites", "exits"})
+    @Tag("slow")
     void aStoppedMigrationLeavesTheOldVersionRunning(String bug) throws IOException {
         run("later " + bug);
         Driver second = new Driver(GuardedJar.open(Bugs.Second.class, directory).create());
@@ -281,6 +284,7 @@ final class PoisonCallTest {
     }
 
     @Test
+    @Tag("slow")
     void aMigrationThatHangsIsLeftBehindAndItsRetryGetsMoreTime() throws Exception {
         run("later overwrites");
         byte[] snapshot = driver.snapshot();
@@ -340,6 +344,7 @@ final class PoisonCallTest {
     }
 
     @Test
+    @Tag("slow")
     void keptMemoryIsStoppedBeforeTheHeapIsFullAndGarbageIsNot() throws Exception {
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +63,7 @@ final class MistakesTest {
     }
 
     @Test
+    @Tag("slow")
     void givesUpOnACallThatDoesNotEnd() throws Exception {
         Finding first = RecordedRun.usual()
                 .judge("hangs", "", Duration.ofSeconds(5))

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,7 @@ final class BackupTransferTest {
     private final CountDownLatch ended = new CountDownLatch(1);
 
     @Test
+    @Tag("slow")
     void answersWithEmptyPiecesWhileASnapshotIsCheckedAndLosesNothing() throws Exception {
         byte[] content = new byte[600_000];
         content[599_999] = 7;

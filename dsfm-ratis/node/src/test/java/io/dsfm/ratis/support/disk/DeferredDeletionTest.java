@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,7 @@ final class DeferredDeletionTest {
     private Path directory;
 
     @Test
+    @Tag("slow")
     void holdsABoundedNumberAndFreesThemAllEachTime() throws Exception {
         for (int round = 0; round < 2; round++) {
             List<Path> files = new ArrayList<>();
