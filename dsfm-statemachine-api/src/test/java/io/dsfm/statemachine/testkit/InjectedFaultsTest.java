@@ -70,19 +70,12 @@ final class InjectedFaultsTest {
                                 + "(), new " + wrong.getClass().getCanonicalName() + "())")
                 .hasMessageContaining(".inThisProcessOnly().replay(Recording.of(\"");
         failure.recording().lines().forEach(line -> assertThat(failure).hasMessageContaining("    " + line + "\n"));
-    }
-
-    @ParameterizedTest
-    @MethodSource("faults")
-    void isCaughtAgainByTheSmallestStream(StateMachineProvider wrong, Check check, int steps) {
-        TestKitFailure failure = fails(kit(new Injected.Right(), wrong));
 
         TestKitFailure again = fails(kit(new Injected.Right(), wrong).replay(failure.recording()));
 
         assertThat(again.check()).isEqualTo(check);
         assertThat(again.variant()).contains("wrong");
         assertThat(again.recording().lines()).isEqualTo(failure.recording().lines());
-        assertThat(steps).isPositive();
     }
 
     /** The line is code that stands alone. */

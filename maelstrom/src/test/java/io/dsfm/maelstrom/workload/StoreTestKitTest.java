@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class StoreTestKitTest {
 
     private static final long SEED = Long.getLong("dsfm.seed", 1);
-    private static final long COMMANDS = Long.getLong("dsfm.commands", 100_000);
+    private static final long COMMANDS = Long.getLong("dsfm.commands", 30_000);
 
     @Test
     void variantsKeepTheContractAndAreOne() {

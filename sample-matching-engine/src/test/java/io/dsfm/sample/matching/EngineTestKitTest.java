@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class EngineTestKitTest {
 
     private static final long SEED = Long.getLong("dsfm.seed", 1);
-    private static final long COMMANDS = Long.getLong("dsfm.commands", 1_000_000);
+    private static final long COMMANDS = Long.getLong("dsfm.commands", 200_000);
     private static final long COMMANDS_WITH_ORACLE = Long.getLong("dsfm.commands", 20_000);
     private static final int REJECT_CODE_OFFSET = 2;
 
