@@ -53,6 +53,7 @@ public final class BuiltinRun {
     private final String repeatCommand;
     private final List<String> problems = new ArrayList<>();
     private Map<FaultKind, Integer> faults = Map.of();
+    private Duration overtimeMax = Duration.ZERO;
     private int killed;
     private NetworkCounts messages = new NetworkCounts(0, 0, 0, 0, 0, 0, 0);
 
@@ -73,6 +74,12 @@ public final class BuiltinRun {
         if (options.faults().contains(FaultKind.SNAPSHOT)) {
             this.environment.putAll(SnapshotFaults.environment(options.seed()));
         }
+    }
+
+    /** Lets the load and the faults continue for up to this long after the time limit, while the run would be vacuous. */
+    BuiltinRun withOvertime(Duration max) {
+        overtimeMax = max;
+        return this;
     }
 
     public RunResult run() throws IOException, InterruptedException {
@@ -178,7 +185,7 @@ public final class BuiltinRun {
         }
         ExecutorService threads = Executors.newFixedThreadPool(options.concurrency() + 1);
         try {
-            mainPhase(network, nemesis, workers, pace, threads);
+            mainPhase(network, history, nemesis, workers, pace, threads);
             if (problems.isEmpty() && network.error() == null) {
                 finalPhase(workers, threads);
             }
@@ -204,7 +211,13 @@ public final class BuiltinRun {
         }
     }
 
-    private void mainPhase(Network network, Nemesis nemesis, List<Worker> workers, Pace pace, ExecutorService threads)
+    private void mainPhase(
+            Network network,
+            HistoryRecorder history,
+            Nemesis nemesis,
+            List<Worker> workers,
+            Pace pace,
+            ExecutorService threads)
             throws InterruptedException {
         CountDownLatch end = new CountDownLatch(1);
         List<Future<@Nullable Void>> running = new ArrayList<>();
@@ -219,7 +232,7 @@ public final class BuiltinRun {
             return null;
         });
         long deadline = System.nanoTime() + options.timeLimit().toNanos();
-        while (System.nanoTime() - deadline < 0 && network.error() == null && !nemesisTask.isDone()) {
+        while (!isTimeUp(deadline, history) && network.error() == null && !nemesisTask.isDone()) {
             TimeUnit.MILLISECONDS.sleep(WATCH_MILLIS);
         }
         // Clients keep running until all faults are healed, so that the history covers recovery too.
@@ -230,6 +243,15 @@ public final class BuiltinRun {
             await(worker, "client");
         }
         faults = nemesis.counts();
+    }
+
+    private boolean isTimeUp(long deadlineNanos, HistoryRecorder history) {
+        long overtimeNanos = System.nanoTime() - deadlineNanos;
+        if (overtimeNanos < 0) {
+            return false;
+        }
+        return overtimeNanos >= overtimeMax.toNanos()
+                || missing(history.okCounts()).isEmpty();
     }
 
     private void finalPhase(List<Worker> workers, ExecutorService threads) throws InterruptedException {

@@ -36,6 +36,7 @@ final class Campaign {
     private final PrintStream out;
     private final CampaignProgress progress;
     private final long startNanos = System.nanoTime();
+    private Duration overtimeMax = Duration.ZERO;
 
     /**
      * The parameters of a campaign.
@@ -57,6 +58,12 @@ final class Campaign {
         this.progress = new CampaignProgress(settings.goal());
         this.checkers = checkers;
         this.out = out;
+    }
+
+    /** Gives each test {@linkplain BuiltinRun#withOvertime overtime}. */
+    Campaign withOvertime(Duration max) {
+        overtimeMax = max;
+        return this;
     }
 
     /** Runs the campaign and returns the failed tests. */
@@ -102,8 +109,10 @@ final class Campaign {
     private record Finished(FaultKind.Group group, RunResult result) {}
 
     private Callable<Finished> test(FaultKind.Group group, RunOptions options) {
-        return () ->
-                new Finished(group, new BuiltinRun(options, checkers.apply(options.workload()), ENVIRONMENT).run());
+        return () -> {
+            BuiltinRun run = new BuiltinRun(options, checkers.apply(options.workload()), ENVIRONMENT);
+            return new Finished(group, run.withOvertime(overtimeMax).run());
+        };
     }
 
     private void add(Finished test) throws IOException {

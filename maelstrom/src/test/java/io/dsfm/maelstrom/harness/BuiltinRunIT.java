@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -45,19 +46,26 @@ final class BuiltinRunIT {
         }
     }
 
+    @Test
+    void aRunLeavesAWellFormedAndValidHistory() throws Exception {
+        assertValidRun("kafka");
+    }
+
     @ParameterizedTest
     @FieldSource("io.dsfm.maelstrom.harness.operation.Workloads#NAMES")
+    @Tag("extended")
     void everyWorkloadLeavesAWellFormedAndValidHistory(String workload) throws Exception {
+        assertValidRun(workload);
+    }
+
+    private void assertValidRun(String workload) throws Exception {
         Listener listener = new Listener();
         Path binary = FakeBinary.write(directory, Wrong.NOTHING);
         RunOptions options =
                 TestRuns.options(workload, binary, directory.resolve("store"), FaultKind.KILL, FaultKind.PARTITION);
-        RunResult result = new BuiltinRun(options, listener).run();
-        for (int seconds : TestRuns.LONGER_SECONDS) {
-            if (result.outcome() == RunResult.Outcome.VACUOUS) {
-                result = new BuiltinRun(TestRuns.lasting(options, seconds), listener).run();
-            }
-        }
+        RunResult result = new BuiltinRun(options, listener)
+                .withOvertime(TestRuns.OVERTIME)
+                .run();
         assertThat(result.outcome()).as(result.explanation()).isEqualTo(RunResult.Outcome.VALID);
         assertWellFormed(listener.history);
         Verdict verdict = Checker.forWorkload(workload).check(listener.history);
@@ -109,9 +117,25 @@ final class BuiltinRunIT {
 
     @Test
     void runInWhichTooLittleSucceedsIsVacuous() throws Exception {
+        RunResult result = new BuiltinRun(requiring("lin-kv", 10_000), new Listener()).run();
+        assertThat(result.outcome()).isEqualTo(RunResult.Outcome.VACUOUS);
+        assertThat(result.explanation()).contains("cas").contains("required=10000");
+    }
+
+    @Test
+    void overtimeLastsUntilEnoughHasSucceeded() throws Exception {
+        RunResult result = new BuiltinRun(requiring("echo", 300), new Listener())
+                .withOvertime(TestRuns.OVERTIME)
+                .run();
+
+        assertThat(result.outcome()).as(result.explanation()).isEqualTo(RunResult.Outcome.VALID);
+    }
+
+    /** A run of one second, with about 200 operations. */
+    private RunOptions requiring(String workload, int minimumOk) throws Exception {
         Path binary = FakeBinary.write(directory, Wrong.NOTHING);
-        RunOptions options = TestRuns.options("lin-kv", binary, directory.resolve("store"));
-        RunOptions demanding = new RunOptions(
+        RunOptions options = TestRuns.options(workload, binary, directory.resolve("store"));
+        return new RunOptions(
                 options.workload(),
                 options.nodeCount(),
                 options.concurrency(),
@@ -122,12 +146,9 @@ final class BuiltinRunIT {
                 options.faultInterval(),
                 options.release(),
                 options.seed(),
-                10_000,
+                minimumOk,
                 binary,
                 options.store());
-        RunResult result = new BuiltinRun(demanding, new Listener()).run();
-        assertThat(result.outcome()).isEqualTo(RunResult.Outcome.VACUOUS);
-        assertThat(result.explanation()).contains("cas").contains("required=10000");
     }
 
     @Test
@@ -137,6 +158,7 @@ final class BuiltinRunIT {
         RunResult result = new BuiltinRun(options, history -> {
                     throw new StackOverflowError("as planted");
                 })
+                .withOvertime(TestRuns.OVERTIME)
                 .run();
         assertThat(result.outcome()).as(result.explanation()).isEqualTo(RunResult.Outcome.UNKNOWN);
         assertThat(result.explanation()).contains("too large", "as planted");
@@ -194,6 +216,7 @@ final class BuiltinRunIT {
     }
 
     @Test
+    @Tag("extended")
     void matrixMakesAsManyRunsAsItMustAndATable() throws Exception {
         Path binary = FakeBinary.write(directory, Wrong.NOTHING);
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -11,20 +11,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** {@code lin-kv} on three real nodes, of which the preferred leader lies. A run that proves nothing is repeated once, for longer. */
+/** {@code lin-kv} on three real nodes, of which the preferred leader lies. If no lie shows, a longer run follows. */
 @EnabledOnOs(OS.LINUX)
 @Isolated // its nodes have times to keep
+@Tag("extended")
 final class FaultyVariantIT {
 
     @Test
     void theMajorityPolicyHidesTheLiarThroughPartitionsAndKills() throws Exception {
         RunResult result = run("majority", "partition,kill", 20);
-        if (result.outcome() == RunResult.Outcome.VACUOUS || result.isExpected() && !wasOutvoted(result)) {
+        if (result.isExpected() && !wasOutvoted(result)) {
             result = run("majority", "partition,kill", 80);
         }
 
@@ -60,7 +62,9 @@ final class FaultyVariantIT {
                 Path.of("target", "consistency"));
         Map<String, String> environment =
                 Map.of("DSFM_POLICY", policy, "DSFM_FAULT", "reply", "DSFM_DISPUTE", "trust-earliest");
-        return new BuiltinRun(options, Checker.forWorkload("lin-kv"), environment).run();
+        return new BuiltinRun(options, Checker.forWorkload("lin-kv"), environment)
+                .withOvertime(TestRuns.OVERTIME)
+                .run();
     }
 
     private static boolean wasOutvoted(RunResult result) throws IOException {

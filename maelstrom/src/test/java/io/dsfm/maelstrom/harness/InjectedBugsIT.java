@@ -8,6 +8,7 @@ import io.dsfm.maelstrom.harness.fake.Wrong;
 import io.dsfm.maelstrom.harness.fault.FaultKind;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -25,25 +26,35 @@ final class InjectedBugsIT {
     @ParameterizedTest
     @CsvSource({
         "echo, REFUSING, none",
-        "echo, STALE_READ, none",
         "unique-ids, TWO_LEADERS, none",
-        "broadcast, STALE_READ, none",
         "broadcast, LOST_UPDATE, none",
+        "g-set, UNCOMMITTED_READ, none",
+        "g-counter, DUPLICATE, none",
+        "pn-counter, STALE_READ, none",
+        "lin-kv, STALE_READ, none",
+        "txn-list-append, UNSYNCED, power-all",
+        "txn-rw-register, DIRTY_READ, none",
+        "kafka, LOST_UPDATE, none",
+    })
+    void eachWorkloadRefutesAWrongNode(String workload, Wrong wrong, String faults) throws Exception {
+        assertRefuted(workload, wrong, faults);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "echo, STALE_READ, none",
+        "broadcast, STALE_READ, none",
         "broadcast, TWO_LEADERS, none",
         "broadcast, UNCOMMITTED_READ, none",
         "g-set, STALE_READ, none",
         "g-set, LOST_UPDATE, none",
         "g-set, TWO_LEADERS, none",
-        "g-set, UNCOMMITTED_READ, none",
         "g-set, UNSYNCED, power-all",
         "g-counter, STALE_READ, none",
         "g-counter, LOST_UPDATE, none",
         "g-counter, UNCOMMITTED_READ, none",
-        "g-counter, DUPLICATE, none",
         "g-counter, DUPLICATE_AFTER_RESTART, restart-all",
-        "pn-counter, STALE_READ, none",
         "pn-counter, TWO_LEADERS, none",
-        "lin-kv, STALE_READ, none",
         "lin-kv, LOST_UPDATE, none",
         "lin-kv, DIRTY_READ, none",
         "lin-kv, UNCOMMITTED_READ, none",
@@ -61,21 +72,23 @@ final class InjectedBugsIT {
         "txn-list-append, CLOCK_DEPENDENT, clock",
         "txn-list-append, FORGETS_COLD, restart-all",
         "txn-list-append, DUPLICATE_AFTER_RESTART, restart-all",
-        "txn-list-append, UNSYNCED, power-all",
         "txn-rw-register, STALE_READ, none",
         "txn-rw-register, LOST_UPDATE, none",
-        "txn-rw-register, DIRTY_READ, none",
         "txn-rw-register, UNCOMMITTED_READ, none",
         "txn-rw-register, TWO_LEADERS, none",
         "kafka, STALE_READ, none",
-        "kafka, LOST_UPDATE, none",
         "kafka, UNCOMMITTED_READ, none",
         "kafka, TWO_LEADERS, none",
         "kafka, DUPLICATE, none",
         "kafka, DUPLICATE_AFTER_RESTART, restart-all",
         "kafka, UNSYNCED, power-all",
     })
+    @Tag("extended")
     void wrongNodeIsRefuted(String workload, Wrong wrong, String faults) throws Exception {
+        assertRefuted(workload, wrong, faults);
+    }
+
+    private void assertRefuted(String workload, Wrong wrong, String faults) throws Exception {
         FaultKind[] kinds = FaultKind.parseAll(faults).toArray(new FaultKind[0]);
         RunResult result = run(workload, wrong, kinds);
         for (int seconds : TestRuns.LONGER_SECONDS) {
@@ -105,20 +118,16 @@ final class InjectedBugsIT {
     }
 
     @Test
+    @Tag("extended")
     void rightNodeIsAcceptedUnderAllFaults() throws Exception {
-        RunResult result = run(
-                "txn-list-append",
-                Wrong.NOTHING,
-                12,
-                FaultKind.parseAll("partition,kill,power,pause,clock,restart-all,power-all")
-                        .toArray(new FaultKind[0]));
+        RunResult result = runWithOvertime(Wrong.NOTHING, 12, "partition,kill,power,pause,clock,restart-all,power-all");
         assertThat(result.outcome()).as(result.explanation()).isEqualTo(RunResult.Outcome.VALID);
         assertThat(result.faults()).isNotEmpty();
     }
 
     @Test
     void unsyncedLogSurvivesWhenProcessesAreOnlyKilled() throws Exception {
-        RunResult result = run("txn-list-append", Wrong.UNSYNCED, FaultKind.RESTART_ALL);
+        RunResult result = runWithOvertime(Wrong.UNSYNCED, 3, "restart-all");
         assertThat(result.outcome()).as(result.explanation()).isEqualTo(RunResult.Outcome.VALID);
     }
 
@@ -129,6 +138,14 @@ final class InjectedBugsIT {
     private RunResult run(String workload, Wrong wrong, int seconds, FaultKind... faults) throws Exception {
         RunOptions options = TestRuns.options(workload, binary(wrong), directory.resolve("store"), faults);
         return run(TestRuns.lasting(options, seconds));
+    }
+
+    private RunResult runWithOvertime(Wrong wrong, int seconds, String faults) throws Exception {
+        FaultKind[] kinds = FaultKind.parseAll(faults).toArray(new FaultKind[0]);
+        RunOptions options = TestRuns.options("txn-list-append", binary(wrong), directory.resolve("store"), kinds);
+        return new BuiltinRun(TestRuns.lasting(options, seconds), Checker.forWorkload(options.workload()))
+                .withOvertime(TestRuns.OVERTIME)
+                .run();
     }
 
     private Path binary(Wrong wrong) throws IOException, InterruptedException {

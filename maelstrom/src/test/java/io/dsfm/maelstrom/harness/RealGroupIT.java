@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -50,12 +51,23 @@ final class RealGroupIT {
 
     /** How soon groups serve again is for campaigns on machines that do nothing else. */
     @Test
+    @Tag("extended")
     void nothingCommittedIsLostThroughEachKindOfFault() throws Exception {
-        List<RunResult> first =
-                campaign(new CampaignGoal(1, 1, 1, 1, 1), SEED, Duration.ofSeconds(15), Duration.ofMillis(700));
-        List<RunResult> failures = !first.isEmpty() && first.stream().allMatch(RealGroupIT::isVacuous)
-                ? campaign(goalOf(first), SEED + 1, Duration.ofSeconds(30), FAULT_INTERVAL)
-                : first;
+        Series series = new Series(
+                Duration.ofSeconds(15),
+                RATE,
+                Duration.ofMillis(1_500),
+                SEED,
+                RunOptions.DEFAULT_MINIMUM_OK,
+                NODE,
+                STORE);
+        Campaign.Settings settings =
+                new Campaign.Settings(new CampaignGoal(1, 1, 1, 1, 1), Duration.ofHours(1), LANES, series);
+
+        List<RunResult> failures = new Campaign(settings, Checker::forWorkload, System.out)
+                .withOvertime(TestRuns.OVERTIME).run().stream()
+                        .filter(run -> !run.isExpected())
+                        .toList();
         assertThat(failures)
                 .as(() -> failures.stream()
                         .map(run -> run.verdict() + ": " + run.explanation() + ", folder=" + run.directory())
@@ -63,54 +75,28 @@ final class RealGroupIT {
                 .isEmpty();
     }
 
-    /** Runs one test for each group of faults in the goal, and returns the failures. */
-    private static List<RunResult> campaign(CampaignGoal goal, long seed, Duration timeLimit, Duration faultInterval)
-            throws Exception {
-        Campaign.Settings settings = new Campaign.Settings(
-                goal,
-                Duration.ofHours(1),
-                LANES,
-                new Series(timeLimit, RATE, faultInterval, seed, RunOptions.DEFAULT_MINIMUM_OK, NODE, STORE));
-        return new Campaign(settings, Checker::forWorkload, System.out)
-                .run().stream().filter(run -> !run.isExpected()).toList();
-    }
-
-    /** The goal that repeats these runs of a campaign. A run's first fault belongs to the group that it tests. */
-    private static CampaignGoal goalOf(List<RunResult> runs) {
-        List<FaultKind.Group> groups =
-                runs.stream().map(run -> run.options().faults().get(0).group()).toList();
-        return new CampaignGoal(
-                groups.contains(FaultKind.Group.PROCESSES) ? 1 : 0,
-                groups.contains(FaultKind.Group.LINKS) ? 1 : 0,
-                groups.contains(FaultKind.Group.DISKS) ? 1 : 0,
-                groups.contains(FaultKind.Group.CLOCKS) ? 1 : 0,
-                groups.contains(FaultKind.Group.MEMBERS) ? 1 : 0);
-    }
-
-    /** On a slow machine, restarts can take up a whole short run. Its history is valid but proves nothing, so it is repeated once. */
-    private static boolean isVacuous(RunResult run) {
-        return run.outcome() == RunResult.Outcome.VACUOUS;
+    @Test
+    void groupsAreConsistentAsTheirReleaseLevelPromises() throws Exception {
+        assertConsistent(
+                new Case("spi", "lin-kv", "committed", 3, 24, "isolated-leader", uniform(1), 1),
+                new Case("spi", "txn-list-append", "covered", 3, 20, "power,pause,snapshot", exponential(5), 12),
+                new Case("service", "txn-list-append", "committed", 3, 14, "kill,partition,snapshot", uniform(5), 18),
+                new Case("spi", "txn-list-append", "committed", 3, 8, "power-all", uniform(1), 19));
     }
 
     @Test
-    void groupsAreConsistentAsTheirReleaseLevelPromises() throws Exception {
+    @Tag("extended")
+    void groupsAreAlsoConsistentAtLocalAndWithFiveNodes() throws Exception {
+        assertConsistent(
+                new Case("spi", "lin-kv", "local", 3, 12, "partition", uniform(5), 17),
+                new Case("spi", "txn-rw-register", "covered", 5, 12, "partition,clock", uniform(5), 15));
+    }
+
+    private static void assertConsistent(Case... cases) throws Exception {
         ExecutorService lanes = Executors.newFixedThreadPool(LANES);
         try {
             List<Future<RunResult>> runs = new ArrayList<>();
-            for (Case each : List.of(
-                    new Case("spi", "txn-list-append", "covered", 3, 20, "power,pause,snapshot", exponential(5), 12),
-                    new Case("spi", "lin-kv", "committed", 3, 24, "isolated-leader", uniform(1), 1),
-                    new Case("spi", "lin-kv", "local", 3, 12, "partition", uniform(5), 17),
-                    new Case("spi", "txn-rw-register", "covered", 5, 12, "partition,clock", uniform(5), 15),
-                    new Case(
-                            "service",
-                            "txn-list-append",
-                            "committed",
-                            3,
-                            14,
-                            "kill,partition,snapshot",
-                            uniform(5),
-                            18))) {
+            for (Case each : cases) {
                 runs.add(lanes.submit(() -> run(each)));
             }
             SoftAssertions softly = new SoftAssertions();
@@ -124,26 +110,23 @@ final class RealGroupIT {
     }
 
     private static RunResult run(Case run) throws Exception {
-        RunResult first = run(run, run.seconds(), run.seed());
-        return isVacuous(first) ? run(run, 3 * run.seconds(), run.seed() + 100) : first;
-    }
 
-    private static RunResult run(Case run, int seconds, long seed) throws Exception {
         RunOptions options = new RunOptions(
                 run.workload(),
                 run.nodes(),
                 2 * run.nodes(),
                 RATE,
-                Duration.ofSeconds(seconds),
+                Duration.ofSeconds(run.seconds()),
                 new NetworkOptions(run.latency(), 0, 0, 0),
                 FaultKind.parseAll(run.faults()),
                 FAULT_INTERVAL,
                 run.release(),
-                seed,
+                run.seed(),
                 RunOptions.DEFAULT_MINIMUM_OK,
                 NODE,
                 STORE);
         return new BuiltinRun(options, Checker.forWorkload(options.workload()), Map.of("DSFM_LAYER", run.layer()))
+                .withOvertime(TestRuns.OVERTIME)
                 .run();
     }
 

@@ -11,7 +11,10 @@ final class TestRuns {
 
     static final long SEED = 7;
 
-    /** A busy machine may complete too few operations in a short run to show anything. Longer runs then follow. */
+    /** The longest wait for enough successful operations, after a run's time limit. */
+    static final Duration OVERTIME = Duration.ofSeconds(60);
+
+    /** A short run may not trigger an injected bug. The search then continues with runs of these lengths. */
     static final List<Integer> LONGER_SECONDS = List.of(4, 16);
 
     private TestRuns() {}

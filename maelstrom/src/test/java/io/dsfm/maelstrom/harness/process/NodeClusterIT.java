@@ -120,7 +120,7 @@ final class NodeClusterIT {
             cluster.startAll();
             long deadline = System.nanoTime() + PATIENCE.toNanos();
             while (network.error() == null && System.nanoTime() - deadline < 0) {
-                Thread.onSpinWait();
+                Thread.sleep(10);
             }
             return network.error();
         }
