@@ -43,8 +43,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
-/** The demo with real processes; once all of it, as it comes, and else with nodes that start quickly. */
+/** The demo with real processes. {@code ArchiveIT} runs it with nodes that warm up. */
 @Timeout(300)
+@ExtendWith(ColdNodes.class)
 class DemoIT {
 
     @TempDir
@@ -77,7 +78,6 @@ class DemoIT {
     }
 
     @Test
-    @ExtendWith(ColdNodes.class)
     void doesNotPassIfTheResultsAreNotTheModels() throws Exception {
         DemoReport report = demo(
                         options(500, 1, 0, 0, Release.COMMITTED),
@@ -91,7 +91,6 @@ class DemoIT {
     }
 
     @Test
-    @ExtendWith(ColdNodes.class)
     void clientsThatDieComeBackUnderTheirIdsAndNothingIsLostOrDoneTwice() throws Exception {
         Path report = directory.resolve("report.json");
         Path files = directory.resolve("files");
@@ -116,7 +115,6 @@ class DemoIT {
 
     @ParameterizedTest
     @EnumSource(names = {"COMMITTED", "LOCAL"})
-    @ExtendWith(ColdNodes.class)
     void theOnlyClientIsKilledWithOrdersUnderWayAtEveryPlaceOfTheSchedule(Release release) throws Exception {
         StringWriter told = new StringWriter();
         DemoOptions options = options(6_000, 1, 3, 1, release);
@@ -154,6 +152,7 @@ class DemoIT {
         List<String> command =
                 NodeCommandLine.of(Dsfm.class, 256, List.of("demo", "--orders=1000000", "--client-kills=1"));
         command.add(1, "-Djava.io.tmpdir=" + directory);
+        command.add(1, "-D" + NodeCommandLine.NO_WARM_UP + "=true");
         Path output = directory.resolve("output");
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)

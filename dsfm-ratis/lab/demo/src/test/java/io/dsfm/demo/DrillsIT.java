@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -21,15 +22,24 @@ final class DrillsIT {
     @TempDir
     private Path directory;
 
+    @Test
+    void detectsADivergence() throws IOException {
+        assertReports("--diverge", 1500, "detected a divergence at order 750");
+    }
+
     /** What differs in earnest: see docs/concepts/variants.md. */
     @ParameterizedTest
     @CsvSource({
         "--poison, 3000, crashed the state machines of.*one implementation survived an endless loop",
-        "--diverge, 1500, detected a divergence at order 750",
         "--stall, 7000, with one instance per node",
         "--upgrade, 2000, the group runs version 3 instead of 2"
     })
+    @Tag("extended")
     void demonstratesWhatIdenticalReplicasCannotDo(String demonstration, int orders, String said) throws IOException {
+        assertReports(demonstration, orders, said);
+    }
+
+    private void assertReports(String demonstration, int orders, String said) throws IOException {
         Path html = directory.resolve("report.html");
 
         int exitCode = new CommandLine(new DemoCommand())
@@ -40,6 +50,7 @@ final class DrillsIT {
     }
 
     @Test
+    @Tag("extended")
     void membersComeAndGoUnderTheOrders() throws IOException {
         Path html = directory.resolve("report.html");
 

@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ final class CheckIT {
     }
 
     @Test
+    @Tag("extended")
     void theLedgerPassesAllFaultsAsAJUnitTest() throws Exception {
         Run test = ledger.maven("test", "-Dtest=LedgerCheck");
 
@@ -69,6 +71,7 @@ final class CheckIT {
     }
 
     @Test
+    @Tag("extended")
     void aDeployFromAnEarlierJarPassesWithCallsFromAFile() throws Exception {
         Path next = ledger.jarWith(
                 "next.jar",
@@ -104,6 +107,7 @@ final class CheckIT {
     }
 
     @Test
+    @Tag("extended")
     void findsAHandlerThatReadsTheClock() throws Exception {
         Path jar = ledger.jarWith(
                 "clock.jar", "Ledger", LEDGER_OPENS, "setCents(System.currentTimeMillis()).build(); accounts.put");
@@ -125,6 +129,7 @@ final class CheckIT {
     }
 
     @Test
+    @Tag("extended")
     void findsASnapshotThatOmitsSomething() throws Exception {
         Path jar = counter.jarWith("omits.jar", "LongCounter", "writeLong(value)", "writeLong(0)");
 
@@ -132,6 +137,7 @@ final class CheckIT {
     }
 
     @Test
+    @Tag("extended")
     void findsAVariantThatDiffers() throws Exception {
         Path jar = counter.jarWith("differs.jar", "LongCounter", "if (added != 0)", "if (added > 0)");
 
@@ -146,6 +152,7 @@ final class CheckIT {
     }
 
     @Test
+    @Tag("extended")
     void findsTheInjectedStaleReadInANode(@TempDir Path folder) throws Exception {
         SampleProject onBuggyNodes = new SampleProject(Programs.unpackInto(folder), counter.folder(), counter.name());
         Matcher bug = Pattern.compile("bug: stale-read\nclass: (.*)\nfind: (.*)\nreplace: (.*)\n")

@@ -21,6 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +102,7 @@ final class ClassArchiveIT {
     }
 
     @Test
+    @Tag("extended")
     void aTrainingThatFailsLeavesNoArchiveAndIsRepeatedByPrepareAlone() throws Exception {
         Path cache = elsewhere.resolve("failed");
         // The training inherits the soft limit, which exceeds its own heap.
@@ -122,6 +124,7 @@ final class ClassArchiveIT {
     }
 
     @Test
+    @Tag("extended")
     void anImagesArchiveForOtherJarsIsReplacedInTheUsersFolder() throws Exception {
         Path cache = elsewhere.resolve("own");
         Map<String, String> cached = Map.of("DSFM_CACHE", cache.toString());

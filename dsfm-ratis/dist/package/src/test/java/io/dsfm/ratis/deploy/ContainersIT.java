@@ -15,10 +15,12 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds both Dockerfiles, and runs the images under Compose and as a pod, as docs/operating/deployment.md describes. */
+@Tag("extended")
 final class ContainersIT {
 
     private static final String MAVEN_REPOSITORY = System.getProperty("localRepository");

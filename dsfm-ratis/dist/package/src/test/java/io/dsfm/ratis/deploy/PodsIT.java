@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pods that the chart renders for mutual TLS, with a name server whose answers are missing or stale. */
+@Tag("extended")
 final class PodsIT {
 
     private static final int NODES = 3;

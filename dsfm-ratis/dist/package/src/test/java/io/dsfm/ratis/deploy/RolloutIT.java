@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs and upgrades the chart with the real Helm, kubectl and control plane. */
+@Tag("extended")
 final class RolloutIT {
 
     @TempDir

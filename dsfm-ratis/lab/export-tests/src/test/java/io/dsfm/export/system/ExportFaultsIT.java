@@ -26,11 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Each round kills both exporters, both sinks and the leader with SIGKILL. Each kill has its own share of the load,
  * and comes once the victim is working on that share. The load therefore lasts as long as the faults, on any machine. For a
- * shorter run, set {@code -Ddsfm.export.rounds=2}.
+ * longer run, set {@code -Ddsfm.export.rounds=10}.
  */
 final class ExportFaultsIT {
 
-    private static final int ROUNDS = Integer.getInteger("dsfm.export.rounds", 10);
+    private static final int ROUNDS = Integer.getInteger("dsfm.export.rounds", 2);
     private static final int KILLS_PER_ROUND = 5;
     private static final int SHARE = 4_000;
     private static final int PER_SECOND = 8_000;
