@@ -59,7 +59,8 @@ final class OutcomeRoutingTest {
                 TestGroup.eventually("the predecessor's entry", () -> lastIndex(group, leader) > index + 1);
                 group.partition().stopWithholding();
 
-                assertThatThrownBy(superseded::join).hasCauseInstanceOf(SessionLostException.class);
+                assertThatThrownBy(superseded::join, "the superseded client's request")
+                        .hasCauseInstanceOf(SessionLostException.class);
             }
         }
     }
