@@ -60,6 +60,7 @@ final class MajorityLossTest {
     void ofTwoNodesTheOnlyOneThatCanWinLeadsSoonAfterTheirLinkIsBack() throws Exception {
         try (TestGroup group =
                 TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
+            group.awaitCaughtUp();
             String leader = group.awaitLeader();
             group.stop(group.othersThan(leader).get(0));
             try (RawConnection connection =

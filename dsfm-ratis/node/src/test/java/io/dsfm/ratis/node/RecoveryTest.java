@@ -3,7 +3,6 @@ package io.dsfm.ratis.node;
 import static io.dsfm.ratis.node.LedgerMachine.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that stop, lose files and come back, each time to the same state and the same answers. */
@@ -131,22 +131,24 @@ final class RecoveryTest {
     }
 
     @Test
+    @Timeout(180)
     void twoNodesThatHaveNothingBehindTheirSnapshotElectALeader() throws Exception {
         group.start();
-        String leader = group.awaitLeader();
         submitAndPurge();
-        List<String> others =
-                Stream.of("n1", "n2", "n3").filter(node -> !node.equals(leader)).toList();
-        for (String wiped : others) {
-            group.stop(wiped);
-            FileTree.delete(directory.resolve(wiped));
-            group.start(wiped);
-            assertThat(group.digestsAt(600)).containsOnly(group.digestsAt(600).get(0));
-        }
-
-        assumeThat(others)
-                .allMatch(node ->
-                        group.node(node).parts().log().division().getRaftLog().getLastEntryTermIndex() == null);
+        String leader;
+        List<String> others;
+        do { // a new leader appends an entry, which the next snapshot includes
+            leader = group.awaitLeader();
+            others = group.othersThan(leader);
+            snapshotAll();
+            for (String wiped : others) {
+                group.stop(wiped);
+                FileTree.delete(directory.resolve(wiped));
+                group.start(wiped);
+                assertThat(group.digestsAt(600))
+                        .containsOnly(group.digestsAt(600).get(0));
+            }
+        } while (!others.stream().allMatch(this::hasEmptyLog));
 
         group.stop(leader);
 
@@ -269,6 +271,10 @@ final class RecoveryTest {
 
     private RawConnection connect(String node) throws IOException {
         return new RawConnection(group.config(node).self().clientAddress());
+    }
+
+    private boolean hasEmptyLog(String node) {
+        return group.node(node).parts().log().division().getRaftLog().getLastEntryTermIndex() == null;
     }
 
     private String follower() {
