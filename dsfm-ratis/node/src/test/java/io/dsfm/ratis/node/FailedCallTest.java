@@ -93,7 +93,9 @@ final class FailedCallTest {
 
     @Test
     void aNodeThatCannotFinishAReleasedCallPassesItOnToOneThatCan() throws Exception {
-        try (TestGroup group = group("able", "able", "able").start()) {
+        try (TestGroup group = group("able", "able", "able")
+                .withElectionMax(Duration.ofSeconds(2))
+                .start()) {
             group.lead("n1");
             group.awaitCaughtUp();
             group.stop("n3");

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,14 +45,14 @@ final class ForeignClientTest {
     @TempDir
     private Path directory;
 
-    private Certificates certificates;
-    private final Map<String, NodeConfig.Tls> tls = new HashMap<>();
+    private static Certificates certificates;
+    private static final Map<String, NodeConfig.Tls> TLS = new HashMap<>();
 
-    @BeforeEach
-    void makeCertificates() {
-        certificates = Certificates.in(directory.resolve("tls"));
+    @BeforeAll
+    static void makeCertificates(@TempDir Path shared) {
+        certificates = Certificates.in(shared.resolve("tls"));
         for (String node : List.of("n1", "n2", "n3")) {
-            tls.put(
+            TLS.put(
                     node,
                     certificates
                             .node("test", node, NodeConfig.ClientCertificates.REQUIRED)
@@ -63,7 +63,7 @@ final class ForeignClientTest {
     }
 
     private TestGroup group() {
-        return new TestGroup(directory, "plain", "other", "undoing").withTls(tls::get);
+        return new TestGroup(directory, "plain", "other", "undoing").withTls(TLS::get);
     }
 
     private GroupClient client(TestGroup group, String name) throws Exception {
@@ -132,7 +132,7 @@ final class ForeignClientTest {
     @Test
     void whoGuessesASessionNeitherSendsInItNorHearsOfItNorEndsIt() throws Exception {
         try (TestGroup group =
-                new TestGroup(directory, "plain").withTls(tls::get).start()) { // where no other node can lead
+                new TestGroup(directory, "plain").withTls(TLS::get).start()) { // where no other node can lead
             HostPort leader = group.config(group.awaitLeader()).self().clientAddress();
             try (RawConnection alice = new RawConnection(CertifiedSocket.connect(certificates, "alice", leader));
                     RawConnection mallory =

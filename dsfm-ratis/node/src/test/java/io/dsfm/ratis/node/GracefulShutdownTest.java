@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A shutdown counts as clean if, and only if, everything that the node has acknowledged is on disk. */
 @Tag("slow")
-@Tag("alone")
 final class GracefulShutdownTest {
 
     /** Where Ratis lets tests in before it begins to write the log. */

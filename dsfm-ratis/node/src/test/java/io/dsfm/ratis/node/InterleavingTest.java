@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * boundary, {@code -Ddsfm.seed=S} another sample, and {@code -Ddsfm.race=PATTERN} only some races.
  */
 @Tag("slow")
-@Tag("alone")
 final class InterleavingTest {
 
     private static final ClassLoader INSTRUMENTED = new PausingLoader();

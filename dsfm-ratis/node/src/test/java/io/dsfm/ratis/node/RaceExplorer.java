@@ -46,17 +46,19 @@ public final class RaceExplorer implements Callable<Void> {
             group.start(directory, races.nodes, races.release);
             Set<String> boundaries = new TreeSet<>(run("").passed());
             boundaries.addAll(run("").passed()); // timing decides which paths a run takes
-            List<String> chosen = ONLY.isEmpty() ? choose(boundaries) : List.of(ONLY);
+            List<String> candidates = ONLY.isEmpty() ? shuffle(boundaries) : List.of(ONLY);
             long startNanos = System.nanoTime();
+            int wanted = Integer.getInteger("dsfm.pauses", races.pauses);
+            int tried = 0;
             int reached = 0;
-            for (String boundary : chosen) {
-                reached += run(boundary).isReached() ? 1 : 0;
+            for (; tried < candidates.size() && reached < wanted; tried++) {
+                reached += run(candidates.get(tried)).isReached() ? 1 : 0;
             }
             System.out.printf(
                     "%s: boundaries=%d, tried=%d, reached=%d, seconds=%d%n",
                     races,
                     boundaries.size(),
-                    chosen.size(),
+                    tried,
                     reached,
                     TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
             assertThat(reached).as("pauses that a thread reached").isPositive();
@@ -64,10 +66,10 @@ public final class RaceExplorer implements Callable<Void> {
         }
     }
 
-    private List<String> choose(Set<String> boundaries) {
+    private static List<String> shuffle(Set<String> boundaries) {
         List<String> shuffled = new ArrayList<>(boundaries);
         Collections.shuffle(shuffled, new Random(SEED));
-        return shuffled.subList(0, Math.min(Integer.getInteger("dsfm.pauses", races.pauses), shuffled.size()));
+        return shuffled;
     }
 
     private Pause run(String boundary) throws Exception {

@@ -67,7 +67,7 @@ enum Races {
     },
 
     /** The deposed leader takes a snapshot of what it has executed, while that is being truncated. */
-    TRUNCATION_AGAINST_SNAPSHOT(3, Release.COMMITTED, 10) {
+    TRUNCATION_AGAINST_SNAPSHOT(3, Release.COMMITTED, 4) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input lost = group.input();
@@ -80,7 +80,7 @@ enum Races {
         }
     },
 
-    COMMIT_AGAINST_STEP_DOWN(3, Release.COVERED, 10) {
+    COMMIT_AGAINST_STEP_DOWN(3, Release.COVERED, 4) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input first = group.input();
@@ -95,7 +95,7 @@ enum Races {
     },
 
     /** The leader is deposed while it sends to a follower that hears nothing of the new term. */
-    REPLICATION_AGAINST_STEP_DOWN(5, Release.COMMITTED, 10) {
+    REPLICATION_AGAINST_STEP_DOWN(5, Release.COMMITTED, 4) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input lost = group.input();
@@ -113,7 +113,7 @@ enum Races {
         }
     },
 
-    SENDING_A_SNAPSHOT_AGAINST_PURGE(3, Release.COMMITTED, 10) {
+    SENDING_A_SNAPSHOT_AGAINST_PURGE(3, Release.COMMITTED, 4) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input padding = group.input();
@@ -127,14 +127,15 @@ enum Races {
         }
     },
 
-    PURGE_AGAINST_INSTALLATION(3, Release.COMMITTED, 10) {
+    PURGE_AGAINST_INSTALLATION(3, Release.COMMITTED, 4) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input padding = group.input();
             group.compact(leader, padding);
             group.isolate(node);
             group.compact(leader, padding);
-            return new Race(node, "^Snapshots\\.run", () -> group.snapshot(node), () -> rejoin(group, node, leader));
+            return new Race(
+                    node, "^Snapshots\\.run", () -> group.snapshotOutOfTurn(node), () -> rejoin(group, node, leader));
         }
     },
 
@@ -153,7 +154,7 @@ enum Races {
     },
 
     /** The candidate lacks an input that the node has acknowledged, and no other rule than Raft's tells the node so. */
-    INSTALLATION_AGAINST_VOTE(5, Release.COMMITTED, 10) {
+    INSTALLATION_AGAINST_VOTE(5, Release.COMMITTED, 4) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input padding = group.input();
@@ -192,7 +193,7 @@ enum Races {
 
     final int nodes;
     final Release release;
-    /** How many boundaries are tried by default. The seed chooses them if there are more. */
+    /** At how many boundaries a thread is held by default. The seed chooses them if there are more. */
     final int pauses;
 
     Races(int nodes, Release release, int pauses) {

@@ -50,8 +50,11 @@ import org.apache.ratis.server.RaftServer;
  */
 final class RacingGroup implements AutoCloseable {
 
-    private static final Timeouts TIMEOUTS =
-            Timeouts.DEFAULT.withElection(Duration.ofSeconds(10), Duration.ofSeconds(60));
+    /** A short shutdown, because the isolated leader would wait in vain for a leadership transfer. */
+    private static final Timeouts TIMEOUTS = Timeouts.DEFAULT
+            .withElection(Duration.ofSeconds(10), Duration.ofSeconds(60))
+            .withShutdown(Duration.ofMillis(100));
+
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final int PADDING_BYTES = 24 << 10;
     private static final Limits LIMITS = new Limits(26 << 10, 64 << 10, 28 << 10, 256, 4, 1_024, 1_024, 100, 1 << 20);
@@ -83,7 +86,15 @@ final class RacingGroup implements AutoCloseable {
                     LIMITS,
                     new Snapshots(1_000_000, 1L << 30, 1, SEGMENT_BYTES),
                     SessionLimits.DEFAULT);
-            nodes.put(node, Pause.on(node, () -> DsfmNode.start(config, LedgerMachine.catalog(), links.of(node))));
+            nodes.put(
+                    node,
+                    Pause.on(
+                            node,
+                            () -> DsfmNode.start(
+                                    config,
+                                    LedgerMachine.catalog(),
+                                    Surroundings.ofSockets(config, links.of(node))
+                                            .withOnly(Limits.DEFAULT))));
         }
         require(
                 "all nodes have joined",
@@ -204,6 +215,13 @@ final class RacingGroup implements AutoCloseable {
 
     void snapshot(String node) throws Exception {
         await(Pause.on(node, nodes.get(node)::snapshot)::isDone);
+    }
+
+    /** Like {@link #snapshot}, for an isolated follower, which would first wait seconds for its turn. */
+    void snapshotOutOfTurn(String node) throws Exception {
+        Future<Long> taken = Pause.on(node, nodes.get(node)::snapshot);
+        Pause.on(node, () -> parts(node).snapshotParts().snapshots().pause(0, false));
+        await(taken::isDone);
     }
 
     /** Opens a session on the current leader. */
@@ -393,7 +411,7 @@ final class RacingGroup implements AutoCloseable {
         for (Input input : inputs) {
             input.close();
         }
-        nodes.keySet().forEach(this::isolate); // or the leader would try to transfer its leadership
+        nodes.keySet().forEach(this::isolate); // or the leader would transfer its leadership
         nodes.values().forEach(node -> threads.execute(node::close));
         threads.shutdown();
         threads.awaitTermination(TestGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);

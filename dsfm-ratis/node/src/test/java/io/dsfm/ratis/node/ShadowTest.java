@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A candidate is compared with the version that the group runs, and can do no harm. */
 @Tag("slow")
-@Tag("alone")
 @Timeout(180)
 final class ShadowTest {
 

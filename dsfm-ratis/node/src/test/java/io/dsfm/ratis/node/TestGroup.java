@@ -14,6 +14,7 @@ import io.dsfm.ratis.config.NodeConfig.SessionLimits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.node.group.membership.MembersDigest;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
@@ -79,6 +80,7 @@ public final class TestGroup implements AutoCloseable {
     private UnaryOperator<NodeConfig> configure = UnaryOperator.identity();
     private StateMachineCatalog catalog = LedgerMachine.catalog();
     private long nextClientId = 1;
+    private boolean hasLargeEntries;
 
     public TestGroup(Path directory, String... variantsOfNodes) {
         this.directory = directory;
@@ -106,6 +108,12 @@ public final class TestGroup implements AutoCloseable {
     /** Heartbeats are seconds apart, and a lease outlasts a pause of this process. */
     TestGroup withLongLease() {
         timeouts = timeouts.withElection(Duration.ofSeconds(5), timeouts.electionMax());
+        return this;
+    }
+
+    /** For a test that has to wait for a multiple of the longest election timeout. A leader outlasts a shorter pause. */
+    TestGroup withElectionMax(Duration max) {
+        timeouts = timeouts.withElection(timeouts.electionMin(), max);
         return this;
     }
 
@@ -160,6 +168,7 @@ public final class TestGroup implements AutoCloseable {
 
     TestGroup with(Limits bounds) {
         limits = bounds;
+        hasLargeEntries |= bounds.entryBytes() > Limits.DEFAULT.entryBytes();
         return this;
     }
 
@@ -231,15 +240,17 @@ public final class TestGroup implements AutoCloseable {
     }
 
     DsfmNode start(String node, NodeConfig config) throws Exception {
-        return add(
-                node,
-                () -> DsfmNode.start(
-                        config,
-                        catalog,
-                        partition.around(
-                                node,
-                                Surroundings.ofSockets(config, MembersDigest.of(members.all()))
-                                        .network())));
+        return add(node, () -> {
+            PeerNetwork network = Surroundings.ofSockets(config, MembersDigest.of(members.all()))
+                    .network();
+            return DsfmNode.start(config, catalog, adapt(node, Surroundings.ofSockets(config, network)));
+        });
+    }
+
+    /** Adds the partition, and shrinks the log's write buffer, whose allocation would take half of a node's start. */
+    private Surroundings adapt(String node, Surroundings real) {
+        Surroundings partitioned = real.with(partition.around(node, real.network()));
+        return hasLargeEntries ? partitioned : partitioned.withOnly(Limits.DEFAULT);
     }
 
     private DsfmNode add(String node, Callable<DsfmNode> starter) throws Exception {
@@ -258,10 +269,7 @@ public final class TestGroup implements AutoCloseable {
     DsfmNode launch(String node, StateMachineCatalog catalog) throws Exception {
         NodeConfig config = config(node);
         Surroundings surroundings = Surroundings.ofSockets(config, MembersDigest.of(members.all()));
-        return add(
-                node,
-                () -> DsfmNode.launch(
-                        config, false, catalog, surroundings.with(partition.around(node, surroundings.network()))));
+        return add(node, () -> DsfmNode.launch(config, false, catalog, adapt(node, surroundings)));
     }
 
     /** Starts a new node, which waits until the group adds it. */
@@ -285,10 +293,7 @@ public final class TestGroup implements AutoCloseable {
     DsfmNode joinAgain(String node) throws Exception {
         NodeConfig config = config(node);
         Surroundings surroundings = Surroundings.ofSockets(config);
-        return add(
-                node,
-                () -> DsfmNode.join(
-                        config, catalog, surroundings.with(partition.around(node, surroundings.network()))));
+        return add(node, () -> DsfmNode.join(config, catalog, adapt(node, surroundings)));
     }
 
     /** Has whoever leads change the members; fails as a client's request does. */

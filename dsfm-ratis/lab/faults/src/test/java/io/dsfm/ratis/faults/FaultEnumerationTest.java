@@ -1,8 +1,10 @@
 package io.dsfm.ratis.faults;
 
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,12 +51,24 @@ final class FaultEnumerationTest {
 
     @Test
     void guaranteesHoldWhereverAProtocolIsInterrupted(@TempDir Path directory) {
+        enumerate(
+                directory,
+                FaultEnumerationTest::hasUsualSize,
+                Stream.of(REGRESSIONS, CALLS, DEFECTS).flatMap(List::stream).toList());
+    }
+
+    /** Three voters, or the fewest that the protocol needs. {@link OtherSizesEnumerationTest} samples the rest. */
+    static boolean hasUsualSize(Case run) {
+        return run.voters() == Math.max(3, Collections.min(run.protocol().sizes()));
+    }
+
+    static void enumerate(Path directory, Predicate<Case> hasSize, List<String> always) {
         try (Enumeration enumeration = new Enumeration(directory, Trial::run)) {
             enumeration.run(
                     List.copyOf(EnumSet.complementOf(EnumSet.of(Protocol.CALL))),
                     Case.withoutFault(Protocol.ADD, 1),
-                    FaultEnumerationTest::isSampled,
-                    Stream.of(REGRESSIONS, CALLS, DEFECTS).flatMap(List::stream).toList());
+                    hasSize.and(FaultEnumerationTest::isSampled),
+                    always);
         }
     }
 

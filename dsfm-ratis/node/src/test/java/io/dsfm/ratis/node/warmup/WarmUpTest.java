@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@Tag("alone") // the warm-up gives up on an overloaded machine
 final class WarmUpTest {
 
     @TempDir
@@ -62,10 +61,28 @@ final class WarmUpTest {
 
     @Test
     void runsWithTheTlsOfTheNodeThatItIsFor() throws Exception {
+        NodeConfig config = configWithTls();
+        NodeTls tls = NodeTls.load(config, "test").amongItself(config);
+
+        assertThat(WarmUp.run(directory.resolve("scratch"), Duration.ofMillis(1), Duration.ZERO, tls))
+                .isGreaterThanOrEqualTo(4);
+    }
+
+    /** Shows that the warm-up uses TLS at all: the node's certificate names none of its three nodes. */
+    @Test
+    @Tag("extended")
+    void givesUpIfItsNodesRejectEachOthersCertificate() throws Exception {
+        NodeTls tls = NodeTls.load(configWithTls(), "test");
+
+        assertThat(WarmUp.run(directory.resolve("scratch"), Duration.ofMillis(1), Duration.ZERO, tls))
+                .isZero();
+    }
+
+    private NodeConfig configWithTls() {
         Certificates certificates = Certificates.in(directory.resolve("tls"));
         HostPort raft = new HostPort("db1.example.org", 7_001);
         HostPort client = new HostPort("localhost", 8_001);
-        NodeConfig config = new NodeConfig(
+        return new NodeConfig(
                         "orders",
                         "n1",
                         directory,
@@ -79,14 +96,6 @@ final class WarmUpTest {
                         NodeConfig.Snapshots.DEFAULT,
                         NodeConfig.SessionLimits.DEFAULT)
                 .with(certificates.node("orders", "n1", NodeConfig.ClientCertificates.REQUIRED));
-        NodeTls tls = NodeTls.load(config, "test");
-
-        assertThat(WarmUp.run(
-                        directory.resolve("scratch"), Duration.ofMillis(1), Duration.ZERO, tls.amongItself(config)))
-                .isGreaterThanOrEqualTo(4);
-        // The three are nobody else's nodes: a certificate for each of them there is not.
-        assertThat(WarmUp.run(directory.resolve("scratch"), Duration.ofMillis(1), Duration.ZERO, tls))
-                .isZero();
     }
 
     @Test
