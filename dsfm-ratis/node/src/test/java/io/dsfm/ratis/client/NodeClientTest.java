@@ -66,6 +66,7 @@ class NodeClientTest {
     }
 
     @Test
+    @Tag("extended")
     void keepsItsConnectionWhileNothingIsAskedOrAnswered() throws Exception {
         Timeouts standard = Timeouts.DEFAULT;
         Timeouts impatient = new Timeouts(

@@ -113,6 +113,7 @@ final class ResultStreamTest {
 
     /** Longer than a node that has welcomed it may take to send results. */
     @Test
+    @Tag("extended")
     void waitsForANodeThatTakesLongToAnswer() throws Exception {
         sends(0, 5);
         try (FaultyProxy proxy = new FaultyProxy(node(0).port())) {

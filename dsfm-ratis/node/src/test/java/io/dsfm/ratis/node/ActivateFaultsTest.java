@@ -219,6 +219,7 @@ final class ActivateFaultsTest extends VersionedGroup {
     }
 
     @Test
+    @Tag("extended")
     void aConversionThatHangsInTheShadowAndTheTrialIsNamedWhileTheOldVersionServes() throws Exception {
         Path gate = directory.resolve("gate");
         try (TestGroup group = group(1, "gate " + gate).start();
@@ -332,6 +333,7 @@ final class ActivateFaultsTest extends VersionedGroup {
 
     /** The next version runs in a process too, and is restored in one. */
     @Test
+    @Tag("extended")
     void aProcessThatIsLostBehindTheChangeGoesOnWithTheNewVersion() throws Exception {
         present = List.of(PRESENT.in(ProcessOptions.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m")));
         try (TestGroup group = group(1, "").start();

@@ -41,6 +41,7 @@ final class AddedAgainTest {
     /** The next leader knows it only as one that was removed. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("extended")
     void aFormerVoterWaitsUntilTheNextLeaderAddsIt(boolean isRestarted) throws Exception {
         try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain", "plain")
                 .start()) {
@@ -117,6 +118,7 @@ final class AddedAgainTest {
 
     /** Ratis does not take it for one without a vote then, and cannot be told so before the leader says that it is a member. */
     @Test
+    @Tag("extended")
     void aNodeThatWasStartedAgainWhileItWasAddedOutlastsASilentLeader() throws Exception {
         try (TestGroup group =
                 TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {

@@ -67,6 +67,7 @@ final class AnswersDuringCatchUpTest {
     }
 
     @Test
+    @Tag("extended")
     void whileItsDiskIsBehindALongBacklog() throws Exception {
         int backlog = PeerRpcType.UNFLUSHED_ENTRIES_MAX + 2_000;
         start(three().with(NodeConfig.Release.COVERED).configure(AnswersDuringCatchUpTest::withStalledDisk));

@@ -153,6 +153,7 @@ final class ConfiguredMembersTest {
     }
 
     @Test
+    @Tag("extended")
     void aMemberMovesToAnotherAddressWhileTheGroupGoesOn() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain")
                         .with(Release.COVERED)

@@ -44,6 +44,7 @@ final class DivisionWatchTest {
     }
 
     @Test
+    @Tag("extended")
     void candidatesThatCouldNotWriteDownTheirVotesStandAgain() throws Exception {
         try (TestGroup group = TestGroup.withTimers(directory, "plain", "other", "plain")
                         .start();

@@ -115,6 +115,7 @@ final class ElectionGuardTest {
     }
 
     @Test
+    @Tag("extended")
     void ofTwoThatLagByDifferentAmountsTheFirstThatHasExecutedAllWins() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "other", "plain")
                 .with(PATIENT)

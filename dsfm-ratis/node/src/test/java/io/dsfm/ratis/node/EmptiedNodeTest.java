@@ -89,6 +89,7 @@ final class EmptiedNodeTest {
     }
 
     @Test
+    @Tag("extended")
     void aNodeThatWasAwayWhenItsGroupWasBegunAnewIsTurnedAwayInWordsOnBothSides() throws Exception {
         try (TestGroup group = group().start()) {
             try (GroupClient client = group.client()) {

@@ -251,6 +251,7 @@ final class IdempotencyKeysTest {
     }
 
     @Test
+    @Tag("extended")
     void callersAreRefusedLikeKeysWhileAMemberIsTooOld() throws Exception {
         Certificates certificates = Certificates.in(directory.resolve("tls"));
         NodeConfig.Tls first = certificates.node("test", "n1", NodeConfig.ClientCertificates.REQUIRED);

@@ -97,6 +97,7 @@ final class MemberChangesTest {
 
     /** Ratis gives up all nodes that were added since the leader was elected when one more does not take the log. */
     @Test
+    @Tag("extended")
     void aMemberThatWasAddedLatelyGetsTheLogWhileAnotherCannotBeAdded() throws Exception {
         try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain")
                         .start();

@@ -151,6 +151,7 @@ final class ProcessInstanceTest {
     }
 
     @Test
+    @Tag("extended")
     void aLoneProcessSurvivesAnEndlessQueryAndASkippedInput() throws Exception {
         try (TestGroup group = new TestGroup(directory, "broken")
                         .configure(ProcessInstanceTest::withProcess)
@@ -248,6 +249,7 @@ final class ProcessInstanceTest {
     }
 
     @Test
+    @Tag("extended")
     void anOnlyProcessIsGivenTheTimeThatAnInputTakes() throws Exception {
         try (TestGroup group = new TestGroup(directory, "broken")
                         .configure(ProcessInstanceTest::withProcess)
@@ -287,6 +289,7 @@ final class ProcessInstanceTest {
     }
 
     @Test
+    @Tag("extended")
     void aProcessThatNeverCollectsGarbageIsReplacedBeforeItIsFull() throws Exception {
         ProcessOptions neverCollects = new ProcessOptions(
                 null,

@@ -190,6 +190,7 @@ final class StuckCallTest {
 
     /** Erasure could not reach the file. */
     @Test
+    @Tag("extended")
     void anAbandonedInstanceLeavesNoFileOfIdempotencyKeys() throws Exception {
         try (TestGroup group = group("plain");
                 GroupClient client = group.client()) {
@@ -238,6 +239,7 @@ final class StuckCallTest {
     }
 
     @Test
+    @Tag("extended")
     void anotherVariantAnswersAQueryThatHasBeenAbandoned() throws Exception {
         try (TestGroup group = group("plain+other");
                 GroupClient client = group.client()) {
@@ -277,6 +279,7 @@ final class StuckCallTest {
     }
 
     @Test
+    @Tag("extended")
     void aSingleNodeHealsAndRefusesATypeOfQueryThatKeepsHanging() throws Exception {
         try (TestGroup group = group("plain");
                 GroupClient client = group.client()) {

@@ -54,6 +54,7 @@ final class TlsGroupTest {
     }
 
     @Test
+    @Tag("extended")
     void aNodeWithoutTlsBesideTwoThatHaveItTakesNoPart() throws Exception {
         Map<String, NodeConfig.Tls> files = files();
         try (TestGroup group = TestGroup.withTimers(directory, "plain", "other", "plain")

@@ -185,6 +185,7 @@ final class NodeRebuildTest extends ReplayedGroup {
 
     /** The variant {@code fragile} ends its process when it restores a state of four inputs. */
     @Test
+    @Tag("extended")
     void aSnapshotThatCannotBeRestoredIsNotStoredAndALaterOneIsTried() throws Exception {
         prepare("plain", "other", "plain");
         ProcessOptions small = ProcessOptions.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m");

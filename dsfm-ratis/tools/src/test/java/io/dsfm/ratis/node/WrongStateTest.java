@@ -129,6 +129,7 @@ final class WrongStateTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
+    @Tag("extended")
     void anOutvotedNodeDropsTheSnapshotThatNobodyCouldCompare(int laterInputs) throws Exception {
         start(Dispute.HALT, NEVER, "plain", "drifting", "plain");
         submit(1);
@@ -198,6 +199,7 @@ final class WrongStateTest {
 
     /** The group needs the receiver in order to decide about the call in which the leader hangs. */
     @Test
+    @Tag("extended")
     void anUncomparedSnapshotIsSentIfItsNodeHangs() throws Exception {
         leaveN3BehindAnUncomparedSnapshot("other");
         submit(1);

@@ -142,6 +142,7 @@ final class CallsCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void asksTheOperatorForOutcomesThatTwoRestoredGroupsHaveLost() throws Exception {
         try (Tellers groups = new Tellers(folder, false, "a", "b")) {
             groups.start("a", "b");

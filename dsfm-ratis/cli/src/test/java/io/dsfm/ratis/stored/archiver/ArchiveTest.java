@@ -117,6 +117,7 @@ final class ArchiveTest extends ArchivedNodeFixture {
     }
 
     @Test
+    @Tag("extended")
     void survivesAFailureBeforeAndAfterEachOperationOfTheStore() throws Exception {
         Result last = upgradeBehindTheArchive();
         output(0, run("snapshot"));
