@@ -537,7 +537,7 @@ public class Arbiter {
         lastResult = isDecidedTruncated ? null : lastResult;
         history.truncate(decided);
         long kept = decided;
-        while (!isDecidedTruncated && kept < highest && isKept(ring.at(kept + 1), kept + 1, toIndex)) {
+        while (!isDecidedTruncated && kept < highest && ring.at(kept + 1).survives(kept + 1, toIndex)) {
             kept++;
         }
         highest = kept;
@@ -545,10 +545,6 @@ public class Arbiter {
         dropAfterHighest();
         tracker.truncate(highest);
         decide();
-    }
-
-    private static boolean isKept(OutcomeSet outcomes, long position, long toIndex) {
-        return outcomes.position == position && outcomes.logIndex() <= toIndex;
     }
 
     /** Records that an instance has rolled back for this truncation and all earlier ones. */

@@ -150,4 +150,9 @@ final class OutcomeSet {
         }
         return agreeing;
     }
+
+    /** Whether this set holds the expected position, from an entry that a truncation to this index keeps. */
+    boolean survives(long expected, long toIndex) {
+        return position == expected && logIndex() <= toIndex;
+    }
 }

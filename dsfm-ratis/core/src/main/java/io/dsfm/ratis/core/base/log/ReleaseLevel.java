@@ -5,11 +5,11 @@ import java.util.Locale;
 
 /** When a result may be released, from strictest to earliest. The codes are persisted and must not change. */
 public enum ReleaseLevel {
-    /** The input is committed: a majority has fsynced it. The result is final. */
+    /** The input and its checkpoint are committed: a majority has fsynced both. The result is final. */
     COMMITTED(1),
     /**
-     * A majority that includes the leader has appended and executed the input, but may not have fsynced it. Survives
-     * the simultaneous failure of any minority, but not a simultaneous crash of a majority.
+     * A majority that includes the leader has appended and executed the input and its checkpoint, but may not have
+     * fsynced them. Survives the simultaneous failure of any minority, but not a simultaneous crash of a majority.
      */
     COVERED(2),
     /** The leader has appended and executed the input while holding its lease. Confirmed or revoked later. */

@@ -32,7 +32,7 @@ public record MachineCall(Kind kind, long term, long index, long position, long 
         /**
          * Precedes each attempt to execute an input or a timer. May block, and may throw like {@link #onExit}.
          *
-         * @param aborted why the previous attempt was aborted ({@code Output}); null before the first
+         * @param aborted why the previous attempt was aborted ({@code Outputs.markAborted}); null before the first
          * @return whether the group has failed the call since its entry was read
          */
         default boolean isFailed(@Nullable Throwable aborted) {

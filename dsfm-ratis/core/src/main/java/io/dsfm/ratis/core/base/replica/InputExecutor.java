@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the clients' inputs and the timers on the parts of a {@link Replica}, and builds their outcomes.
+ * Executes the inputs, timers and queries on the parts of a {@link Replica}, and builds their outcomes.
  *
  * <p>Threading: the replica's thread.
  */
@@ -108,7 +108,7 @@ final class InputExecutor {
         }
     }
 
-    void skip(Input.Skip skip) {
+    private void skip(Input.Skip skip) {
         skips.put(skip.position(), skip.kind());
     }
 
@@ -311,7 +311,7 @@ final class InputExecutor {
         return responded(OutcomeKind.REPEATED, submit, response);
     }
 
-    Outcome open(Input.OpenSession open) {
+    private Outcome open(Input.OpenSession open) {
         if (!sessions.isOpenTo(open.clientId(), open.owner())) {
             return ofOpening(OutcomeKind.FOREIGN_CLIENT, open, 0, 0, 0);
         }
@@ -335,14 +335,14 @@ final class InputExecutor {
                 open.owner());
     }
 
-    void keepAlive(Input.KeepAlive keepAlive) {
+    private void keepAlive(Input.KeepAlive keepAlive) {
         Session session = sessions.find(keepAlive.clientId(), keepAlive.sessionId(), keepAlive.owner());
         if (session != null) {
             sessions.touch(session, cursor.timestampNanos(), 0);
         }
     }
 
-    void close(Input.CloseSession close) {
+    private void close(Input.CloseSession close) {
         Session session = sessions.find(close.clientId(), close.sessionId(), close.owner());
         if (session != null) {
             sessions.close(session, cursor.timestampNanos(), settings.get().sessionsMax());
@@ -361,7 +361,7 @@ final class InputExecutor {
     }
 
     /** Takes at most one background step, and fires the timers that are due. */
-    void fireTimers(int limit, long throughSequence, OutcomeListener listener) {
+    private void fireTimers(int limit, long throughSequence, OutcomeListener listener) {
         timersFired = 0;
         timersLimit = limit;
         resumeTimers(throughSequence, listener);
@@ -467,5 +467,43 @@ final class InputExecutor {
                 level,
                 owner,
                 isNew && output.failure() != null);
+    }
+
+    /** Executes an input about sessions, keys, timers or a skip. Ignores any other. */
+    void execute(Input input, long throughSequence, OutcomeListener listener) {
+        if (input instanceof Input.OpenSession open) {
+            listener.onOutcome(open(open));
+        } else if (input instanceof Input.KeepAlive keepAlive) {
+            keepAlive(keepAlive);
+        } else if (input instanceof Input.CloseSession close) {
+            close(close);
+        } else if (input instanceof Input.FireTimers fire) {
+            fireTimers(fire.limit(), throughSequence, listener);
+        } else if (input instanceof Input.ExpireReplies expire) {
+            sessions.expireResponses(cursor.timestampNanos(), expire.ageNanos());
+            keys.eraseEvicted();
+        } else if (input instanceof Input.Skip skip) {
+            skip(skip);
+        } else if (input instanceof Input.ChangeKeyLimits change) {
+            keys.limit(change.limits(), cursor.timestampNanos());
+        }
+    }
+
+    byte[] query(String caller, byte[] query) {
+        calls.onEnter(MachineCall.Kind.QUERY);
+        try {
+            return slot.machine().query(caller, ByteBuffer.wrap(query).asReadOnlyBuffer());
+        } finally {
+            calls.onExit();
+        }
+    }
+
+    byte @Nullable [] tryQuery(String caller, byte[] query) {
+        calls.onEnter(MachineCall.Kind.QUERY);
+        try {
+            return slot.machine().tryQuery(caller, ByteBuffer.wrap(query).asReadOnlyBuffer());
+        } finally {
+            calls.onExit();
+        }
     }
 }

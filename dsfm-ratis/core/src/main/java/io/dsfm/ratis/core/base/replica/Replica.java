@@ -213,23 +213,8 @@ public final class Replica implements AutoCloseable {
     }
 
     private void executeOther(Input input, long throughSequence, OutcomeListener listener) {
-        if (input instanceof Input.OpenSession open) {
-            listener.onOutcome(inputs.open(open));
-        } else if (input instanceof Input.KeepAlive keepAlive) {
-            inputs.keepAlive(keepAlive);
-        } else if (input instanceof Input.CloseSession close) {
-            inputs.close(close);
-        } else if (input instanceof Input.FireTimers fire) {
-            inputs.fireTimers(fire.limit(), throughSequence, listener);
-        } else if (input instanceof Input.ExpireReplies expire) {
-            sessions.expireResponses(cursor.timestampNanos(), expire.ageNanos());
-            keys.eraseEvicted();
-        } else if (input instanceof Input.Skip skip) {
-            inputs.skip(skip);
-        } else if (input instanceof Input.ChangeSettings change) {
+        if (input instanceof Input.ChangeSettings change) {
             settings = change.settings();
-        } else if (input instanceof Input.ChangeKeyLimits change) {
-            keys.limit(change.limits(), cursor.timestampNanos());
         } else if (input instanceof Input.Running running) {
             int before = version();
             slot.repeatMigration(running.version(), cursor, undo);
@@ -244,6 +229,8 @@ public final class Replica implements AutoCloseable {
             slot.activate(activate, cursor, undo);
             inputs.askForWork();
             inputs.calls.onExit();
+        } else {
+            inputs.execute(input, throughSequence, listener);
         }
     }
 
@@ -303,22 +290,12 @@ public final class Replica implements AutoCloseable {
 
     /** Runs a query against the current state. Exceptions from the state machine propagate unwrapped. */
     public byte[] query(String caller, byte[] query) {
-        inputs.calls.onEnter(MachineCall.Kind.QUERY);
-        try {
-            return slot.machine().query(caller, ByteBuffer.wrap(query).asReadOnlyBuffer());
-        } finally {
-            inputs.calls.onExit();
-        }
+        return inputs.query(caller, query);
     }
 
     /** Like {@link #query}, but returns null if the state machine finds the query too long for this thread. */
     public byte @Nullable [] tryQuery(String caller, byte[] query) {
-        inputs.calls.onEnter(MachineCall.Kind.QUERY);
-        try {
-            return slot.machine().tryQuery(caller, ByteBuffer.wrap(query).asReadOnlyBuffer());
-        } finally {
-            inputs.calls.onExit();
-        }
+        return inputs.tryQuery(caller, query);
     }
 
     /** Spaces background steps by how long they take on this clock. It affects only when the leader asks for one. */
