@@ -46,7 +46,7 @@ public final class KeyTable {
                     nextAddress, keys + 1, outputBytes + record.first().output().length, digest + record.digest());
         }
 
-        public void writeTo(DataOutputStream out) throws IOException {
+        void writeTo(DataOutputStream out) throws IOException {
             out.writeLong(address);
             out.writeLong(keys);
             out.writeLong(outputBytes);

@@ -13,6 +13,7 @@ import io.dsfm.ratis.core.base.machine.ExecutionException;
 import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.machine.PipelinedMachine;
+import io.dsfm.ratis.core.base.machine.VersionException;
 import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.core.base.outcome.OutcomeListener;
 import io.dsfm.ratis.core.base.outcome.Response;

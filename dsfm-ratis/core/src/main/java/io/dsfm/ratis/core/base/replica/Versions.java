@@ -3,6 +3,7 @@ package io.dsfm.ratis.core.base.replica;
 import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.machine.VersionException;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
