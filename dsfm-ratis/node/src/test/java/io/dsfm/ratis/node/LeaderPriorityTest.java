@@ -10,7 +10,6 @@ import io.dsfm.ratis.config.LeaderPriorities;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.group.coordination.Ticker;
-import io.dsfm.ratis.node.group.membership.MembershipTracker;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.proto.DeployAction;
 import io.dsfm.ratis.proto.DeployRequest;
@@ -277,14 +276,12 @@ final class LeaderPriorityTest {
             int admitted = ticker.ticks();
             eventually("n2 accepts entries", () -> ticker.ticks() > admitted + 1);
 
-            MembershipTracker tracker = added.peers().membership;
-            synchronized (tracker) { // keeps the tick thread from reading the new members
-                isHeld.set(false);
-                eventually("n2's addition has committed", added.join()::isAdded);
-
-                assertThat(tracker.isVoter()).isFalse();
-            }
+            ticker.stop();
+            isHeld.set(false);
             addition.get();
+            eventually("n2 has seen its addition commit", added.join()::isAdded);
+
+            assertThat(added.peers().membership.isVoter()).isFalse();
         }
     }
 }
