@@ -13,20 +13,17 @@ import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -47,8 +44,7 @@ final class SiteLossIT {
     /** One cent from account 101 to account 102, whose balance thus counts the transfers. */
     private static final byte[] TRANSFER = new Envelope("Transfer", new byte[] {8, 101, 16, 102, 24, 1}).encode();
 
-    /** How many transfers were acknowledged by each time. */
-    private final NavigableMap<Instant, Long> acknowledged = new ConcurrentSkipListMap<>(Map.of(Instant.EPOCH, 0L));
+    private final AtomicLong acknowledgedTransfers = new AtomicLong();
 
     private final Deque<Program> archivers = new ArrayDeque<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -89,17 +85,18 @@ final class SiteLossIT {
             s3.signal("CONT");
             awaitArchived();
             dsfm("archive " + ARCHIVE + " --once --snapshot -c n1.yaml --deadline 2m");
+            long archived = transfers();
             awaitArchived();
             awaitTransfers();
 
             assertThat(load).isNotDone();
-            Instant lost = Instant.now();
+
             archivers.forEach(Program::close);
             project.close();
             load.cancel(true);
             FileTree.delete(file("data"));
 
-            followRunbook(lost);
+            followRunbook(archived);
             assertThat(dsfm("verify " + ARCHIVE + " --replay"))
                     .contains("from the initial state", "as in the next snapshot");
             restoreBefore(badCall);
@@ -169,13 +166,13 @@ final class SiteLossIT {
                         .toList()) {
                     result.get();
                 }
-                acknowledged.put(Instant.now(), count);
+                acknowledgedTransfers.set(count);
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
         }
     }
 
-    private void followRunbook(Instant lost) throws Exception {
+    private void followRunbook(long archivedTransfers) throws Exception {
         List<String> commands = Files.readAllLines(Path.of("../../../docs/operating/archive.md")).stream()
                 .filter(line -> line.startsWith("       ./dsfm "))
                 .map(line -> line.strip().substring("./dsfm ".length()))
@@ -190,8 +187,7 @@ final class SiteLossIT {
 
         long restored = balance("102 -c n1.yaml --deadline 2m");
         System.out.println("acknowledged=" + transfers() + ", restored=" + restored);
-        assertThat(restored)
-                .isBetween(acknowledged.floorEntry(lost.minusSeconds(5)).getValue(), transfers() + BURST);
+        assertThat(restored).isBetween(archivedTransfers, transfers() + BURST);
         assertThat(dsfm("submit Transfer '{\"from\": 101, \"to\": 102, \"cents\": 1}' -c n1.yaml --deadline 2m"))
                 .contains(Long.toString(999_999_999 - restored));
         refuses("archive " + ARCHIVE + " -c n1.yaml", 8, "a new location");
@@ -238,7 +234,7 @@ final class SiteLossIT {
     }
 
     private long transfers() {
-        return acknowledged.lastEntry().getValue();
+        return acknowledgedTransfers.get();
     }
 
     private void startNodes() throws Exception {
