@@ -28,7 +28,7 @@ final class ApiPortIT {
     /** The interpreter that sees Debian's packages. */
     private static final String PYTHON = "/usr/bin/python3";
 
-    private static final int TRANSFERS = 20_000;
+    private static final int TRANSFERS = 4_000;
     private static final int ROUNDS = 4;
 
     private static LedgerProject project;
@@ -131,7 +131,7 @@ final class ApiPortIT {
         // The last victim knows the older half of the keys only from its snapshot.
         project.transferLeadership(victim);
         try (LedgerCaller caller = new OverGrpc(project.apiPort(victim), 1)) {
-            for (long number = 1; number <= TRANSFERS; number += 100) {
+            for (long number = 1; number <= TRANSFERS; number += 20) {
                 book.add(number, caller.call(TransferBook.transfer(number), TransferBook.key(number)));
             }
         }

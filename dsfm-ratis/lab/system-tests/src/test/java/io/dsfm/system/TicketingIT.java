@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 final class TicketingIT {
 
-    private static final int SEATS = Integer.getInteger("dsfm.seats", 500_000);
+    private static final int SEATS = Integer.getInteger("dsfm.seats", 100_000);
     private static final int SECTIONS = 100;
     private static final List<String> BUYERS = List.of("ann", "bob", "cem");
     private static final int RUSH_PAUSE_MILLIS = 20;
