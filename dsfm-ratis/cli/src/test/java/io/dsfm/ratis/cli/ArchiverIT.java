@@ -273,13 +273,10 @@ final class ArchiverIT {
     }
 
     private String restore(int exitCode, String... options) throws Exception {
-        Process restore = processes.start(
+        CommandRun restore = processes.runInThisJvm(
                 with(options, "restore", folder.toString(), "--config", config("restored", "restored-" + ++restores)));
-        String out = new String(restore.getInputStream().readAllBytes(), UTF_8);
-        assertThat(DsfmProcesses.exitCode(restore))
-                .as(processes.errors(restore))
-                .isEqualTo(exitCode);
-        return exitCode == 0 ? out : processes.errors(restore);
+        assertThat(restore.exitCode()).as(restore.err()).isEqualTo(exitCode);
+        return exitCode == 0 ? restore.out() : restore.err();
     }
 
     private static String[] with(String[] options, String... command) {

@@ -114,20 +114,14 @@ final class BackupIT {
         Path second = again("n2");
         killARestoreAndSeeThatNoNodeStarts(first, file);
         for (Path each : List.of(first, second)) {
-            Process restore =
-                    run(ProcessBuilder.Redirect.PIPE, "restore", file.toString(), "--config", each.toString());
-            assertThat(exitCode(restore)).as(errors(restore)).isZero();
-            assertThat(new String(restore.getInputStream().readAllBytes(), UTF_8))
+            assertThat(processes.output("restore", file.toString(), "--config", each.toString()))
                     .contains("has the state of group local: sequence=" + INPUTS)
                     .contains(digest);
         }
         for (Path each : List.of(first, second, again("n3"))) {
             run(ProcessBuilder.Redirect.DISCARD, "node", "--no-warm-up", "--config", each.toString());
         }
-        Process query =
-                run(ProcessBuilder.Redirect.PIPE, "query", "--config", first.toString(), "--deadline", "60s", "count");
-        assertThat(new String(query.getInputStream().readAllBytes(), UTF_8).strip())
-                .as(errors(query))
+        assertThat(processes.output("query", "--config", first.toString(), "--deadline", "60s", "count"))
                 .isEqualTo(Integer.toString(INPUTS));
     }
 

@@ -1,12 +1,13 @@
 package io.dsfm.ratis.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.application.host.JvmFlags;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs of the program in processes of their own, with the application {@code echo} on their class path. It bypasses the
- * launcher, and keeps standard output and error apart. Use {@code CommandRun} if a command needs no process, and
+ * launcher, and keeps standard output and error apart. Use {@link #runInThisJvm} if a command needs no process, and
  * {@code Terminal} for the commands of a document.
  */
 public final class DsfmProcesses implements AutoCloseable {
@@ -72,14 +73,26 @@ public final class DsfmProcesses implements AutoCloseable {
                 .toList();
     }
 
-    /** Runs one to its end, which must be a good one; gives what it has printed. */
-    String output(String... arguments) throws IOException, InterruptedException {
-        Process process = start(arguments);
-        String out = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(exitCode(process))
-                .as("%s: %s", String.join(" ", arguments), errors(process))
+    /** Runs a command in this JVM, requires its success, and returns its standard output. */
+    String output(String... arguments) throws IOException {
+        CommandRun run = runInThisJvm(arguments);
+        assertThat(run.exitCode())
+                .as("%s: %s", String.join(" ", arguments), run.err())
                 .isZero();
-        return out.strip();
+        return run.out().strip();
+    }
+
+    /** Runs a command that knows {@code echo}, without the cost of a process. */
+    CommandRun runInThisJvm(String... arguments) throws IOException {
+        Thread thread = Thread.currentThread();
+        ClassLoader original = thread.getContextClassLoader();
+        URL[] services = {folder.resolve("services").toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(services, original)) {
+            thread.setContextClassLoader(loader);
+            return CommandRun.of(arguments);
+        } finally {
+            thread.setContextClassLoader(original);
+        }
     }
 
     /** What it has written to standard error so far. */

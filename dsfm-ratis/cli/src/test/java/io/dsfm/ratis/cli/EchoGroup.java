@@ -1,6 +1,5 @@
 package io.dsfm.ratis.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.cluster.FreePorts;
@@ -72,23 +71,27 @@ final class EchoGroup {
     }
 
     /** The last line that a command has printed, which has the configuration of a node. */
-    String run(String node, String... command) throws IOException, InterruptedException {
+    String run(String node, String... command) throws IOException {
         List<String> all = new ArrayList<>(List.of(command));
         all.addAll(List.of("--config", config(node).toString(), "--deadline", "60s"));
         return processes.output(all.toArray(String[]::new)).lines().reduce("", (first, last) -> last);
     }
 
     /** Waits until a node says that it does its part, with a state behind this many inputs. */
-    void awaitExecuted(String node, long inputs) throws IOException, InterruptedException {
+    void awaitExecuted(String node, long inputs, String... options) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         String wanted = "\"sequence\" : " + inputs + ",";
-        String said;
-        do {
-            Process status = processes.start(
-                    "status", "--self", "--json", "--config", config(node).toString());
-            said = new String(status.getInputStream().readAllBytes(), UTF_8);
-            DsfmProcesses.exitCode(status);
-        } while (!said.contains(wanted) && System.nanoTime() < deadlineNanos);
-        assertThat(said).as("status of %s", node).contains(wanted);
+        List<String> command = new ArrayList<>(List.of("status", "--self", "--json", "--config=" + config(node)));
+        command.addAll(List.of(options));
+        while (true) {
+            CommandRun status = processes.runInThisJvm(command.toArray(String[]::new));
+            if (status.out().contains(wanted)) {
+                return;
+            }
+            assertThat(System.nanoTime() - deadlineNanos)
+                    .as("%s in the status of %s: %s", wanted, node, status)
+                    .isNegative();
+            TimeUnit.MILLISECONDS.sleep(100);
+        }
     }
 }

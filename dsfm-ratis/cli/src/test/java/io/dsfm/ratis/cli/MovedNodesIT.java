@@ -64,7 +64,8 @@ final class MovedNodesIT {
                     assertThat(DsfmProcesses.exitCode(running.get(node))).isZero();
                     move(node, "127.0.2." + node.charAt(1));
                     group.start(node);
-                    group.awaitExecuted(node, 1);
+                    // This JVM does not read the hosts file.
+                    group.awaitExecuted(node, 1, "--set=listen=" + addresses.get(node + ".test"));
                 }
 
                 assertThat(submit("after", lines, results))

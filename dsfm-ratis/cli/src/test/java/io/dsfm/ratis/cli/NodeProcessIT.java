@@ -3,13 +3,17 @@ package io.dsfm.ratis.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -130,9 +134,8 @@ final class NodeProcessIT {
         node.destroy();
         exitCode(node);
 
-        Process stopped = start("replay", "--config", config.toString(), "--json");
-        assertThat(new String(stopped.getInputStream().readAllBytes(), UTF_8)).contains("{\"end\":{\"sequence\":2,");
-        assertThat(exitCode(stopped)).as(errors(stopped)).isZero();
+        assertThat(processes.output("replay", "--config", config.toString(), "--json"))
+                .contains("{\"end\":{\"sequence\":2,");
 
         refused(2, "accepted: the data-directory of a node", "replay", folder.toString());
         refused(2, "'echo' does not have", "replay", data, "--variant", "nosuch");
@@ -143,9 +146,9 @@ final class NodeProcessIT {
     }
 
     private void refused(int code, String message, String... arguments) throws Exception {
-        Process process = start(arguments);
-        assertThat(exitCode(process)).as(errors(process)).isEqualTo(code);
-        assertThat(errors(process)).contains(message).doesNotContain("\tat ");
+        CommandRun run = processes.runInThisJvm(arguments);
+        assertThat(run.exitCode()).as(run.err()).isEqualTo(code);
+        assertThat(run.err()).contains(message).doesNotContain("\tat ");
     }
 
     @Test
@@ -153,14 +156,18 @@ final class NodeProcessIT {
         Process node = startNode();
         firstLine(node);
 
-        // No answer comes, so only the deadline ends the second command. The first has warmed up both sides for it.
-        assertThat(submitFromThisJvm("fine", "60s").exitCode()).isZero();
-        assertThat(submitFromThisJvm("throw", "5s").exitCode()).isNotZero();
-        Process status = start("status", "--config", config.toString(), "--deadline", "50s");
-        assertThat(new String(status.getInputStream().readAllBytes(), UTF_8)).contains("stopped");
-        assertThat(exitCode(status)).isZero();
-        Process refused = start("submit", "--config", config.toString(), "--deadline", "2s", "fine");
-        assertThat(exitCode(refused)).isNotZero();
+        output("submit", "fine");
+
+        try (GroupClient client = GroupClient.connect(ClientOptions.builder(clientAddress)
+                .deadline(Duration.ofMinutes(1))
+                .build())) {
+            CompletableFuture<?> poison = client.submit("throw".getBytes(UTF_8));
+            while (!output("status").contains("stopped")) {
+                TimeUnit.MILLISECONDS.sleep(100);
+            }
+            assertThat(submitFromThisJvm("fine", "2s").exitCode()).isNotZero();
+            assertThat(poison).isNotCompleted();
+        }
         assertThat(node.isAlive()).isTrue();
         node.destroy();
         exitCode(node);

@@ -186,10 +186,10 @@ final class Terminal implements AutoCloseable {
             // Some versions print a color reset even when they are quiet.
             script.append("mvn() { command mvn -B -DargLine=" + CHEAP
                     + " \"$@\" | sed $'s/\\e\\[0*m//g'; return ${PIPESTATUS[0]}; }\n");
-            script.append("export MAVEN_OPTS=\"${MAVEN_OPTS:-} -XX:+UseSerialGC " + CHEAP + "\"\n");
         } else {
             script.append("export PATH='").append(directory.resolve("tools")).append("':$PATH\n");
         }
+        script.append("export MAVEN_OPTS=\"${MAVEN_OPTS:-} -XX:+UseSerialGC " + CHEAP + "\"\n");
         script.append("export JAVA_HOME='")
                 .append(System.getProperty("java.home"))
                 .append("'\n");

@@ -72,11 +72,10 @@ final class ExportCommandIT {
         Program first = export("--http 127.0.0.1:" + http); // before the group is up
         Program node = dsfm("node --no-warm-up --config ledger.yaml");
         submit("Open {\"id\": 1, \"cents\": 900}\nOpen {\"id\": 2}\n" + TRANSFER.formatted(5));
-        dsfm("backup ledger.backup --deadline 2m --config ledger.yaml").finish();
+        run("backup ./ledger.backup --deadline 2m --config ./ledger.yaml");
         submit(TRANSFER.formatted(6));
         awaitRows(ROWS, TRANSFERRED.formatted(3, 5), TRANSFERRED.formatted(4, 6));
-        assertThat(dsfm("tail --from 3 --count 1 --deadline 2m --nodes " + address)
-                        .finish())
+        assertThat(run("tail --from 3 --count 1 --deadline 2m --nodes " + address))
                 .contains("#3  Transfer {");
         assertReadModel(jar);
 
@@ -107,8 +106,7 @@ final class ExportCommandIT {
         submit(TRANSFER.formatted(7));
         awaitRows(ROWS, TRANSFERRED.formatted(3, 5), TRANSFERRED.formatted(4, 7));
 
-        dsfm("activate 2 --despite-differences --deadline 2m --nodes " + address)
-                .finish();
+        run("activate 2 --despite-differences --deadline 2m --nodes " + address);
         submit(TRANSFER.formatted(8));
         awaitRows(ROWS, TRANSFERRED.formatted(3, 5), TRANSFERRED.formatted(4, 7), TRANSFERRED.formatted(5, 8));
         assertThat(third.output()).contains("activeVersion=2").doesNotContain(Postgres.PASSWORD);
@@ -130,17 +128,15 @@ final class ExportCommandIT {
         Program second = dsfm("node --no-warm-up --join --config n2.yaml --node n2 --set data-directory=data/n2");
         submit("Open {\"id\": 1, \"cents\": 900}\nOpen {\"id\": 2}\n" + TRANSFER.formatted(5));
         second.await("serves clients", 1);
-        String options = " --deadline 2m --config ledger.yaml";
-        dsfm("member add n2 --raft-address " + raft + " --client-address " + client + options)
-                .finish();
-        dsfm("member promote n2" + options).finish();
+        String options = " --deadline 2m --config ./ledger.yaml";
+        run("member add n2 --raft-address " + raft + " --client-address " + client + options);
+        run("member promote n2" + options);
         dsfm("transfer n2" + options).finish();
 
         export("");
         awaitRows("SELECT sequence FROM dsfm_events ORDER BY sequence", "3");
-        dsfm("member remove n1" + options).finish();
-        workspace.write("inputs", TRANSFER.formatted(6));
-        dsfm("submit --deadline 2m --nodes " + client + " - <inputs").finish();
+        run("member remove n1" + options);
+        submit(client, TRANSFER.formatted(6));
 
         awaitRows("SELECT sequence FROM dsfm_events ORDER BY sequence", "3", "4");
     }
@@ -180,11 +176,18 @@ final class ExportCommandIT {
                 + " --password-file " + postgres.passwordFile() + " " + options);
     }
 
-    private void submit(String lines) throws Exception {
-        workspace.write("inputs", lines);
-        assertThat(dsfm("submit --deadline 2m --nodes " + address + " - <inputs")
-                        .finish())
+    private void submit(String lines) {
+        submit(address, lines);
+    }
+
+    private void submit(String node, String lines) {
+        assertThat(InJvmCommand.in(workspace, "submit --deadline 2m --nodes " + node + " -", lines)
+                        .requireSuccess())
                 .doesNotContain("rejected");
+    }
+
+    private String run(String arguments) {
+        return InJvmCommand.in(workspace, arguments).requireSuccess();
     }
 
     private Program dsfm(String arguments) throws IOException {

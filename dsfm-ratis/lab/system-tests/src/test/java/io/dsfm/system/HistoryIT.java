@@ -3,7 +3,6 @@ package io.dsfm.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
@@ -113,20 +112,22 @@ final class HistoryIT {
                 // 9 and 10: TransferLater {"transfer": {"from": 1, "to": 4, "cents": 3}, "seconds": 1}
                 client.submit(new Envelope("TransferLater", HexFormat.of().parseHex("0a060801100418031001")).encode())
                         .get();
-                start("tail --from 10 --count 1 --deadline 2m --config n1.yaml").finish();
+                run("tail --from 10 --count 1 --deadline 2m --config ./n1.yaml").requireSuccess();
                 deploy("second.jar");
                 client.submit(close, once).get(); // an outcome without a call directly follows the migration
-                start("backup migrated --oldest --deadline 2m --config n1.yaml").finish();
+                run("backup ./migrated --oldest --deadline 2m --config ./n1.yaml")
+                        .requireSuccess();
                 deploy("third.jar");
                 call(client, "Transfer", 1, 2, 10); // 11
                 deployOfFeeBug = deploy("fee-bug.jar"); // 12 fills its index
-                start("tail --from 12 --count 1 --deadline 2m --config n1.yaml").finish();
+                run("tail --from 12 --count 1 --deadline 2m --config ./n1.yaml").requireSuccess();
                 for (int i = 0; i < 2; i++) { // 13, and its repetition
                     client.submit(LedgerLoad.request("Open", 5, 555), SubmitOptions.DEFAULT.withIdempotencyKey("k"))
                             .get();
                 }
-                deploy("fee-fix.jar");
-                start("backup b --oldest --deadline 2m --config n1.yaml").finish();
+                deploy("fee-fix.jar"); // 14 fills its indexes
+                run("tail --from 14 --count 1 --deadline 2m --config ./n1.yaml").requireSuccess();
+                run("backup ./b --oldest --deadline 2m --config ./n1.yaml").requireSuccess();
             }
             node.process().destroy();
             node.finish();
@@ -135,7 +136,7 @@ final class HistoryIT {
 
     @Test
     void historyHasCallsTimersAndMigrationsButNoRejectedCall() throws Exception {
-        List<JsonNode> changes = json("history accounts 1 --in b");
+        List<JsonNode> changes = json("history accounts 1 --in ./b");
 
         assertThat(changes)
                 .map(each -> each.get("sequence") + " " + each.get("kind").asText() + " " + each.at("/after/cents"))
@@ -151,7 +152,7 @@ final class HistoryIT {
 
     @Test
     void aTableIsReadAtATimeBeforeTheNewestSnapshot() throws Exception {
-        assertThat(start("table get accounts 1 --in data --at " + beforeBug).finish())
+        assertThat(run("table get accounts 1 --in ./data --at " + beforeBug).requireSuccess())
                 .contains("\"cents\": 100}", "at sequence 4");
     }
 
@@ -175,7 +176,7 @@ final class HistoryIT {
 
     @Test
     void aFixedMigrationReplacesTheOneAtItsTime() throws Exception {
-        String time = json("history accounts 1 --in b").get(3).get("time").asText();
+        String time = json("history accounts 1 --in ./b").get(3).get("time").asText();
 
         assertThat(impact("migration.jar --from " + time)).containsExactly("call 11", "row 1: 1079 1078 direct");
     }
@@ -187,7 +188,7 @@ final class HistoryIT {
 
     @Test
     void aMigrationIsComparedEvenIfNoInputFollowsIt() throws Exception {
-        assertThat(json("impact --in migrated --with migration.jar --from 11"))
+        assertThat(json("impact --in ./migrated --with ./migration.jar --from 11"))
                 .filteredOn(line -> !line.has("through"))
                 .map(HistoryIT::describe)
                 .containsExactly("row 1: 1089 1088");
@@ -206,17 +207,17 @@ final class HistoryIT {
 
     @Test
     void aRepeatedCallChangesARowOfATupleKeyOnce() throws Exception {
-        assertThat(json("history fees '[\"ann lee\", 5]' --in b"))
+        assertThat(json("history fees '[\"ann lee\", 5]' --in ./b"))
                 .map(each -> each.get("sequence").asInt())
                 .containsExactly(13);
     }
 
     @Test
     void mistakesAreRefusedBeforeTheReplay() throws Exception {
-        assertThat(refusal("history acounts 1 --in b"))
+        assertThat(refusal("history acounts 1 --in ./b"))
                 .contains("no such table", "accounts")
                 .doesNotContain("replaying");
-        assertThat(refusal("impact --with n1.yaml --in b"))
+        assertThat(refusal("impact --with ./n1.yaml --in ./b"))
                 .contains("not a jar")
                 .doesNotContain("replaying");
     }
@@ -234,10 +235,8 @@ final class HistoryIT {
                 }
             }
         }
-        try (Program table = start("table get accounts 1 --in copy --at 11")) {
-            assertThat(table.process().waitFor()).isEqualTo(1);
-            assertThat(table.output()).contains("the committed history ends before sequence 11");
-        }
+        assertThat(run("table get accounts 1 --in ./copy --at 11").requireExit(1))
+                .contains("the committed history ends before sequence 11");
     }
 
     @Test
@@ -254,16 +253,13 @@ final class HistoryIT {
         Files.move(jar, workspace.directory().resolve(name));
     }
 
-    private static String deploy(String jar) throws Exception {
-        return start("deploy " + jar + " --activate --no-shadow --max-pause 1m --deadline 2m --config n1.yaml")
-                .finish();
+    private static String deploy(String jar) {
+        return run("deploy ./" + jar + " --activate --no-shadow --max-pause 1m --deadline 2m --config ./n1.yaml")
+                .requireSuccess();
     }
 
-    private static String refusal(String arguments) throws Exception {
-        try (Program program = start(arguments)) {
-            assertThat(program.process().waitFor()).isEqualTo(2);
-            return program.output();
-        }
+    private static String refusal(String arguments) {
+        return run(arguments).requireExit(2);
     }
 
     private static Result call(GroupClient client, String method, long... values) {
@@ -271,7 +267,7 @@ final class HistoryIT {
     }
 
     private static Stream<String> impact(String arguments) throws Exception {
-        return json("impact --in b --with " + arguments).stream()
+        return json("impact --in ./b --with ./" + arguments).stream()
                 .skip(1) // the summary
                 .map(each -> describe(each) + (each.get("direct").asBoolean() ? " direct" : ""));
     }
@@ -284,11 +280,11 @@ final class HistoryIT {
     }
 
     private static List<JsonNode> json(String arguments) throws Exception {
-        start(arguments + " --json >out").finish();
-        return new ObjectMapper()
-                .readerFor(JsonNode.class)
-                .<JsonNode>readValues(workspace.directory().resolve("out").toFile())
-                .readAll();
+        return run(arguments + " --json").jsonLines();
+    }
+
+    private static InJvmCommand run(String arguments) {
+        return InJvmCommand.in(workspace, arguments);
     }
 
     private static Program start(String arguments) throws IOException {

@@ -3,7 +3,6 @@ package io.dsfm.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.ResultStream;
@@ -164,11 +163,8 @@ final class ImpactIT {
     }
 
     private static List<JsonNode> json(String range) throws Exception {
-        start("impact --config n1.yaml --with fixed.jar --json >out " + range).finish();
-        return new ObjectMapper()
-                .readerFor(JsonNode.class)
-                .<JsonNode>readValues(workspace.directory().resolve("out").toFile())
-                .readAll();
+        return InJvmCommand.in(workspace, "impact --config ./n1.yaml --with ./fixed.jar --json " + range)
+                .jsonLines();
     }
 
     /** The comments give the sequence, the ids that the group takes, and what the fixed build does. */

@@ -68,11 +68,12 @@ final class SchemaHistoryIT {
         Program node = start(FIRST + ", {variant: heap, jar: second.jar, role: shadow, process: none}");
         Program tail = client("tail --from 1 --count 6");
         assertThat(submit(OPEN + TRANSFER)).contains(WITH_CENTS);
+        tail.await(WITH_CENTS, 1); // so it is subscribed during the activation
 
-        assertThat(failure(client("activate 2 --despite-differences"), 1))
+        assertThat(run("activate 2 --despite-differences").requireExit(1))
                 .contains("service ledger.Ledger is now ledger.Bank", "--allow-breaking-changes");
-        assertThat(client("activate 2 --despite-differences --allow-breaking-changes")
-                        .finish())
+        assertThat(run("activate 2 --despite-differences --allow-breaking-changes")
+                        .requireSuccess())
                 .contains(
                         "warning: table accounts is not declared, so no handler can read its rows (2)",
                         "warning: field ledger.Transferred.cents is removed",
@@ -84,7 +85,7 @@ final class SchemaHistoryIT {
                 .containsPattern("dsfm_instance_trusted.*heap@second")
                 .doesNotContain("heap@first");
 
-        client("snapshot").finish();
+        run("snapshot").requireSuccess();
         stop(node);
         Files.delete(workspace.directory().resolve("first.jar"));
         start("{variant: heap, jar: second.jar}");
@@ -117,8 +118,8 @@ final class SchemaHistoryIT {
 
         install("first", good);
         node = start(FIRST);
-        client("query GetAccount '{\"id\": 2}'").finish();
-        client("snapshot").finish();
+        run("query GetAccount '{\"id\": 2}'").requireSuccess();
+        run("snapshot").requireSuccess();
         submit(TRANSFER);
         submit(TRANSFER);
         stop(node);
@@ -153,9 +154,13 @@ final class SchemaHistoryIT {
         node.finish();
     }
 
-    private String submit(String lines) throws Exception {
-        workspace.write("inputs", lines);
-        return client("submit - <inputs").finish();
+    private String submit(String lines) {
+        return InJvmCommand.in(workspace, "submit - --deadline 2m --nodes " + address, lines)
+                .requireSuccess();
+    }
+
+    private InJvmCommand run(String arguments) {
+        return InJvmCommand.in(workspace, arguments + " --deadline 2m --nodes " + address);
     }
 
     private Program client(String arguments) throws IOException {

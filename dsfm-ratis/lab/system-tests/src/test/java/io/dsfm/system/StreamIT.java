@@ -72,14 +72,14 @@ final class StreamIT {
                     GroupClient client = GroupClient.connect(new ClientOptions(all, "", 7, WINDOW, TIMEOUT))) {
                 Load load = new Load(client);
                 for (int kill = 0; kill < (level == NodeConfig.Release.LOCAL ? 2 : 1); kill++) {
-                    load.run(Duration.ofSeconds(2));
+                    load.run(1_000);
                     NodeProcess primary = cluster.awaitLeader(TIMEOUT);
                     primary.kill();
-                    load.run(Duration.ofSeconds(2));
+                    load.run(1_000);
                     cluster.awaitLeader(TIMEOUT);
                     primary.restart();
                 }
-                load.run(Duration.ofSeconds(1));
+                load.run(500);
                 List<Result> results = load.finish();
                 long last = results.get(results.size() - 1).sequence();
 
@@ -141,10 +141,11 @@ final class StreamIT {
                         .contains("filled #");
                 assertThat(seen).startsWith(Files.readAllBytes(raw));
 
-                Process refused = start("tail", "--nodes", address, "--from", 1);
-                assertThat(output(refused)).isEmpty();
-                assertThat(refused.exitValue()).isEqualTo(1);
-                assertThat(errors).contains("no longer retained").contains("has sequence 937");
+                InJvmCommand refused = InJvmCommand.of("tail", "--nodes", address, "--from", 1);
+                assertThat(refused.out()).isEmpty();
+                assertThat(refused.requireExit(1))
+                        .contains("no longer retained")
+                        .contains("has sequence 937");
 
                 assertThat(replayed(data, 1, 1_000)).isEqualTo(seen);
                 byte[] part = replayed(data, 301, 400);
@@ -155,7 +156,7 @@ final class StreamIT {
                 assertThat(seen.length).isGreaterThan(part.length);
                 assertThat(new String(seen, ISO_8859_1)).contains(new String(part, ISO_8859_1));
 
-                Process trades = start(
+                InJvmCommand trades = InJvmCommand.of(
                         "tail",
                         "--nodes",
                         address,
@@ -166,7 +167,7 @@ final class StreamIT {
                         "--event",
                         "trade,quote",
                         "--json");
-                List<String> lines = output(trades).lines().toList();
+                List<String> lines = trades.out().lines().toList();
                 assertThat(lines).hasSize(3);
                 for (String line : lines) {
                     JsonNode json = new ObjectMapper().readTree(line);
@@ -175,14 +176,13 @@ final class StreamIT {
                 }
             }
         }
-        Process unreachable = start("tail", "--nodes", "127.0.0.1:1", "--hex", "--deadline", "1s");
-        assertThat(output(unreachable)).isEmpty();
-        assertThat(unreachable.exitValue()).isEqualTo(4);
-        assertThat(errors).contains("no node is sending results");
-        Process wrong = start("tail", "--nodes", "127.0.0.1:1", "--hex", "--event", "nosuch");
-        output(wrong);
-        assertThat(wrong.exitValue()).isEqualTo(2);
-        assertThat(errors).contains("--event: unknown event type: text='nosuch'");
+        String unused = "127.0.0.1:" + Workspace.freePort();
+        InJvmCommand unreachable = InJvmCommand.of("tail", "--nodes", unused, "--hex", "--deadline", "1s");
+        assertThat(unreachable.out()).isEmpty();
+        assertThat(unreachable.requireExit(4)).contains("no node is sending results");
+        InJvmCommand wrong = InJvmCommand.of("tail", "--nodes", unused, "--hex", "--event", "nosuch");
+        assertThat(wrong.out()).isEmpty();
+        assertThat(wrong.requireExit(2)).contains("--event: unknown event type: text='nosuch'");
     }
 
     private static void assertIsTradeOrQuote(JsonNode event) {
@@ -219,9 +219,6 @@ final class StreamIT {
                 .withHeapMegabytes(256);
     }
 
-    /** What the program wrote to standard error, of the one that ended last. */
-    private String errors = "";
-
     private Process start(Object... arguments) throws Exception {
         List<String> words = new ArrayList<>();
         for (Object argument : arguments) {
@@ -235,15 +232,16 @@ final class StreamIT {
     private String output(Process process) throws Exception {
         String out = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        errors = Files.readString(directory.resolve("errors"));
+        assertThat(process.exitValue())
+                .as(Files.readString(directory.resolve("errors")))
+                .isZero();
         return out;
     }
 
     private byte[] replayed(Path data, long from, long to) throws Exception {
         Path file = directory.resolve("replay.results");
-        Process replay = start("replay", data, "--variant", "ladder", "--from", from, "--to", to, "--results", file);
-        output(replay);
-        assertThat(replay.exitValue()).as(errors).isZero();
+        InJvmCommand.of("replay", data, "--variant", "ladder", "--from", from, "--to", to, "--results", file)
+                .requireSuccess();
         return Files.readAllBytes(file);
     }
 
@@ -270,9 +268,9 @@ final class StreamIT {
             this.client = client;
         }
 
-        void run(Duration duration) {
-            long endNanos = System.nanoTime() + duration.toNanos();
-            while (System.nanoTime() - endNanos < 0) {
+        void run(int inputs) {
+            int goal = submitted.size() + inputs;
+            while (submitted.size() < goal) {
                 for (int i = 0; i < 10; i++) {
                     submitted.add(client.submit(Objects.requireNonNull(flow.next())));
                 }

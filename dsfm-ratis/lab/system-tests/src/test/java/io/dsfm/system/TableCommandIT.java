@@ -45,6 +45,8 @@ final class TableCommandIT {
                 members: [{node: n1, raft-address: '127.0.0.1:%d', client-address: '%s'}]
                 """.formatted(jar, Workspace.freePort(), address));
 
+        String dump;
+        String timers;
         try (Program node = dsfm("node --no-warm-up --config n1.yaml")) {
             try (GroupClient client = GroupClient.connect(ClientOptions.builder(address)
                     .deadline(Duration.ofMinutes(2))
@@ -58,7 +60,7 @@ final class TableCommandIT {
                 }
                 sent.forEach(CompletableFuture::join);
                 try (TableView view = TableView.open(client)) {
-                    dsfm("snapshot" + online).finish();
+                    output("snapshot" + online);
                     Result later = client.submit(LedgerLoad.request("Open", ROWS + 1, 7))
                             .get();
 
@@ -67,19 +69,18 @@ final class TableCommandIT {
                     assertThat(view.tables().get(0).getSizeBytes()).isGreaterThan(ROWS * 8L);
                 }
             }
-            runTogether(
-                    "table dump accounts >rows" + online, "table timers --json >timers" + online, "backup b" + online);
+            dump = output("table dump accounts" + online);
+            timers = output("table timers --json" + online);
+            output("backup ./b" + online);
             node.process().destroy();
             node.finish();
         }
 
-        String dump = Files.readString(directory.resolve("rows"));
-        String timers = Files.readString(directory.resolve("timers"));
         assertThat(dump).hasLineCount(ROWS + 1).endsWith("{\"key\": 2101, \"row\": {\"id\": 2101, \"cents\": 7}}\n");
         assertThat(timers).hasLineCount(ROWS).contains("\"id\": 2100", "ledger.TransferRequest\", \"from\": 1");
-        runTogether("table dump accounts --from b >rows", "table timers --json --from data >timers");
+        dsfm("table dump accounts --from b >rows").finish();
         assertThat(directory.resolve("rows")).hasContent(dump);
-        assertThat(directory.resolve("timers")).hasContent(timers);
+        assertThat(output("table timers --json --from ./data")).isEqualTo(timers);
 
         // Only the snapshot and its catalog are left.
         FileTree.delete(directory.resolve("data/jars"));
@@ -88,14 +89,10 @@ final class TableCommandIT {
                 .contains("key,id,cents", "2100,2100,100", "at sequence 4200 lack later inputs in the log (1)");
     }
 
-    private void runTogether(String... commands) throws Exception {
-        List<Program> programs = new ArrayList<>();
-        for (String command : commands) {
-            programs.add(dsfm(command));
-        }
-        for (Program program : programs) {
-            program.finish();
-        }
+    private String output(String arguments) {
+        InJvmCommand command = InJvmCommand.in(workspace, arguments);
+        command.requireSuccess();
+        return command.out();
     }
 
     private Program dsfm(String arguments) throws IOException {

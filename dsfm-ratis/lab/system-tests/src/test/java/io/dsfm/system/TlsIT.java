@@ -126,7 +126,7 @@ final class TlsIT {
         NodeConfig.Timeouts timeouts = new NodeConfig.Timeouts(
                 ELECTION,
                 ELECTION.multipliedBy(2),
-                TIMEOUT, // a command's JVM loads its TLS classes during the handshake
+                TIMEOUT, // a new JVM loads its TLS classes during the handshake
                 defaults.idle(),
                 defaults.shutdown(),
                 defaults.replicationPause(),
@@ -205,7 +205,13 @@ final class TlsIT {
                 certificates.trust(),
                 NodeConfig.ClientCertificates.NONE);
         NodeConfigWriter.write(cluster.node("n1").config().with(expired), config);
-        assertThat(run(2, "node", "--config", config)).contains(config + ": tls.certificate: found", "has expired");
+        List<String> command = NodeCommandLine.of(Dsfm.class, 128, List.of("node", "--config", config.toString()));
+        try (Workspace.Program node = new Workspace(directory).start(Map.of(), command.toArray(String[]::new))) {
+            assertThat(node.process().waitFor()).as(node.output()).isEqualTo(2);
+            assertThat(node.output())
+                    .contains(config + ": tls.certificate: found", "has expired")
+                    .doesNotContain("\tat ");
+        }
     }
 
     private static Object[] with(Object[] options, Object... words) {
@@ -216,19 +222,8 @@ final class TlsIT {
     }
 
     /** What the program wrote, to both outputs. */
-    private String run(int exitCode, Object... arguments) throws Exception {
-        List<String> words = new ArrayList<>();
-        for (Object argument : arguments) {
-            words.add(argument.toString());
-        }
-        Path out = directory.resolve("out");
-        Process process = new ProcessBuilder(NodeCommandLine.of(Dsfm.class, 128, words))
-                .redirectErrorStream(true)
-                .redirectOutput(out.toFile())
-                .start();
-        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        String text = Files.readString(out, UTF_8);
-        assertThat(process.exitValue()).as(text).isEqualTo(exitCode);
+    private static String run(int exitCode, Object... arguments) {
+        String text = InJvmCommand.of(arguments).requireExit(exitCode);
         assertThat(text).doesNotContain("\tat ");
         return text;
     }

@@ -54,7 +54,7 @@ abstract class PastCommand extends DsfmCommand {
     boolean json;
 
     /** UTF-8 in every locale, so that no text is lost. */
-    final PrintWriter lines = new PrintWriter(StandardOutput.bytes(), false, StandardCharsets.UTF_8);
+    PrintWriter lines = new PrintWriter(StandardOutput.bytes(), false, StandardCharsets.UTF_8);
 
     /** Prints the answer to {@link #lines}, and returns a summary for standard error. */
     abstract String answer(PastSource stored, PastRange range, PastProgress progress)
