@@ -8,7 +8,9 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
@@ -22,6 +24,7 @@ final class EchoGroup {
 
     private final Path folder;
     private final DsfmProcesses processes;
+    private final Map<String, Process> lastStarted = new HashMap<>();
 
     /**
      * Writes the configurations; nothing runs yet.
@@ -62,12 +65,14 @@ final class EchoGroup {
 
     /** Starts a node's process; it need not serve yet. */
     Process start(String node) throws IOException {
-        return processes.start(
+        Process process = processes.start(
                 Redirect.DISCARD,
                 "node",
                 "--no-warm-up",
                 "--config",
                 config(node).toString());
+        lastStarted.put(node, process);
+        return process;
     }
 
     /** The last line that a command has printed, which has the configuration of a node. */
@@ -89,7 +94,7 @@ final class EchoGroup {
                 return;
             }
             assertThat(System.nanoTime() - deadlineNanos)
-                    .as("%s in the status of %s: %s", wanted, node, status)
+                    .as("%s in the status of %s: %s%n%s", wanted, node, status, processes.errors(lastStarted.get(node)))
                     .isNegative();
             TimeUnit.MILLISECONDS.sleep(100);
         }
