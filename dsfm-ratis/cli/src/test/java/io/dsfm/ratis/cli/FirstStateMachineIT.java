@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,6 +124,7 @@ final class FirstStateMachineIT {
 
     @Test
     @Timeout(960)
+    @Tag("extended")
     void tutorialPrintsWhatItSays() throws Exception {
         assumeTrue(Programs.find("curl").isPresent(), "no curl on the PATH; .ci/run installs it");
         run(Terminal.withMaven(directory), TUTORIAL);
@@ -134,12 +136,14 @@ final class FirstStateMachineIT {
 
     @Test
     @Timeout(960)
+    @Tag("extended")
     void counterGuidePrintsWhatItSays() throws Exception {
         run(new Terminal(directory), COUNTER);
     }
 
     @Test
     @Timeout(960)
+    @Tag("extended")
     void timersGuidePrintsWhatItSays() throws Exception {
         run(new Terminal(directory), TIMERS);
     }

@@ -22,6 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +115,7 @@ final class UpgradingPageIT {
 
     @Test
     @Timeout(960)
+    @Tag("extended")
     void oneRollingRestartLeadsToTheNextVersionWithoutAStop() throws Exception {
         Tutorial page = Tutorial.parse(Tutorial.section(DOCUMENT, SECTION));
         Source restart = Tutorial.read(RUNNING).sources().stream()

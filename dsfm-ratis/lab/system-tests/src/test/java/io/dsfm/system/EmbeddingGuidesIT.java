@@ -21,12 +21,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the listings of the embedding and sharding guides with Maven, and runs them as the guides say. */
 @Timeout(600)
+@Tag("extended")
 final class EmbeddingGuidesIT {
 
     private static final Path EMBEDDING = Path.of("../../../docs/guides/embedding.md");

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,8 +126,8 @@ final class HistoryIT {
                     client.submit(LedgerLoad.request("Open", 5, 555), SubmitOptions.DEFAULT.withIdempotencyKey("k"))
                             .get();
                 }
-                deploy("fee-fix.jar"); // 14 fills its indexes
-                run("tail --from 14 --count 1 --deadline 2m --config ./n1.yaml").requireSuccess();
+                deploy("fee-fix.jar"); // 14 to 16 fill its indexes
+                run("tail --from 16 --count 1 --deadline 2m --config ./n1.yaml").requireSuccess();
                 run("backup ./b --oldest --deadline 2m --config ./n1.yaml").requireSuccess();
             }
             node.process().destroy();
@@ -240,6 +241,7 @@ final class HistoryIT {
     }
 
     @Test
+    @Tag("extended")
     void theDemoFindsTheAccountsThatARoundingBugChanged() throws Exception {
         assertThat(start("demo --history").finish()).contains("PASSED: the restore", "PASSED: impact names exactly");
     }

@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(ColdNodes.class)
 @Timeout(900)
+@Tag("extended")
 final class LedgerUpgradeIT {
 
     private static final int ACCOUNTS = Integer.getInteger("dsfm.ledger.accounts", 20_000);

@@ -28,12 +28,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Archives a ledger under load to an S3 server through faults, loses all nodes, and follows the runbook. */
 @Timeout(900)
+@Tag("extended")
 final class SiteLossIT {
 
     private static final String ARCHIVE = "s3://backups/ledger";

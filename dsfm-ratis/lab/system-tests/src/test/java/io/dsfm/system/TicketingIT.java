@@ -32,12 +32,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a ticketing service on three node processes as its team would, while buyers compete for every seat. */
 @Timeout(900)
+@Tag("extended")
 final class TicketingIT {
 
     private static final int SEATS = Integer.getInteger("dsfm.seats", 100_000);
