@@ -332,31 +332,4 @@ public class Bugs {
     private static Note note(String text) {
         return Note.newBuilder().setText(text).build();
     }
-
-    /** What the benchmark runs: a transfer as a command, and a small loop as a query. */
-    @Service(application = "bugs", proto = ProbeProto.class, name = "Probe", steps = Long.MAX_VALUE)
-    @SuppressWarnings("deprecation") // only the old attribute allows a limit that can overflow
-    public static final class Sound {
-        private final Table<Long, Note> accounts;
-
-        public Sound(State state) {
-            accounts = state.table("accounts", Keys.LONG, Note.getDefaultInstance());
-        }
-
-        public Note run(Note request, Context context) {
-            add(context.sequence() % 1_000, -1);
-            add(context.sequence() * 7 % 1_000, 1);
-            context.emit(request);
-            return request;
-        }
-
-        public Note read(Note request) {
-            return note("" + count(Long.parseLong(request.getText())));
-        }
-
-        private void add(long id, long cents) {
-            Note account = accounts.get(id);
-            accounts.put(id, note(Long.toString(cents + (account == null ? 0 : Long.parseLong(account.getText())))));
-        }
-    }
 }
