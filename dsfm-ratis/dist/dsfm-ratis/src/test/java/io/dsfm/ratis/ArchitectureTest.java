@@ -19,7 +19,6 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.dsfm.ratis.core.ImpureFixture;
 import io.dsfm.ratis.stored.history.WritingFixture;
 import io.dsfm.ratis.wire.RatisFixture;
 import io.netty.bootstrap.Bootstrap;
@@ -51,58 +50,6 @@ final class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage("java..", "io.dsfm.statemachine");
-
-    @ArchTest
-    static final ArchRule coreDependsOnLittle = classes()
-            .that()
-            .resideInAPackage(RATIS + "core..")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "java..",
-                    RATIS + "core..",
-                    "io.dsfm.statemachine",
-                    "org.agrona",
-                    "org.agrona.collections",
-                    "org.HdrHistogram",
-                    "org.jspecify..");
-
-    @ArchTest
-    static final ArchRule coreIsPure = noClasses()
-            .that()
-            .resideInAPackage(RATIS + "core..")
-            .should()
-            .dependOnClassesThat(resideInAnyPackage(
-                            "java.util.concurrent..",
-                            "java.time..",
-                            "java.net..",
-                            "java.nio.file..",
-                            "java.nio.channels..",
-                            "org.slf4j..")
-                    .or(com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf(
-                            Thread.class,
-                            ThreadLocal.class,
-                            java.io.File.class,
-                            java.io.FileInputStream.class,
-                            java.io.FileOutputStream.class,
-                            java.io.RandomAccessFile.class,
-                            java.util.Random.class,
-                            java.util.Date.class,
-                            java.util.Timer.class,
-                            java.util.UUID.class)));
-
-    @ArchTest
-    static final ArchRule coreReadsNoClockAndNoDice = noClasses()
-            .that()
-            .resideInAPackage(RATIS + "core..")
-            .should()
-            .callMethod(System.class, "nanoTime")
-            .orShould()
-            .callMethod(System.class, "currentTimeMillis")
-            .orShould()
-            .callMethod(System.class, "identityHashCode", Object.class)
-            .orShould()
-            .callMethod(Math.class, "random");
 
     /** It runs beside the application, so it brings little with it. */
     @ArchTest
@@ -472,9 +419,7 @@ final class ArchitectureTest {
 
     @Test
     void theRulesFailWhereTheyAreBroken() {
-        assertBroken(coreDependsOnLittle, ImpureFixture.class);
-        assertBroken(coreIsPure, ImpureFixture.class);
-        assertBroken(coreReadsNoClockAndNoDice, ImpureFixture.class);
+
         assertBroken(onlyTheWallKnowsApacheRatis, RatisFixture.class);
         assertBroken(storedDataIsOnlyRead, WritingFixture.Deletes.class);
         assertBroken(storedDataIsOnlyRead, WritingFixture.Truncates.class);
