@@ -29,12 +29,17 @@ final class DecisionSimulationTest {
         Set<String> expected = inEveryGroup(DecisionKind.FAIL_CALL, DecisionKind.SKIP_CALL);
         expected.addAll(List.of("overruled LEADER", "overruled FOLLOWER"));
 
-        assertReached(FaultProfile.CALLS, expected);
+        assertReached(FaultProfile.CALLS, expected, 68, 222);
     }
 
     @Test
     void disputesAreDecidedInGroupsOfEverySize() {
-        assertReached(FaultProfile.VARIANTS, inEveryGroup(DecisionKind.HALT, DecisionKind.UPHOLD, DecisionKind.CHOOSE));
+        assertReached(
+                FaultProfile.VARIANTS,
+                inEveryGroup(DecisionKind.HALT, DecisionKind.UPHOLD, DecisionKind.CHOOSE),
+                202,
+                213,
+                481);
     }
 
     /** In this seed, the node's other instance contradicts a checkpoint, so that its results go no further. */
@@ -137,11 +142,17 @@ final class DecisionSimulationTest {
         return situations;
     }
 
-    private static void assertReached(FaultProfile faults, Set<String> missing) {
-        for (long seed = 1; seed <= SEEDS_MAX && !missing.isEmpty(); seed++) {
+    /** The known seeds reach the rare situations. If a change outdates them, the search prints their successors. */
+    private static void assertReached(FaultProfile faults, Set<String> missing, long... knownSeeds) {
+        var seeds = LongStream.concat(LongStream.of(knownSeeds), LongStream.rangeClosed(1, SEEDS_MAX))
+                .iterator();
+        while (!missing.isEmpty() && seeds.hasNext()) {
+            long seed = seeds.nextLong();
             Simulation simulation = new Simulation(seed, new Rules().in(faults));
             simulation.run();
-            missing.removeAll(simulation.checker.decisions.situations);
+            if (missing.removeAll(simulation.checker.decisions.situations)) {
+                System.out.println("reached a new situation: faults=" + faults + ", seed=" + seed);
+            }
         }
         assertThat(missing).isEmpty();
     }

@@ -5,10 +5,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Runs seeds one after the other on all processors until one fails, or it is enough. */
+/** Runs seeds in order, until one fails or enough have run. */
 final class Runs {
 
-    private static final int THREADS = Math.min(Runtime.getRuntime().availableProcessors(), 8);
+    /** Only a campaign takes all processors. In a build, it would starve the tests that have real timers. */
+    private static final int THREADS = Long.getLong("dsfm.seeds") == null
+            ? 1
+            : Math.min(Runtime.getRuntime().availableProcessors(), 8);
 
     private final Rules rules;
     private final LongPredicate isEnough;

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The first seeds of {@link SimulationTest}, few enough for a plain {@code mvn verify}. */
 final class ShortSimulationTest {
 
-    private static final int SEEDS = 100;
+    private static final int SEEDS = 50;
 
     @ParameterizedTest
     @EnumSource

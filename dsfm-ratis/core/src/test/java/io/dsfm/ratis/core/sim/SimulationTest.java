@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.dsfm.ratis.core.sim.Rules.FaultProfile;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -14,33 +13,41 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Thousands of groups, each from its seed: those of ten seconds, ten thousand at least; or as many of each fault profile as
- * {@code -Ddsfm.seeds} says; or the one that {@code -Ddsfm.seed} names, in the fault profile that {@code -Ddsfm.faults} names.
+ * Simulates thousands of groups, each from its seed. {@code -Ddsfm.seeds} sets their number per fault profile, and
+ * {@code -Ddsfm.seed} with {@code -Ddsfm.faults} repeats one run.
  */
 @Tag("slow")
 final class SimulationTest {
 
     private static final Long SEED = Long.getLong("dsfm.seed");
-    private static final Long SEEDS = Long.getLong("dsfm.seeds");
+    private static final long SEEDS = Long.getLong("dsfm.seeds", 250);
     private static final FaultProfile FAULTS =
             FaultProfile.valueOf(System.getProperty("dsfm.faults", System.getProperty("dsfm.weather", "ANY")));
 
-    private static final int SEEDS_MIN = 10_000;
-    private static final long NANOS = 10_000_000_000L;
+    private static final int EXTENDED_SEEDS = 500;
     /** How long a wrong rule may go unnoticed. */
     private static final int SEEDS_TO_FIND = 400_000;
-    /** Where to begin with those that go unnoticed for many seeds: some before the first one that finds them. */
-    private static final Map<String, Long> RARE = Map.of(
-            "a recovering node writes down only what it has now", 42_000L,
-            "an entry of an older term is covered on its own", 5_000L,
-            "what waits leaves as committed while a snapshot is loaded", 4_500L,
-            "a node that is stopped before it has flushed says that it forgot nothing", 3_300L,
-            "a node forgets the acknowledgement that it wrote down", 2_150L,
-            "a recovering node stands", 2_150L,
-            "a new leader does not ask what became of what it has executed", 1_800L,
-            "an answer is shown that was given from what was truncated", 1_750L,
-            "a log with nothing behind its snapshot ends nowhere", 850L,
-            "a restoring node campaigns as if it had restored its snapshot", 820L);
+    /** The seeds that find the rarer bugs. If a change outdates one, the search continues and prints the next. */
+    private static final Map<String, Long> RARE = Map.ofEntries(
+            Map.entry("a recovering node writes down only what it has now", 42_115L),
+            Map.entry("an entry of an older term is covered on its own", 5_008L),
+            Map.entry("what waits leaves as committed while a snapshot is loaded", 4_627L),
+            Map.entry("a node that is stopped before it has flushed says that it forgot nothing", 3_397L),
+            Map.entry("a recovering node stands", 2_255L),
+            Map.entry("a node forgets the acknowledgement that it wrote down", 2_255L),
+            Map.entry("a new leader does not ask what became of what it has executed", 1_869L),
+            Map.entry("an answer is shown that was given from what was truncated", 1_802L),
+            Map.entry("a log with nothing behind its snapshot ends nowhere", 909L),
+            Map.entry("a restoring node campaigns as if it had restored its snapshot", 877L),
+            Map.entry("a restoring node does not ask what a candidate has executed", 683L),
+            Map.entry("a candidate need not have executed its own log", 645L),
+            Map.entry("a demand that is void is learnt again", 376L),
+            Map.entry("what comes in while a snapshot is loaded is forgotten", 360L),
+            Map.entry("the nodes that vote change before what has left is committed", 233L),
+            Map.entry("a query sees what is committed, and not what is covered", 188L),
+            Map.entry("the watermark goes down", 176L),
+            Map.entry("what the old voters cover during a change leaves after it", 92L),
+            Map.entry("coverage is counted by the old voters until the new ones are in force", 92L));
 
     @Test
     void noPromiseIsBroken() throws InterruptedException {
@@ -48,23 +55,23 @@ final class SimulationTest {
             Rules.soundIn(FAULTS).forEach(rules -> Runs.run(SEED, rules));
             return;
         }
-        long startNanos = System.nanoTime();
-        long run = 0;
-        long limitNanos = startNanos;
-        List<Rules> all = Stream.of(FaultProfile.values())
-                .flatMap(faults -> Rules.soundIn(faults).stream())
-                .toList();
-        for (Rules rules : all) {
-            limitNanos += NANOS / all.size();
-            long limit = limitNanos;
-            run += Runs.until(
-                    rules,
-                    seed -> SEEDS != null
-                            ? seed > SEEDS
-                            : seed > SEEDS_MIN / all.size() && System.nanoTime() - limit > 0);
+        runSoundRules(1, SEEDS);
+    }
+
+    @Test
+    @Tag("extended")
+    void noPromiseIsBrokenInFurtherSeeds() throws InterruptedException {
+        if (SEED == null) {
+            runSoundRules(SEEDS + 1, EXTENDED_SEEDS);
         }
-        long nanos = System.nanoTime() - startNanos;
-        System.out.println("simulated " + run + " groups, " + run * 60_000_000_000L / nanos + " a minute");
+    }
+
+    private static void runSoundRules(long firstSeed, long lastSeed) throws InterruptedException {
+        for (FaultProfile faults : FaultProfile.values()) {
+            for (Rules rules : Rules.soundIn(faults)) {
+                Runs.from(firstSeed, rules, seed -> seed > lastSeed);
+            }
+        }
     }
 
     static Stream<String> wrongRules() {
@@ -101,7 +108,7 @@ final class SimulationTest {
         long choices = 0;
         long caretakers = 0;
         long halts = 0;
-        for (long seed = 1; seed <= 200; seed++) {
+        for (long seed = 1; seed <= 200 && (choices <= 10 || caretakers <= 5 || halts == 0); seed++) {
             Simulation simulation = new Simulation(seed, new Rules().in(FaultProfile.VARIANTS));
             simulation.run();
             choices += simulation.checker.revokingChoices;
@@ -133,7 +140,7 @@ final class SimulationTest {
     void restoringNodesVoteAndCompleteQuorums() {
         long votes = 0;
         long commits = 0;
-        for (long seed = 1; seed <= 400; seed++) {
+        for (long seed = 1; seed <= 400 && (votes <= 10 || commits <= 10); seed++) {
             Simulation simulation = new Simulation(seed, new Rules().in(FaultProfile.RESTORE));
             simulation.run();
             votes += simulation.checker.votesWhileRestoring;

@@ -100,6 +100,8 @@ final class KeyTableTest {
                     > (bytes > limits.softBytesMax() ? limits.minRetentionNanos() : limits.retentionNanos())) {
                 bytes -= limits.keyBytes() + first.output().length;
                 oldest.remove();
+            } else {
+                break; // the rest is younger
             }
         }
         return bytes;

@@ -14,6 +14,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +25,14 @@ final class RevertTest {
 
     private static final int SEEDS = 120;
     private static final int ENTRIES = 60;
+    private static final int FOREIGN_LOGS = 50;
+    private static final int FOREIGN_ENTRIES = 30;
+    private static final List<List<InputBatch>> FOREIGN = IntStream.range(0, FOREIGN_LOGS)
+            .mapToObj(seed -> new RandomLog(new Random(seed)))
+            .map(log -> Stream.generate(() -> log.next().batch())
+                    .limit(FOREIGN_ENTRIES)
+                    .toList())
+            .toList();
 
     /** Counters that can return: keeps what each was before it was changed. */
     static class RevertibleCounters extends Counters.InArray implements Revertible {
@@ -138,11 +148,7 @@ final class RevertTest {
 
     /** An entry that another leader would have sent: what a random log has somewhere, at the next index. */
     private static InputBatch foreign(Random random, Driver driver) {
-        RandomLog other = new RandomLog(new Random(random.nextInt(50)));
-        InputBatch batch = other.next().batch();
-        for (int skip = random.nextInt(30); skip > 0; skip--) {
-            batch = other.next().batch();
-        }
+        InputBatch batch = FOREIGN.get(random.nextInt(FOREIGN_LOGS)).get(random.nextInt(FOREIGN_ENTRIES));
         long index = driver.replica.lastIndex() + 1 + random.nextInt(2);
         return InputBatch.of(
                 driver.replica.lastTerm() + random.nextInt(2),
