@@ -1,13 +1,12 @@
 package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.support.disk.MappedFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.MappedByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -159,22 +158,11 @@ public final class LastCalls {
 
     /** Opens or creates the file. It keeps the slots of instances that are no longer configured. */
     public static LastCalls open(Path directory, int instances) throws IOException {
-        try (FileChannel channel = FileChannel.open(
-                directory.resolve(FILE),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE)) {
-            // Allocate the whole file first: writing to an unallocated mapped page on a full disk kills the process.
-            int sizeBytes = (int) Math.max(channel.size(), (1L + instances + QueryPool.RUNNING_MAX) * SLOT_BYTES);
-            ByteBuffer missing = ByteBuffer.allocate(sizeBytes - (int) channel.size());
-            while (missing.hasRemaining()) {
-                channel.write(missing, sizeBytes - missing.remaining());
-            }
-            MappedByteBuffer file = channel.map(FileChannel.MapMode.READ_WRITE, 0, sizeBytes);
-            LastCalls calls = new LastCalls(file, instances);
-            calls.takeOver();
-            return calls;
-        }
+        long minBytes = (1L + instances + QueryPool.RUNNING_MAX) * SLOT_BYTES;
+        MappedByteBuffer file = MappedFiles.map(directory.resolve(FILE), minBytes);
+        LastCalls calls = new LastCalls(file, instances);
+        calls.takeOver();
+        return calls;
     }
 
     private void takeOver() {

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.node.group.recovery;
 
 import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.support.disk.MappedFiles;
 import io.dsfm.statemachine.Digest64;
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -69,27 +69,16 @@ final class AcknowledgedEntryFile {
      * @param first the initial value; null if it is unknown what the node has acknowledged
      */
     static AcknowledgedEntryFile start(Path directory, @Nullable EntryId first, byte[] bootId) throws IOException {
-        try (FileChannel channel = FileChannel.open(
-                directory.resolve(FILE),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE)) {
-            // Allocate the whole file first: writing to an unallocated mapped page on a full disk kills the process.
-            ByteBuffer missing = ByteBuffer.allocate((int) Math.max(0, FILE_BYTES - channel.size()));
-            while (missing.hasRemaining()) {
-                channel.write(missing, FILE_BYTES - missing.remaining());
-            }
-            MappedByteBuffer file = channel.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES);
-            AcknowledgedEntryFile record = new AcknowledgedEntryFile(file);
-            int newest = newestSlot(file);
-            record.version = newest < 0 ? 0 : file.getLong(slot(newest));
-            // Overwrite both slots before the boot id, because the boot id makes their content valid.
-            record.write(first);
-            record.write(first);
-            file.put(0, padded(bootId));
-            file.force();
-            return record;
-        }
+        MappedByteBuffer file = MappedFiles.map(directory.resolve(FILE), FILE_BYTES);
+        AcknowledgedEntryFile record = new AcknowledgedEntryFile(file);
+        int newest = newestSlot(file);
+        record.version = newest < 0 ? 0 : file.getLong(slot(newest));
+        // Overwrite both slots before the boot id, because the boot id makes their content valid.
+        record.write(first);
+        record.write(first);
+        file.put(0, padded(bootId));
+        file.force();
+        return record;
     }
 
     /** Records an upper bound on this node's acknowledgements, or null if there is no known bound. */
