@@ -42,7 +42,7 @@ public record RunReport(
         Files.writeString(directory.resolve("latency.svg"), latency.svg());
         Files.writeString(directory.resolve("availability.svg"), availability.svg());
         Files.writeString(
-                directory.resolve("timeline.html"), TimelinePage.page(history, findings, Math.max(1, clients)));
+                directory.resolve("timeline.html"), HistoryView.page(history, findings, Math.max(1, clients)));
         Report page = new Report(title, "")
                 .verdict(isExpected, isExpected ? "✓ as expected" : "✗ not as expected")
                 .section("Verdict", "", Text.verdict(isExpected, verdict), Block.Items.of(Tone.PLAIN, findings))

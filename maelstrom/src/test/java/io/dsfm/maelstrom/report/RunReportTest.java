@@ -83,16 +83,17 @@ final class RunReportTest {
         for (List<HistoryEvent> few : List.of(List.<HistoryEvent>of(), history().subList(3, 4))) {
             assertThat(classes(parse(Plots.latency(few).svg()), "circle")).isEmpty();
             assertThat(Plots.availability(few).svg()).endsWith("</svg>\n");
-            assertThat(TimelinePage.page(few, List.of(), 1)).contains("0 of 0 operations");
+            assertThat(HistoryView.page(few, List.of(), 1)).contains("0 of 0 operations");
         }
     }
 
     @Test
     void theTimelineMarksWhatAFindingNames() throws Exception {
-        String page = TimelinePage.page(history(), List.of("stale: [1-4 process 1 read [1,null] info]"), 3);
+        String page = HistoryView.page(history(), List.of("stale: [1-4 process 1 read [1,null] info]"), 3);
 
         assertThat(page).contains("class=\"op info named\" id=\"op1\"").contains("href=\"#op1\"");
         assertThat(page).contains("class=\"op ok\" id=\"op0\"").contains("class=\"op fail\" id=\"op6\"");
+        assertThat(page).contains("Fault 2: n2", "id=\"fault2-op1\"").containsOnlyOnce("id=\"op1\"");
         assertThat(page).contains("&quot;b").doesNotContain("<c>").doesNotContain("<n2>");
     }
 

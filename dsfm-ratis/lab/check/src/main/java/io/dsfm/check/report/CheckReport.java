@@ -37,7 +37,7 @@ public final class CheckReport {
                 out.write(line(call, text) + "\n");
             }
         }
-        return Files.writeString(directory.resolve("timeline.html"), new TimelinePage(this, verdict, text).html());
+        return Files.writeString(directory.resolve("timeline.html"), new VerdictPage(this, verdict, text).html());
     }
 
     /** Returns the text for a terminal. It ends with the verdict, so that this is on the screen. */

@@ -74,7 +74,8 @@ public record Timeline(List<String> columns, List<Box> boxes, List<Band> faults)
     /** The invocation or completion of the box with this index. */
     private record Event(long nanos, int box, boolean isEnd) {}
 
-    public Block draw() {
+    /** {@code idPrefix} keeps the anchors unique if a page shows an operation twice. */
+    Block draw(String idPrefix) {
         List<Event> events = events();
         int left = TIME_WIDTH + FAULTS_WIDTH;
         int width = left + columns.size() * COLUMN_WIDTH;
@@ -96,7 +97,7 @@ public record Timeline(List<String> columns, List<Box> boxes, List<Band> faults)
                 html.append(div("class=\"fault\"", TIME_WIDTH, width - TIME_WIDTH, top, bottom, tooltip, fault.kind()));
             }
         }
-        drawBoxes(events, left, html);
+        drawBoxes(events, left, idPrefix, html);
         return new Block.Html(html.append("</div>\n").toString());
     }
 
@@ -112,7 +113,7 @@ public record Timeline(List<String> columns, List<Box> boxes, List<Band> faults)
         return events;
     }
 
-    private void drawBoxes(List<Event> events, int left, StringBuilder html) {
+    private void drawBoxes(List<Event> events, int left, String idPrefix, StringBuilder html) {
         int[] tops = new int[boxes.size()];
         int[] bottoms = new int[boxes.size()];
         int[] indents = new int[boxes.size()];
@@ -133,7 +134,7 @@ public record Timeline(List<String> columns, List<Box> boxes, List<Band> faults)
         for (int i = 0; i < boxes.size(); i++) {
             Box box = boxes.get(i);
             String attributes = "class=\"op " + box.end().name().toLowerCase(Locale.ROOT)
-                    + (box.isMarked() ? " named" : "") + "\" id=\"" + Text.escape(box.id()) + "\"";
+                    + (box.isMarked() ? " named" : "") + "\" id=\"" + Text.escape(idPrefix + box.id()) + "\"";
             int x = left + box.column() * COLUMN_WIDTH + indents[i];
             int width = COLUMN_WIDTH - GAP_WIDTH - indents[i];
             html.append(div(attributes, x, width, tops[i], bottoms[i], box.details(), box.label()));

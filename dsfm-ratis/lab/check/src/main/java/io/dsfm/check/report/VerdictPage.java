@@ -13,9 +13,9 @@ import io.dsfm.ratis.harness.report.Series;
 import io.dsfm.ratis.harness.report.Table;
 import io.dsfm.ratis.harness.report.Text;
 import io.dsfm.ratis.harness.report.Timeline;
+import io.dsfm.ratis.harness.report.TimelinePage;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,11 +24,11 @@ import java.util.stream.Stream;
  * The page of a check: the verdict, a plot of the whole run, and the single calls around the first wrong one and around each
  * fault. All calls would make the page too slow, so they are in a text file.
  */
-record TimelinePage(CheckReport report, Verdict verdict, CallText text) {
+record VerdictPage(CheckReport report, Verdict verdict, CallText text) {
 
-    private static final int CALLS_BEFORE = 15;
+    private static final int CALLS_BEFORE_CULPRIT = 15;
     private static final int CALLS_AFTER_CULPRIT = 10;
-    private static final int CALLS_AFTER_FAULT = 60;
+
     /** More dots than this make a browser slow. Slow calls and those without a reply are always drawn. */
     private static final int QUICK_DOTS_MAX = 4_000;
 
@@ -36,8 +36,6 @@ record TimelinePage(CheckReport report, Verdict verdict, CallText text) {
     private static final double MIN_MILLIS = 0.1;
     private static final String GREEN = "#4e9a06";
     private static final String RED = "#c0262d";
-    private static final String LEGEND = "Time runs downwards, one row per event. Green calls succeeded, gray ones were"
-            + " rejected by the application, orange ones were refused, and red ones got no reply. Hover over a call for details.";
 
     String html() {
         boolean hasPassed = verdict.kind() == Verdict.Kind.PASSED;
@@ -46,15 +44,18 @@ record TimelinePage(CheckReport report, Verdict verdict, CallText text) {
                 .section("Verdict", "", Text.verdict(hasPassed, report.summary()), report.details())
                 .section("Warnings", "", Block.Items.of(Text.Tone.PLAIN, verdict.warnings()))
                 .section("", "", overview());
-        addCulprit(page);
+        TimelinePage<Call> timeline = timeline();
+        culprit().ifPresent(call -> {
+            int index = call.number() - 1;
+            timeline.addExcerpt(
+                    page,
+                    "Around the first wrong call, which is outlined",
+                    index - CALLS_BEFORE_CULPRIT,
+                    index + CALLS_AFTER_CULPRIT);
+        });
         page.section(Report.Layout.HALF, "Methods", "", report.methods())
                 .section(Report.Layout.HALF, "Faults", "", faults());
-        for (int i = 0; i < verdict.observed().faults().size(); i++) {
-            Observations.InjectedFault fault = verdict.observed().faults().get(i);
-            List<Call> around = around(firstCallFrom(fault.fromNanos()), CALLS_AFTER_FAULT);
-            String title = "Fault " + (i + 1) + ": " + fault.description();
-            page.section(Report.Layout.COLLAPSED, title, LEGEND, timeline(around, "fault" + (i + 1) + "-call"));
-        }
+        timeline.addFaults(page);
         return page.section("Files", "", files()).html();
     }
 
@@ -71,44 +72,30 @@ record TimelinePage(CheckReport report, Verdict verdict, CallText text) {
         return Stream.concat(culprit().stream(), mentioned).toList();
     }
 
-    private void addCulprit(Report page) {
-        culprit().ifPresent(call -> {
-            List<Call> shown = Stream.concat(around(call.number() - 1, CALLS_AFTER_CULPRIT).stream(), marked().stream())
-                    .distinct()
-                    .sorted(Comparator.comparingInt(Call::number))
-                    .toList();
-            page.section("Around the first wrong call, which is outlined", LEGEND, timeline(shown, "call"));
-        });
-    }
-
-    private int firstCallFrom(long nanos) {
-        return (int) verdict.observed().calls().stream()
-                .filter(call -> call.startNanos() < nanos)
-                .count();
-    }
-
-    private List<Call> around(int index, int after) {
-        List<Call> calls = verdict.observed().calls();
-        return calls.subList(Math.max(0, index - CALLS_BEFORE), Math.min(calls.size(), index + after));
-    }
-
-    private Block timeline(List<Call> calls, String idPrefix) {
+    private TimelinePage<Call> timeline() {
         List<Call> marked = marked();
-        List<Timeline.Box> boxes = calls.stream()
-                .map(call -> new Timeline.Box(
-                        idPrefix + call.number(),
-                        call.client(),
-                        call.startNanos(),
-                        call.endNanos(),
-                        end(call),
-                        text.call(call.request().bytes(), call.isQuery()) + " -> " + text.ending(call),
-                        CheckReport.line(call, text),
-                        marked.contains(call)))
-                .toList();
         List<Timeline.Band> faults = verdict.observed().faults().stream()
                 .map(fault -> new Timeline.Band(fault.kind(), fault.description(), fault.fromNanos(), fault.toNanos()))
                 .toList();
-        return new Timeline(verdict.observed().columns(), boxes, faults).draw();
+        return new TimelinePage<>(
+                verdict.observed().columns(),
+                verdict.observed().calls(),
+                faults,
+                Call::startNanos,
+                marked::contains,
+                call -> box(call, marked.contains(call)));
+    }
+
+    private Timeline.Box box(Call call, boolean isMarked) {
+        return new Timeline.Box(
+                "call" + call.number(),
+                call.client(),
+                call.startNanos(),
+                call.endNanos(),
+                end(call),
+                text.call(call.request().bytes(), call.isQuery()) + " -> " + text.ending(call),
+                CheckReport.line(call, text),
+                isMarked);
     }
 
     private Timeline.End end(Call call) {

@@ -7,6 +7,7 @@ import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.harness.report.Report;
 import io.dsfm.ratis.harness.report.Text;
 import io.dsfm.ratis.harness.report.Timeline;
+import io.dsfm.ratis.harness.report.TimelinePage;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -15,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The timeline of a history. Operations that a finding mentions are outlined in red. */
-final class TimelinePage {
+/** Shows a history on a {@link TimelinePage}. Operations that a finding mentions are outlined in red. */
+final class HistoryView {
 
     /** Browsers become slow with more boxes. */
     private static final int MAX_OPERATIONS = 3_000;
@@ -24,7 +25,7 @@ final class TimelinePage {
     /** An operation in a checker's finding. The group is the index of its invocation. */
     private static final Pattern MENTION = Pattern.compile("\\[(\\d+)(?:-\\d+)? process \\d+ ");
 
-    private TimelinePage() {}
+    private HistoryView() {}
 
     static String page(List<HistoryEvent> history, List<String> findings, int clients) {
         Set<Long> mentioned = findings.stream()
@@ -33,19 +34,21 @@ final class TimelinePage {
                 .collect(Collectors.toCollection(TreeSet::new));
         List<Operation> operations = Operation.of(history);
         int first = firstShown(operations, mentioned);
-        List<Operation> shown = operations.subList(first, Math.min(operations.size(), first + MAX_OPERATIONS));
-        String subtitle = shown.size() + " of " + operations.size() + " operations"
-                + (shown.size() < operations.size()
+        int shown = Math.min(operations.size(), MAX_OPERATIONS);
+
+        String subtitle = shown + " of " + operations.size() + " operations"
+                + (shown < operations.size()
                         ? ", starting at number " + (first + 1) + "; history.edn has all of them"
-                        : "")
-                + ". Time runs downwards, one row per event. Hover over a box for details.";
+                        : "");
         List<Text> links = mentioned.stream()
                 .map(index -> Text.link("operation " + index, "#op" + index))
                 .toList();
-        return new Report("Timeline", subtitle)
-                .section("Operations mentioned in findings", "", new Block.Items(links))
-                .section("", "", draw(history, shown, mentioned, clients))
-                .html();
+        Report page = new Report("Timeline", subtitle)
+                .section("Operations mentioned in findings", "", new Block.Items(links));
+        TimelinePage<Operation> timeline = timeline(history, operations, mentioned, clients);
+        timeline.addFaults(page);
+        timeline.addExcerpt(page, "Operations", first, first + shown);
+        return page.html();
     }
 
     /** If not all operations fit, starts shortly before the first one that a finding mentions. */
@@ -57,17 +60,21 @@ final class TimelinePage {
         return Math.max(0, Math.min(earlier - MAX_OPERATIONS / 3, operations.size() - MAX_OPERATIONS));
     }
 
-    private static Block draw(List<HistoryEvent> history, List<Operation> shown, Set<Long> mentioned, int clients) {
+    private static TimelinePage<Operation> timeline(
+            List<HistoryEvent> history, List<Operation> operations, Set<Long> mentioned, int clients) {
         List<String> columns = IntStream.range(0, clients)
                 .mapToObj(client -> "client " + client)
                 .toList();
         List<Timeline.Band> faults = FaultWindow.of(history).stream()
                 .map(fault -> new Timeline.Band(fault.kind(), fault.detail(), fault.fromNanos(), fault.toNanos()))
                 .toList();
-        List<Timeline.Box> boxes = shown.stream()
-                .map(operation -> box(operation, mentioned, clients))
-                .toList();
-        return new Timeline(columns, boxes, faults).draw();
+        return new TimelinePage<>(
+                columns,
+                operations,
+                faults,
+                operation -> operation.invoked().timeNanos(),
+                operation -> mentioned.contains(operation.invoked().index()),
+                operation -> box(operation, mentioned, clients));
     }
 
     private static Timeline.Box box(Operation operation, Set<Long> mentioned, int clients) {
