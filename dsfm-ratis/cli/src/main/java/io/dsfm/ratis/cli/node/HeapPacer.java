@@ -1,10 +1,9 @@
 package io.dsfm.ratis.cli.node;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
+import io.dsfm.ratis.support.memory.JvmHeap;
 import io.dsfm.ratis.support.thread.Daemons;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,27 +28,17 @@ final class HeapPacer {
 
     static void start() {
         Daemons.start("heap-pacer", () -> {
-            for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
-                if (pool.getName().equals("G1 Old Gen") && isExplicitGcConcurrent()) {
-                    pace(pool);
-                }
-            }
+            JvmHeap heap = new JvmHeap();
+            heap.concurrentOldGeneration().ifPresent(oldBytes -> pace(heap, oldBytes));
         });
     }
 
-    private static boolean isExplicitGcConcurrent() {
-        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        return jvm != null
-                && Boolean.parseBoolean(
-                        jvm.getVMOption("ExplicitGCInvokesConcurrent").getValue());
-    }
-
-    private static void pace(MemoryPoolMXBean oldGeneration) {
+    private static void pace(JvmHeap heap, LongSupplier oldBytes) {
         OldGenerationLimit limit = new OldGenerationLimit();
         try {
             while (true) {
-                if (limit.isExceededBy(oldGeneration.getUsage().getUsed())) {
-                    System.gc(); // blocks only this thread, until marking has finished
+                if (limit.isExceededBy(oldBytes.getAsLong())) {
+                    heap.collect(); // blocks only this thread, until marking has finished
                     limit.onCollected();
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);

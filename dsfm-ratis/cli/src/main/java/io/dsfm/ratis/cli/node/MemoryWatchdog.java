@@ -2,20 +2,15 @@ package io.dsfm.ratis.cli.node;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.dsfm.ratis.support.memory.JvmHeap;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Runaways;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryUsage;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.SoftReference;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
 /**
  * Halts a node's process when its heap or metaspace is exhausted, because any thread may then get an {@link
@@ -40,17 +35,6 @@ final class MemoryWatchdog {
     /** The exit status of a JVM that has aborted. */
     static final int EXIT_STATUS = 134;
 
-    /**
-     * A heap is nearly full if a collection leaves all of its pools in this table above their percentage. Serial and
-     * Parallel leave objects in eden only if the old generation has no room for them. The concurrent collectors are
-     * missing, because their usage after a collection includes all garbage that was allocated during it.
-     */
-    private static final Map<String, Integer> FULL_PERCENT =
-            Map.of("G1 Old Gen", 90, "Tenured Gen", 90, "Eden Space", 60, "PS Old Gen", 90, "PS Eden Space", 40);
-
-    private static final Set<String> METASPACE_POOLS = Set.of("Metaspace", "Compressed Class Space");
-    private static final int METASPACE_FULL_PERCENT = 90;
-
     /** How often the canary is read, so that the JVM does not clear it for being unused. */
     private static final long TOUCH_MILLIS = 500;
 
@@ -73,26 +57,14 @@ final class MemoryWatchdog {
             .getBytes(US_ASCII);
 
     private final ReferenceQueue<Object> cleared = new ReferenceQueue<>();
-    private final MemoryPoolMXBean[] heap;
-    private final List<MemoryPoolMXBean> metaspace;
+    private final JvmHeap heap = new JvmHeap();
     /** For each pool of the heap, how many collections had left it nearly full when the canary was last seen alive. */
     private final long[] fullCounts;
 
     private SoftReference<Object> canary = new SoftReference<>(new Object(), cleared);
 
     private MemoryWatchdog() {
-        List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans();
-        heap = pools.stream()
-                .filter(pool -> FULL_PERCENT.containsKey(pool.getName()))
-                .toArray(MemoryPoolMXBean[]::new);
-        metaspace = pools.stream()
-                .filter(pool -> METASPACE_POOLS.contains(pool.getName()))
-                .toList();
-        fullCounts = new long[heap.length];
-        for (MemoryPoolMXBean pool : heap) {
-            int percent = FULL_PERCENT.getOrDefault(pool.getName(), 0);
-            pool.setCollectionUsageThreshold(pool.getUsage().getMax() / 100 * percent);
-        }
+        fullCounts = new long[heap.startCountingFullPools()];
     }
 
     /** Starts watching, and makes an uncaught {@link OutOfMemoryError} halt the process. */
@@ -136,14 +108,12 @@ final class MemoryWatchdog {
     }
 
     private void awaitExhaustion() {
-        long[] counts = new long[heap.length];
+        long[] counts = new long[fullCounts.length];
         int pollsLeft = 0;
         while (true) {
             awaitAlarm(pollsLeft > 0 ? POLL_MILLIS : TOUCH_MILLIS);
             // Read before the canary, so that the collection that clears it is never taken for an earlier one.
-            for (int i = 0; i < heap.length; i++) {
-                counts[i] = heap[i].getCollectionUsageThresholdCount();
-            }
+            heap.readFullPoolCounts(counts);
             if (Runaways.exist() && wasHeapFull(counts)) {
                 return;
             }
@@ -162,7 +132,7 @@ final class MemoryWatchdog {
             if (isAlarm) {
                 canary = new SoftReference<>(new Object(), cleared);
                 probeHeap();
-                if (isMetaspaceFull()) {
+                if (heap.isMetaspaceFull()) {
                     return;
                 }
             }
@@ -196,16 +166,6 @@ final class MemoryWatchdog {
         } finally {
             Reference.reachabilityFence(chunks);
         }
-    }
-
-    private boolean isMetaspaceFull() {
-        for (MemoryPoolMXBean pool : metaspace) {
-            MemoryUsage usage = pool.getUsage();
-            if (usage.getMax() > 0 && usage.getCommitted() >= usage.getMax() / 100 * METASPACE_FULL_PERCENT) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Synchronized, so that the message is printed once. */

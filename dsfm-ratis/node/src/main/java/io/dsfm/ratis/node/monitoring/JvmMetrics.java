@@ -7,10 +7,8 @@ import io.dsfm.ratis.support.metrics.NodeMetric;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToLongFunction;
 
 /**
  * Metrics of the node's heap, from the management beans of its JVM:
@@ -28,19 +26,16 @@ public final class JvmMetrics {
     private JvmMetrics() {}
 
     public static void register(MetricRegistry metrics) {
-        List<GarbageCollectorMXBean> all = ManagementFactory.getGarbageCollectorMXBeans();
-        List<GarbageCollectorMXBean> full = all.stream()
-                .filter(bean -> JvmHeap.FULL_COLLECTORS.contains(bean.getName()))
-                .toList();
+        JvmHeap heap = new JvmHeap();
         metrics.registerGauge(
                 "jvm.heapUsedBytes",
                 () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
         metrics.registerGauge(
                 "jvm.heapMaxBytes",
                 () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getMax());
-        metrics.registerGauge("jvm.collections", () -> sum(all, GarbageCollectorMXBean::getCollectionCount));
-        metrics.registerGauge("jvm.collectionMillis", () -> sum(all, GarbageCollectorMXBean::getCollectionTime));
-        metrics.registerGauge("jvm.fullCollections", () -> sum(full, GarbageCollectorMXBean::getCollectionCount));
+        metrics.registerGauge("jvm.collections", heap::collections);
+        metrics.registerGauge("jvm.collectionMillis", heap::collectionMillis);
+        metrics.registerGauge("jvm.fullCollections", heap::fullCollections);
     }
 
     /** Adds the standard JVM metrics of Prometheus's client libraries, under the same names. */
@@ -66,12 +61,5 @@ public final class JvmMetrics {
                 .info()
                 .totalCpuDuration()
                 .ifPresent(time -> exposition.add(NodeMetric.CPU_TIME.family(), "", (double) time.toMillis()));
-    }
-
-    /** Sums over all beans, counting an undefined value (-1) as 0. */
-    private static long sum(List<GarbageCollectorMXBean> beans, ToLongFunction<GarbageCollectorMXBean> value) {
-        return beans.stream()
-                .mapToLong(bean -> Math.max(0, value.applyAsLong(bean)))
-                .sum();
     }
 }
