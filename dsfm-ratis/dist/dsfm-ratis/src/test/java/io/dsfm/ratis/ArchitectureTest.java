@@ -319,7 +319,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static void aRunningNodeIsLayered(JavaClasses classes) {
-        String layers = "warmup monitoring calls upgrade preflight request snapshot group release instance";
+        String layers = "warmup monitoring calls upgrade preflight request snapshot group release query instance";
         assertLayers(classes, RATIS + "node.", layers);
 
         JavaPackage node = classes.getPackage(RATIS + "node");

@@ -71,7 +71,7 @@ final class CallParts {
         GroupLinks created = new GroupLinks(config, tls, gateway, surroundings.clients(), this::members, proof);
         links = created;
         opener = new ShardOpener(
-                config, gate, created, new LocalReads(execution.release(), created.loop()), new OwnNode());
+                config, gate, created, new LocalReads(execution.queries(), created.loop()), new OwnNode());
         courier = new CourierAgent(config, created, execution, features, group.join()::groupIdText, this::duty);
     }
 

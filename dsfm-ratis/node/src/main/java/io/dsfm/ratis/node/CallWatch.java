@@ -75,7 +75,7 @@ final class CallWatch {
         for (LastCalls.Crash crash : lastCalls.crashes()) {
             boolean isToBlame = crash.isSuspect() || crash.isRepeated();
             if (crash.call().kind() == MachineCall.Kind.QUERY && isToBlame) {
-                execution.release().queryBans().onCrashed(crash.call().position());
+                execution.queries().bans().onCrashed(crash.call().position());
             }
         }
     }

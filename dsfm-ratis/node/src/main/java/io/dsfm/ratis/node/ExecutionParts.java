@@ -13,6 +13,7 @@ import io.dsfm.ratis.node.instance.SlowDigestWarning;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.FlushDelay;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
+import io.dsfm.ratis.node.query.QueryRunner;
 import io.dsfm.ratis.node.release.DivergenceAlarm;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseAgent;
@@ -60,6 +61,7 @@ record ExecutionParts(Execution execution, ReleaseRules rules, LeaderLease lease
         publisher.register(metrics);
         ReleaseAgent release = new ReleaseAgent(
                 instances, feed, rules, alarm, publisher, System::nanoTime, stored.recovery()::acknowledge, fatal);
+        QueryRunner queries = new QueryRunner(instances, feed, release.cycle(), rules.arbiter(), System::nanoTime);
         LeadLimit leadLimit = new LeadLimit(
                 instances,
                 config.limits().queuedInputs(),
@@ -70,7 +72,8 @@ record ExecutionParts(Execution execution, ReleaseRules rules, LeaderLease lease
         boolean isCommitted = rules.level() == ReleaseLevel.COMMITTED;
         FlushDelay flushes =
                 isCommitted ? FlushDelay.NONE : new FlushDelay(config.timeouts().flushPause());
-        Execution execution = new Execution(instances, feed, release, alarm, stream, leadLimit, flushes, isCommitted);
+        Execution execution =
+                new Execution(instances, feed, release, queries, alarm, stream, leadLimit, flushes, isCommitted);
         return new ExecutionParts(execution, rules, lease, digests);
     }
 

@@ -282,7 +282,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public EntryTimer entryTimer() {
-        return execution.release().entryTimer();
+        return execution.release().times().entryTimer();
     }
 
     @Override

@@ -114,7 +114,7 @@ final class PeerParts {
         fallbacks = new FallbackProtocol(node, members, network, log, execution);
         execution.release().fallbacks().connect(fallbacks);
         queries = new QueryProtocol(node, members, network, log, execution);
-        execution.release().agreement().connect(queries);
+        execution.queries().agreement().connect(queries);
         heaps = new NodeHeaps(execution.instances());
         heapNotices = new HeapProtocol(node, members, network, heaps);
 

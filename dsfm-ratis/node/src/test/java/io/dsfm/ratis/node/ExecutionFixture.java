@@ -21,6 +21,7 @@ import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.FlushDelay;
 import io.dsfm.ratis.node.instance.feed.ModelLog;
+import io.dsfm.ratis.node.query.QueryRunner;
 import io.dsfm.ratis.node.release.CheckpointAgent;
 import io.dsfm.ratis.node.release.DivergenceAlarm;
 import io.dsfm.ratis.node.release.Execution;
@@ -127,8 +128,9 @@ abstract class ExecutionFixture {
                 System::nanoTime,
                 acknowledged -> {},
                 fatal);
+        QueryRunner queries = new QueryRunner(instances, feed, release.cycle(), rules.arbiter(), System::nanoTime);
         LeadLimit unlimited = new LeadLimit(instances, 0, 0, this::looks, left -> {});
-        execution = new Execution(instances, feed, release, alarm, stream, unlimited, FlushDelay.NONE, false);
+        execution = new Execution(instances, feed, release, queries, alarm, stream, unlimited, FlushDelay.NONE, false);
         release.checkpoints().onEarlierVersion(Long.MAX_VALUE); // until this node leads, entries need no checkpoint
         execution.start(listener);
         execution.open();

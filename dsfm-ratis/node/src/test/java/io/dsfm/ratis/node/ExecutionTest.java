@@ -104,7 +104,7 @@ final class ExecutionTest extends ExecutionFixture {
         submit(1, 2, 1);
         awaitExecuted(2);
         execution.onLeader(1, true);
-        CompletableFuture<byte[]> held = execution.release().query("", new byte[1], new QueryTicket());
+        CompletableFuture<byte[]> held = execution.queries().query("", new byte[1], new QueryTicket());
         drainedTasks();
         drained();
         assertThat(held).as("its state may not be shown yet").isNotDone();

@@ -130,7 +130,7 @@ final class LongQueriesTest {
     @Test
     void aShutdownEndsALongQueryAndReleasesItsView() throws Exception {
         String leader = start(new TestGroup(directory, "plain"));
-        var unused = execution(leader).release().query("", LONG, new QueryTicket());
+        var unused = execution(leader).queries().query("", LONG, new QueryTicket());
         eventually("it is frozen", () -> frozen.get() == 1);
 
         group.stop(leader);
@@ -152,8 +152,8 @@ final class LongQueriesTest {
 
             // As if the isolation came just after the leadership was confirmed. One query ends before the truncation.
             CompletableFuture<byte[]> finished =
-                    execution.release().query("", new byte[] {Counter.INSTANT}, new QueryTicket());
-            CompletableFuture<byte[]> running = execution.release().query("", LONG, new QueryTicket());
+                    execution.queries().query("", new byte[] {Counter.INSTANT}, new QueryTicket());
+            CompletableFuture<byte[]> running = execution.queries().query("", LONG, new QueryTicket());
             eventually("both are frozen", () -> frozen.get() == 2 && released.get() == 1);
             group.awaitLeaderOtherThan(leader);
             group.heal();

@@ -25,6 +25,7 @@ import io.dsfm.ratis.node.instance.LeadLimit;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.ModelLog;
+import io.dsfm.ratis.node.query.QueryRunner;
 import io.dsfm.ratis.node.release.DivergenceAlarm;
 import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.node.release.ReleaseRules;
@@ -75,6 +76,7 @@ final class QueriesTest {
     private final List<Instance> instances = new ArrayList<>();
     private final Queue<Thread> releasedBy = new ConcurrentLinkedQueue<>();
     private ReleaseAgent release;
+    private QueryRunner queries;
 
     @AfterEach
     void stop() throws InterruptedException {
@@ -167,7 +169,7 @@ final class QueriesTest {
         TestGroup.eventually("executed", () -> instances.get(0).progress().index() == 2);
         releasedBy.clear();
 
-        CompletableFuture<byte[]> answer = release.query("", new byte[0], new QueryTicket());
+        CompletableFuture<byte[]> answer = queries.query("", new byte[0], new QueryTicket());
 
         assertThat(releasedBy).doesNotContain(Thread.currentThread());
         release.drain();
@@ -176,7 +178,7 @@ final class QueriesTest {
 
     /** Asks, as a thread of Ratis's, and has the release thread's work done. */
     private CompletableFuture<byte[]> query() {
-        CompletableFuture<byte[]> answer = release.query("", new byte[0], new QueryTicket());
+        CompletableFuture<byte[]> answer = queries.query("", new byte[0], new QueryTicket());
         release.drain();
         return answer;
     }
@@ -222,6 +224,7 @@ final class QueriesTest {
                 });
         instances.forEach(instance ->
                 instance.start(new LeadLimit(List.of(), 0, 0, () -> Long.MAX_VALUE, left -> {}), new Listener()));
+        queries = new QueryRunner(instances, feed, release.cycle(), NodeConfig.Arbitration.DEFAULT, System::nanoTime);
         release.onLeader(1, true);
         release.attachOpening(CLIENT, 1, Owner.NONE, sink);
         append(InputBatch.of(1, 1, 0, List.of(new Input.OpenSession(CLIENT, 1)), new byte[0]));

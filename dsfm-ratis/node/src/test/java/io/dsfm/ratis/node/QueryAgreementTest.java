@@ -123,7 +123,7 @@ final class QueryAgreementTest {
             client.submit(INCREMENT).get();
             byte[] outbox = StringValue.of("$Outbox").toByteArray();
 
-            assertThatThrownBy(execution(group, "n1").release().queryHere("", outbox, new QueryTicket())::get)
+            assertThatThrownBy(execution(group, "n1").queries().queryHere("", outbox, new QueryTicket())::get)
                     .hasMessageContaining("the answers differ");
         }
     }
@@ -153,7 +153,7 @@ final class QueryAgreementTest {
             }
             eventually("the observer has the result", () -> observer.stream().newest() == 1);
 
-            assertThat(count(observer.release().queryHere("", SHORT, new QueryTicket())))
+            assertThat(count(observer.queries().queryHere("", SHORT, new QueryTicket())))
                     .isEqualTo(1);
         }
     }

@@ -54,7 +54,7 @@ final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPe
     private CompletableFuture<byte[]> commitAndQuery() throws Exception {
         execution.onCommitted(new EntryId(1, 2));
         execution.onCommitted(new EntryId(1, 3));
-        CompletableFuture<byte[]> answer = execution.release().queryHere("", new byte[0], new QueryTicket());
+        CompletableFuture<byte[]> answer = execution.queries().queryHere("", new byte[0], new QueryTicket());
         drained();
         drainedTasks();
         return answer;
@@ -95,7 +95,7 @@ final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPe
         execution.onCommitted(new EntryId(2, 2));
 
         eventually("the replacement is acknowledged", () -> execution.executed().equals(new EntryId(2, 2)));
-        assertThat(execution.release().queryHere("", new byte[0], new QueryTicket()))
+        assertThat(execution.queries().queryHere("", new byte[0], new QueryTicket()))
                 .succeedsWithin(TIMEOUT);
     }
 }

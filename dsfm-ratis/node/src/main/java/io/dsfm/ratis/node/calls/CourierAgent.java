@@ -74,7 +74,7 @@ public final class CourierAgent {
             Supplier<@Nullable Duty> duties) {
         this.config = config;
         this.links = links;
-        this.reads = new LocalReads(execution.release(), links.loop());
+        this.reads = new LocalReads(execution.queries(), links.loop());
         this.execution = execution;
         this.features = features;
         this.groupId = groupId;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.calls;
 
 import com.google.protobuf.MessageLite;
 import io.dsfm.ratis.network.gateway.QueryTicket;
-import io.dsfm.ratis.node.release.ReleaseAgent;
+import io.dsfm.ratis.node.query.QueryRunner;
 import java.util.concurrent.Executor;
 
 /**
@@ -11,10 +11,10 @@ import java.util.concurrent.Executor;
  *
  * <p>Threading: any thread. Callbacks run on {@code loop}.
  */
-public record LocalReads(ReleaseAgent release, Executor loop) {
+public record LocalReads(QueryRunner queries, Executor loop) {
 
     public void read(String name, MessageLite request, GroupLink.Callback callback) {
-        release.queryHere("", ServiceWire.request(name, request), new QueryTicket())
+        queries.queryHere("", ServiceWire.request(name, request), new QueryTicket())
                 .whenCompleteAsync((reply, failure) -> ServiceWire.complete(callback, reply, failure), loop);
     }
 }

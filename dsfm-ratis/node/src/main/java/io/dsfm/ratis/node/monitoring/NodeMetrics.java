@@ -82,7 +82,7 @@ public final class NodeMetrics extends MetricRegistry {
     }
 
     public void ofExecution(Execution execution, DigestSchedule digests) {
-        execution.release().register(this);
+        execution.release().times().register(this);
         add("execution.index", () -> execution.mostAdvanced().progress().index());
         add("execution.sessions", () -> execution.mostAdvanced().progress().sessions());
         add("release.index", () -> execution.release().released().index());

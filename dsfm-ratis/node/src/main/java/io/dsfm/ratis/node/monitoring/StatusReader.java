@@ -90,7 +90,7 @@ public final class StatusReader {
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
                 .setCaretaker(log.isLeader() && !execution.isFit() && !execution.isLoading())
                 .setHalted(execution.release().isHalted())
-                .addAllReleaseTimes(execution.release().times());
+                .addAllReleaseTimes(execution.release().times().counted());
         divergenceText.describe(status);
         for (Instance instance : execution.instances()) {
             InstanceStatus.Builder described = describe.apply(instance);

@@ -25,6 +25,7 @@ import io.dsfm.ratis.node.instance.OutcomeQueue;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.instance.Quarantine;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
+import io.dsfm.ratis.node.query.PendingQueries;
 import io.dsfm.statemachine.Digest64;
 import java.util.Arrays;
 import java.util.List;

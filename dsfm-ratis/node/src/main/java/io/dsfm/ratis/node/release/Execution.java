@@ -17,6 +17,7 @@ import io.dsfm.ratis.node.instance.LeadLimit;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.FlushDelay;
+import io.dsfm.ratis.node.query.QueryRunner;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
@@ -69,6 +70,7 @@ public final class Execution implements InstanceListener {
     private final List<Instance> instances;
     private final EntryFeed feed;
     private final ReleaseAgent release;
+    private final QueryRunner queries;
     private final DivergenceAlarm alarm;
     private final StreamAgent stream;
     private final LeadLimit leadLimit;
@@ -97,6 +99,7 @@ public final class Execution implements InstanceListener {
             List<Instance> instances,
             EntryFeed feed,
             ReleaseAgent release,
+            QueryRunner queries,
             DivergenceAlarm alarm,
             StreamAgent stream,
             LeadLimit leadLimit,
@@ -105,6 +108,7 @@ public final class Execution implements InstanceListener {
         this.instances = List.copyOf(instances);
         this.feed = feed;
         this.release = release;
+        this.queries = queries;
         this.alarm = alarm;
         this.stream = stream;
         this.leadLimit = leadLimit;
@@ -122,6 +126,7 @@ public final class Execution implements InstanceListener {
         for (Instance instance : instances) {
             instance.stop();
         }
+        queries.stop();
         release.stop(STOP_MILLIS);
     }
 
@@ -141,7 +146,7 @@ public final class Execution implements InstanceListener {
      * advanced instance, because more would compete with it and with the appending thread for CPU.
      */
     public void onAppended(InputBatch batch) throws IOException {
-        release.hops.onAppended(batch.index(), System.nanoTime());
+        release.times().onAppended(batch.index(), System.nanoTime());
         feed.onAppended(batch);
         flushes.onAppended(batch);
         if (!isDiskFirst) {
@@ -549,6 +554,10 @@ public final class Execution implements InstanceListener {
 
     public ReleaseAgent release() {
         return release;
+    }
+
+    public QueryRunner queries() {
+        return queries;
     }
 
     public DivergenceAlarm alarm() {

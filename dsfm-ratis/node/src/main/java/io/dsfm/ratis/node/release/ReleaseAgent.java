@@ -1,29 +1,23 @@
 package io.dsfm.ratis.node.release;
 
-import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.Owner;
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.core.base.outcome.CheckpointAt;
 import io.dsfm.ratis.core.base.outcome.Outcome;
-import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.fault.dispute.NodeStance;
 import io.dsfm.ratis.core.race.InstanceScore;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.core.release.CoverTracker;
 import io.dsfm.ratis.core.release.ReleaseGate;
 import io.dsfm.ratis.core.release.Watermark;
-import io.dsfm.ratis.network.gateway.EntryTimer;
 import io.dsfm.ratis.network.gateway.OutcomeSink;
-import io.dsfm.ratis.network.gateway.QueryTicket;
-import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
-import io.dsfm.ratis.node.instance.QueryPool;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
+import io.dsfm.ratis.node.query.PendingQueries;
+import io.dsfm.ratis.node.query.ReleaseCycle;
 import io.dsfm.ratis.proto.Leader;
-import io.dsfm.ratis.proto.RefusalReason;
-import io.dsfm.ratis.proto.ReleaseTimes;
 import io.dsfm.ratis.support.thread.DutyThread;
 import io.dsfm.ratis.support.thread.Fatal;
 import java.util.List;
@@ -40,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves outcomes through the release pipeline: from the instances to the {@link Arbitration}, the first of each to the
- * {@link ReleaseGate}, and from there to the {@link ResultPublisher}.
+ * {@link ReleaseGate}, and from there to the {@link ResultPublisher}. The same gate releases the answers of
+ * {@link PendingQueries}.
  *
  * <p>Threading: any thread calls {@link #drain} to run the pipeline inline, or {@link #signal} to leave it to the
  * release thread. One thread at a time accesses the pipeline's state (see {@link DutyThread}).
@@ -66,19 +61,15 @@ public final class ReleaseAgent {
     private int self;
     private final BooleanSupplier lease;
     private final LongSupplier nanoClock;
-    final HopTimes hops = new HopTimes();
     final AppendWait appendWait;
     private final Consumer<EntryId> acknowledgements;
     private final DutyThread duty;
     private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
     private final PendingQueries pendingQueries = new PendingQueries();
-    private final QueryAgreement agreement;
-    private final Queries queries;
+    private final ReleaseCycle cycle;
 
     private volatile Runnable afterwards = () -> {};
     private volatile Released released = new Released(0, 0, Watermark.NONE, 0, 0);
-    /** Null until a client asks for the timing of a request. */
-    private volatile @Nullable EntryTimes entryTimes;
 
     private volatile int waiting;
     private volatile long comparedPosition;
@@ -120,7 +111,7 @@ public final class ReleaseAgent {
         this.appendWait = new AppendWait(this.instances, this::decidedPosition);
         this.feed = feed;
         this.publisher = publisher;
-        this.times = new ReleaseTimer(publisher, rules.level(), hops);
+        this.times = new ReleaseTimer(publisher, rules.level(), this.instances);
         this.gate = new ReleaseGate(times);
         this.arbitration = new Arbitration(this.instances, feed, rules, alarm, gate, pendingQueries, this::command);
         this.level = rules.level();
@@ -138,16 +129,7 @@ public final class ReleaseAgent {
                 () -> IDLE_NANOS,
                 e -> fatal.onFatal("the release thread failed: " + e.getMessage(), e));
         this.checkpoints = new CheckpointAgent(feed, gate, arbitration, rules, this::command);
-        this.queries = new Queries(
-                this.instances,
-                feed,
-                this::readIndex,
-                arbitration::offeredBy,
-                pendingQueries,
-                new QueryBans(nanoClock),
-                new QueryPool(rules.arbiter().stall()),
-                this::atNextTurn);
-        this.agreement = new QueryAgreement(queries, arbitration, alarm, rules.policy(), this::command);
+        this.cycle = new QueryCycle(this, arbitration, alarm, pendingQueries);
     }
 
     /** Starts the thread. While this node leads, each {@link #drain} ends by calling {@code afterDrain}. */
@@ -156,9 +138,8 @@ public final class ReleaseAgent {
         duty.start();
     }
 
-    /** Stops long queries and the release thread, abandoning any thread that hangs. */
+    /** Stops the release thread, abandoning any thread that hangs. */
     public void stop(long timeoutMillis) throws InterruptedException {
-        queries.pool().stop();
         duty.stop(timeoutMillis, TURN_NANOS_MAX);
     }
 
@@ -200,15 +181,14 @@ public final class ReleaseAgent {
         if (checkpoints.needsReplay()) {
             feed.decisions().choices().forEach(publisher::onChosen);
         }
-        hops.executed.onReached(arbitration.mostExecuted().index(), lastClockNanos);
+        times.onExecuted(arbitration.mostExecuted().index(), lastClockNanos);
 
         if (!isSuspended && !checkpoints.needsReplay()) {
             gate.onCommitted(commitIndex);
         }
-        hops.committed.onReached(commitIndex, lastClockNanos);
-        EntryTimes timed = entryTimes;
-        if (timed != null) {
-            timed.onTurn(arbitration.mostExecuted().index(), commitIndex);
+        times.onCommitted(commitIndex, lastClockNanos);
+        if (times.isTracing()) {
+            times.trace(arbitration.mostExecuted().index(), commitIndex);
         }
         if (isLeader && level != ReleaseLevel.COMMITTED) {
             countOwnAcknowledgement();
@@ -267,7 +247,7 @@ public final class ReleaseAgent {
             acknowledged = most;
         }
         onExecuted(self, term, most);
-        hops.covered.onReached(cover.coveredIndex(), lastClockNanos);
+        times.onCovered(cover.coveredIndex(), lastClockNanos);
     }
 
     public void onLeader(long newTerm, boolean leads) {
@@ -346,39 +326,6 @@ public final class ReleaseAgent {
         gate.onCovered(cover.coveredIndex());
     }
 
-    /**
-     * Runs a query on the leader against a state that includes every released result. Never runs inline: Ratis calls
-     * this while holding its read locks, and a turn may take other Ratis locks.
-     *
-     * @return the answer, once it is releasable; fails if this node is not the leader or the state machine throws
-     */
-    public CompletableFuture<byte[]> query(String caller, byte[] query, QueryTicket ticket) {
-        CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        command(() -> {
-            if (isLeader) {
-                agreement.ask(caller, query, ticket, reply);
-            } else {
-                reply.completeExceptionally(
-                        new RefusedException(RefusalReason.NOT_LEADER, "this node is not the leader"));
-            }
-        });
-        return reply;
-    }
-
-    /** Runs a query on any node, against a state that includes everything it knows to be committed. */
-    public CompletableFuture<byte[]> queryHere(String caller, byte[] query, QueryTicket ticket) {
-        CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        command(() -> agreement.ask(caller, query, ticket, reply));
-        return reply;
-    }
-
-    /** Like {@link #queryHere}, but {@code reader} answers, on the instance's thread. */
-    public CompletableFuture<byte[]> readHere(byte[] query, BiFunction<Instance, Replica, byte[]> reader) {
-        CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        command(() -> queries.read(query, reader, reply));
-        return reply;
-    }
-
     /** The last entry that is known to be committed. On the leader, that is up to a few milliseconds ahead of Ratis. */
     public long commitIndex() {
         return Math.max(feed.committed().index(), durableIndex);
@@ -394,11 +341,11 @@ public final class ReleaseAgent {
         return isLeader;
     }
 
-    private long readIndex() {
+    long readIndex() {
         return Math.max(gate.releasedIndex(), feed.committed().index());
     }
 
-    private void atNextTurn(Runnable action) {
+    void atNextTurn(Runnable action) {
         commands.add(action);
         drain();
     }
@@ -463,40 +410,16 @@ public final class ReleaseAgent {
         return ask(() -> function.apply(checkpoints.decisionIndex(), arbitration.arbiter.highestPosition()));
     }
 
-    public QueryBans queryBans() {
-        return queries.bans();
-    }
-
-    public QueryAgreement agreement() {
-        return agreement;
+    public ReleaseCycle cycle() {
+        return cycle;
     }
 
     public FallbackAgent fallbacks() {
         return arbitration.fallbacks;
     }
 
-    public void register(MetricRegistry metrics) {
-        hops.register(metrics);
-        times.register(metrics);
-    }
-
-    /** Starts timing entries, if it has not already. Only timed requests take the lock. */
-    public synchronized EntryTimer entryTimer() {
-        EntryTimes timed = entryTimes;
-        if (timed == null) {
-            long executedIndex = instances.stream()
-                    .mapToLong(instance -> instance.progress().index())
-                    .max()
-                    .orElse(0);
-            timed = new EntryTimes(hops::appendedNanos, executedIndex, System::nanoTime);
-            entryTimes = timed;
-        }
-        return timed;
-    }
-
-    /** Release latencies measured while this node led, for each release level that had results. */
-    public List<ReleaseTimes> times() {
-        return times.counted();
+    public ReleaseTimer times() {
+        return times;
     }
 
     /** The number of unreleased outcomes. */
@@ -576,7 +499,7 @@ public final class ReleaseAgent {
         return answer;
     }
 
-    private void command(Runnable command) {
+    void command(Runnable command) {
         commands.add(command);
         duty.signal();
     }

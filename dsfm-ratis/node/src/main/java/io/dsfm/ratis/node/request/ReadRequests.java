@@ -37,7 +37,7 @@ public record ReadRequests(
             return CompletableFuture.failedFuture(new RefusedException(leadership.refusal()));
         }
         return log.readBarrier()
-                .thenCompose(confirmed -> execution.release().query(caller, query, ticket))
+                .thenCompose(confirmed -> execution.queries().query(caller, query, ticket))
                 .exceptionally(failure -> {
                     throw new CompletionException(leadership.explain("the query was not answered", failure));
                 });
@@ -53,7 +53,7 @@ public record ReadRequests(
             return CompletableFuture.failedFuture(new RefusedException(leadership.refusal(RefusalReason.BUSY, why)));
         }
         return execution
-                .release()
+                .queries()
                 .queryHere(caller, query, ticket)
                 .thenApply(answer -> new DatedAnswer(answer, System.nanoTime() - asOfNanos));
     }

@@ -140,7 +140,7 @@ public final class TableViews {
             }
             await(queries.apply(EMPTY)); // confirms the leadership; no handler sees an empty query
             long truncations = execution.feed().truncations();
-            await(execution.release().readHere(EMPTY, (instance, replica) -> {
+            await(execution.queries().readHere(EMPTY, (instance, replica) -> {
                 try {
                     freeze(instance, replica, request);
                 } catch (IOException e) {
@@ -148,7 +148,7 @@ public final class TableViews {
                 }
                 return EMPTY;
             }));
-            if (execution.release().agreement().isRequired()) {
+            if (execution.queries().agreement().isRequired()) {
                 requireAgreedState();
             }
             awaitCommit(truncations);
@@ -157,7 +157,7 @@ public final class TableViews {
         /** The rows come from one instance, so its state must be the agreed one. A busy instance may miss a comparison. */
         private void requireAgreedState() {
             for (int i = 0; i < COMPARISONS_MAX && source.isTrusted(); i++) {
-                long agreed = await(execution.release().agreement().stateDigest());
+                long agreed = await(execution.queries().agreement().stateDigest());
                 boolean agrees = source.samples.contains(agreed)
                         || await(source.execute(replica -> source.samples.contains(agreed)));
                 if (agrees && source.rebuilds() == sourceRebuilds) {

@@ -17,6 +17,7 @@ import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.FlushDelay;
 import io.dsfm.ratis.node.instance.feed.ModelLog;
+import io.dsfm.ratis.node.query.QueryRunner;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.support.thread.Fatal;
@@ -62,8 +63,9 @@ public final class TestExecution implements AutoCloseable {
         ResultPublisher publisher = new ResultPublisher(stream, Settings.INITIAL);
         ReleaseAgent release =
                 new ReleaseAgent(instances, feed, rules, alarm, publisher, System::nanoTime, released -> {}, fatal);
+        QueryRunner queries = new QueryRunner(instances, feed, release.cycle(), rules.arbiter(), System::nanoTime);
         LeadLimit unlimited = new LeadLimit(instances, 0, 0, () -> Long.MAX_VALUE, behind -> {});
-        execution = new Execution(instances, feed, release, alarm, stream, unlimited, FlushDelay.NONE, false);
+        execution = new Execution(instances, feed, release, queries, alarm, stream, unlimited, FlushDelay.NONE, false);
         execution.start(new Execution.Listener() {
             @Override
             public void onExecuted(Progress progress) {}

@@ -3,9 +3,9 @@ package io.dsfm.ratis.node.group.coordination;
 import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.network.message.PeerRequests;
+import io.dsfm.ratis.node.query.QueryBans;
+import io.dsfm.ratis.node.query.QueryBans.Ban;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.node.release.QueryBans;
-import io.dsfm.ratis.node.release.QueryBans.Ban;
 import io.dsfm.ratis.node.release.SkipStore;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.proto.Peer;
@@ -49,7 +49,7 @@ public final class PoisonProtocol {
         this.hasJoined = hasJoined;
         this.network = network;
         this.skips = skips;
-        this.bans = execution.release().queryBans();
+        this.bans = execution.queries().bans();
     }
 
     public synchronized void tick(List<String> others) {

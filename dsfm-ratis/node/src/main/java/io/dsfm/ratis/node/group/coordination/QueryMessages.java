@@ -3,7 +3,7 @@ package io.dsfm.ratis.node.group.coordination;
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.core.base.outcome.CheckpointAt;
 import io.dsfm.ratis.network.message.PeerCodec;
-import io.dsfm.ratis.node.release.QueryVote;
+import io.dsfm.ratis.node.query.QueryVote;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.proto.RefusalReason;
 import org.jspecify.annotations.Nullable;

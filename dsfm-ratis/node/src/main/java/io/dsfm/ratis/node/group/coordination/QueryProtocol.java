@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.node.group.membership.Members;
+import io.dsfm.ratis.node.query.PinnedQuery;
+import io.dsfm.ratis.node.query.QueryPeers;
+import io.dsfm.ratis.node.query.QueryVote;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.node.release.PinnedQuery;
-import io.dsfm.ratis.node.release.QueryPeers;
-import io.dsfm.ratis.node.release.QueryVote;
 import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.proto.Peer;
@@ -115,7 +115,7 @@ public final class QueryProtocol implements QueryPeers {
     /** Only the leader may blame an instance, or all could be outvoted together. */
     public void onOutvoted(String from, Peer.QueryAnswer vote) {
         if (log.isStarted() && from.equals(log.leaderId())) {
-            execution.release().agreement().onOutvoted(QueryMessages.decode(vote));
+            execution.queries().agreement().onOutvoted(QueryMessages.decode(vote));
         }
     }
 
@@ -154,7 +154,7 @@ public final class QueryProtocol implements QueryPeers {
         Running query = new Running();
         running.put(key, query);
         var unused = execution
-                .release()
+                .queries()
                 .agreement()
                 .vote(pinned, new QueryTicket(() -> query.isForgotten))
                 .thenAccept(vote -> {

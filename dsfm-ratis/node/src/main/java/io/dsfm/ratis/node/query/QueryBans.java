@@ -1,4 +1,4 @@
-package io.dsfm.ratis.node.release;
+package io.dsfm.ratis.node.query;
 
 import io.dsfm.ratis.application.version.OutputText;
 import io.dsfm.ratis.node.instance.Instance;

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.node.release;
+package io.dsfm.ratis.node.query;
 
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.replica.Replica;
@@ -17,13 +17,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,21 +32,9 @@ import org.jspecify.annotations.Nullable;
  * the threads of the instances and of the pool, and are passed back to the duty cycle.
  *
  * @param feed reports pending rollbacks
- * @param readIndex the last index that is committed or has a released result
- * @param offeredPosition an instance's last offered outcome; negative if the instance is not trusted
- * @param held holds answers until they are releasable
  * @param pool runs the queries that are too long for an instance's thread
- * @param releaseCycle runs tasks in the release duty cycle
  */
-record Queries(
-        List<Instance> instances,
-        EntryFeed feed,
-        LongSupplier readIndex,
-        ToLongFunction<Instance> offeredPosition,
-        PendingQueries held,
-        QueryBans bans,
-        QueryPool pool,
-        Executor releaseCycle) {
+record Queries(List<Instance> instances, EntryFeed feed, ReleaseCycle cycle, QueryBans bans, QueryPool pool) {
 
     /** An empty query of this caller is answered with the state's digest. */
     static final String DIGEST_CALLER = "$digest";
@@ -98,7 +83,7 @@ record Queries(
      * @param isHeld whether the vote waits until the state at its point is releasable
      */
     CompletableFuture<QueryVote> vote(Instance instance, PinnedQuery pinned, QueryTicket ticket, boolean isHeld) {
-        if (offeredPosition.applyAsLong(instance) < 0) {
+        if (cycle.offeredPosition(instance) < 0) {
             return CompletableFuture.completedFuture(
                     QueryVote.Failed.refused(RefusalReason.BUSY, "the queried instance is not healthy: " + instance));
         }
@@ -108,7 +93,7 @@ record Queries(
                 instance,
                 pinned.index(),
                 pinned.query(),
-                held.begin(reply, isHeld && isProtocolRead(pinned.query())),
+                cycle.pending().begin(reply, isHeld && isProtocolRead(pinned.query())),
                 reply,
                 ballot);
         Pooled pooled = new Pooled(this, asked, pinned.caller(), ticket);
@@ -159,7 +144,8 @@ record Queries(
             reply.completeExceptionally(new RefusedException(RefusalReason.BUSY, "this node has no healthy instance"));
             return null;
         }
-        return new Asked(chosen, readIndex.getAsLong(), query, held.begin(reply, isProtocolRead(query)), reply, null);
+        return new Asked(
+                chosen, cycle.readIndex(), query, cycle.pending().begin(reply, isProtocolRead(query)), reply, null);
     }
 
     /**
@@ -205,12 +191,12 @@ record Queries(
 
     private void onAnswer(Asked asked, Reflected state, byte[] answer) {
         if (asked.ballot != null && (!asked.ballot.isHeld || asked.ballot.state() == null)) {
-            releaseCycle.execute(() -> held.onAnswer(asked.begun, 0, 0, () -> true, answer));
+            cycle.runInline(() -> cycle.pending().onAnswer(asked.begun, 0, 0, () -> true, answer));
             return;
         }
         // The instance would have been quarantined if one of the outcomes that it has offered contradicted a result.
-        BooleanSupplier isCompared = () -> offeredPosition.applyAsLong(asked.instance) >= state.position;
-        releaseCycle.execute(() -> held.onAnswer(asked.begun, state.index, state.sequence, isCompared, answer));
+        BooleanSupplier isCompared = () -> cycle.offeredPosition(asked.instance) >= state.position;
+        cycle.runInline(() -> cycle.pending().onAnswer(asked.begun, state.index, state.sequence, isCompared, answer));
     }
 
     private void onFailed(Asked asked, Throwable failure) {
@@ -221,7 +207,7 @@ record Queries(
             onAnswer(asked, pinned, NO_ANSWER);
             return;
         }
-        releaseCycle.execute(() -> held.onFailed(asked.begun, reported));
+        cycle.runInline(() -> cycle.pending().onFailed(asked.begun, reported));
     }
 
     private Throwable explain(Asked asked, Throwable failure) {
@@ -244,8 +230,8 @@ record Queries(
     Instance furthest(Predicate<Instance> isEligible) {
         Instance furthest = null;
         for (Instance instance : instances) {
-            long position = isEligible.test(instance) ? offeredPosition.applyAsLong(instance) : -1;
-            if (position >= 0 && (furthest == null || position > offeredPosition.applyAsLong(furthest))) {
+            long position = isEligible.test(instance) ? cycle.offeredPosition(instance) : -1;
+            if (position >= 0 && (furthest == null || position > cycle.offeredPosition(furthest))) {
                 furthest = instance;
             }
         }

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.node.release;
+package io.dsfm.ratis.node.query;
 
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.replica.Replica;

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.node.release;
+package io.dsfm.ratis.node.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.node.release;
+package io.dsfm.ratis.node.query;
 
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.core.release.ReleaseGate;
@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Threading: the release thread.
  */
-final class PendingQueries {
+public final class PendingQueries {
 
     /** One query, from the time its read index is fixed until its answer is sent. */
     static final class Held {
@@ -76,7 +76,7 @@ final class PendingQueries {
     }
 
     /** Sends the answers that reflect only releasable entries and results; returns whether there were any. */
-    boolean release(ReleaseGate gate, ReleaseLevel level) {
+    public boolean release(ReleaseGate gate, ReleaseLevel level) {
         boolean isBusy = release(answered, gate.gateFor(level), gate.sequenceFor(level));
         return release(uncommitted, gate.gateFor(ReleaseLevel.COMMITTED), gate.sequenceFor(ReleaseLevel.COMMITTED))
                 || isBusy;
@@ -101,7 +101,7 @@ final class PendingQueries {
      * Fails all queries after a truncation or loss of leadership: the state that was read may have been rolled back,
      * and a read index may never be reached.
      */
-    void failAll() {
+    public void failAll() {
         asked.forEach(PendingQueries::fail);
         asked.clear();
         answered.forEach(PendingQueries::fail);

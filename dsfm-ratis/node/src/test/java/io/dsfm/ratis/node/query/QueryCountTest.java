@@ -1,9 +1,9 @@
-package io.dsfm.ratis.node.release;
+package io.dsfm.ratis.node.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.base.log.EntryId;
-import io.dsfm.ratis.node.release.QueryCount.Voter;
+import io.dsfm.ratis.node.query.QueryCount.Voter;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.util.List;
 import org.junit.jupiter.api.Test;

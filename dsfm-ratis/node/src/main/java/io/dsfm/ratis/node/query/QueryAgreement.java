@@ -1,12 +1,11 @@
-package io.dsfm.ratis.node.release;
+package io.dsfm.ratis.node.query;
 
 import io.dsfm.ratis.core.race.Divergence;
-import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.core.race.ReleasePolicy;
 import io.dsfm.ratis.network.gateway.QueryTicket;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.release.QueryCount.Voter;
+import io.dsfm.ratis.node.query.QueryCount.Voter;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +35,7 @@ public final class QueryAgreement {
     private static final long QUIET_MILLIS = 10;
 
     private final Queries queries;
-    private final Arbitration arbitration;
-    private final DivergenceAlarm alarm;
-    private final Executor releaseCycle;
+    private final ReleaseCycle cycle;
     private final boolean needsMajority;
     private final int instancesNeeded;
 
@@ -53,17 +49,9 @@ public final class QueryAgreement {
 
     private record Request(String caller, byte[] query, QueryTicket ticket, CompletableFuture<byte[]> reply) {}
 
-    /** {@code releaseCycle} must not run tasks inline. */
-    QueryAgreement(
-            Queries queries,
-            Arbitration arbitration,
-            DivergenceAlarm alarm,
-            ReleasePolicy policy,
-            Executor releaseCycle) {
+    QueryAgreement(Queries queries, ReleaseCycle cycle, ReleasePolicy policy) {
         this.queries = queries;
-        this.arbitration = arbitration;
-        this.alarm = alarm;
-        this.releaseCycle = releaseCycle;
+        this.cycle = cycle;
         this.needsMajority = policy instanceof ReleasePolicy.Majority;
         this.instancesNeeded = ReleasePolicy.instancesNeeded(policy);
     }
@@ -84,7 +72,7 @@ public final class QueryAgreement {
      */
     public CompletableFuture<Long> stateDigest() {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        releaseCycle.execute(() -> ask(Queries.DIGEST_CALLER, new byte[0], new QueryTicket(), reply));
+        cycle.submit(() -> ask(Queries.DIGEST_CALLER, new byte[0], new QueryTicket(), reply));
         return reply.thenApply(answer -> ByteBuffer.wrap(answer).getLong());
     }
 
@@ -99,7 +87,7 @@ public final class QueryAgreement {
 
     /** Returns this node's vote on another node's query. Queues it inline if possible, since the next entry may be close behind. */
     public CompletableFuture<QueryVote> vote(PinnedQuery query, QueryTicket ticket) {
-        return CompletableFuture.supplyAsync(() -> queries.vote(voting(), query, ticket, false), queries.releaseCycle())
+        return CompletableFuture.supplyAsync(() -> queries.vote(voting(), query, ticket, false), cycle::runInline)
                 .thenCompose(vote -> vote);
     }
 
@@ -111,7 +99,7 @@ public final class QueryAgreement {
 
     /** The leader reports that a majority has contradicted this vote of this node. */
     public void onOutvoted(QueryVote.Answered vote) {
-        releaseCycle.execute(() -> quarantine(vote));
+        cycle.submit(() -> quarantine(vote));
     }
 
     private void quarantine(QueryVote.Answered vote) {
@@ -119,15 +107,14 @@ public final class QueryAgreement {
             if (instance.isTrusted()
                     && vote.source().equals(new QueryVote.Source(instance.ordinal(), instance.rebuilds()))) {
                 raise(vote, "its answer to a query was outvoted");
-                arbitration.distrust(instance.ordinal(), QuarantineReason.DISAGREED);
-                arbitration.dissents.onOutvoted();
+                cycle.onOutvoted(instance);
             }
         }
     }
 
     private void raise(QueryVote.Answered vote, String description) {
         QueryVote.Point point = vote.point();
-        alarm.raise(new Divergence(
+        cycle.onDivergence(new Divergence(
                 Divergence.GROUP,
                 vote.source().instance(),
                 point.sequence(),
@@ -137,7 +124,7 @@ public final class QueryAgreement {
 
     private long lastIndex() {
         long appended = queries.feed().lastIndex(); // the maximum while the feed is closed
-        return Math.max(queries.readIndex().getAsLong(), appended == Long.MAX_VALUE ? 0 : appended);
+        return Math.max(cycle.readIndex(), appended == Long.MAX_VALUE ? 0 : appended);
     }
 
     /** One attempt to get enough equal answers at one entry. Votes that arrive after its end are still compared. */
@@ -182,7 +169,7 @@ public final class QueryAgreement {
             }
             QueryCount count = new QueryCount(needed, votes.keySet());
             votes.forEach((voter, future) -> {
-                var unused = future.thenAccept(vote -> releaseCycle.execute(() -> onVote(count, voter, vote)));
+                var unused = future.thenAccept(vote -> cycle.submit(() -> onVote(count, voter, vote)));
             });
             watchLog(-1);
         }
@@ -195,7 +182,7 @@ public final class QueryAgreement {
             if (index == previousIndex) {
                 retry(0);
             } else {
-                CompletableFuture.delayedExecutor(QUIET_MILLIS, TimeUnit.MILLISECONDS, releaseCycle)
+                CompletableFuture.delayedExecutor(QUIET_MILLIS, TimeUnit.MILLISECONDS, cycle::submit)
                         .execute(() -> watchLog(index));
             }
         }

@@ -1,8 +1,8 @@
-package io.dsfm.ratis.node.release;
+package io.dsfm.ratis.node.query;
 
 import io.dsfm.ratis.network.gateway.RefusedException;
-import io.dsfm.ratis.node.release.QueryVote.Answered;
-import io.dsfm.ratis.node.release.QueryVote.Failed;
+import io.dsfm.ratis.node.query.QueryVote.Answered;
+import io.dsfm.ratis.node.query.QueryVote.Failed;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.util.ArrayList;
 import java.util.Collection;
