@@ -171,8 +171,9 @@
         <test.opens/>
         <jvm.natives/>
         <!-- For short-lived JVMs, where C2 and GC threads cost more than they save: this halves the CPU time of cluster tests.
-             The metaspace size avoids full collections during class loading. -->
-        <jvm.short>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m</jvm.short>
+             The metaspace size avoids full collections during class loading.
+             Stretching the password of an in-memory key store would take 90 ms per TLS context. -->
+        <jvm.short>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m -Dkeystore.pkcs12.keyPbeIterationCount=1</jvm.short>
         <test.jvm>${jvm.short}</test.jvm>
         <test.archive.skip>true</test.archive.skip>
         <test.archive.phase>pre-integration-test</test.archive.phase>
