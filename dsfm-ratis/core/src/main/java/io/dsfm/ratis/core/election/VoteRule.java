@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Execution.</b> The candidate must have executed its whole log. A candidate that Raft elects holds every
  * released result, and any of its entries may have been released on the strength of its own acknowledgement, unknown to
- * other voters. It needs no other node to finish executing, so this condition cannot block elections permanently. The
- * candidate must also have executed the voter's watermark, which matters if a faulty disk has lost part of its log.
+ * other voters. It needs no other node to finish executing. If it cannot finish, it may campaign as if it had; the
+ * module's README says when, and why that is safe. The candidate must also have executed the voter's watermark, which
+ * matters if a faulty disk has lost part of its log.
  *
  * <p><b>Recovery.</b> If results can be released as {@code covered}, an unclean shutdown can lose entries that the node
  * acknowledged but had not fsynced. Such a node is <i>recovering</i>. It neither campaigns nor votes until it knows a

@@ -3,8 +3,8 @@
  * conditions to Raft's vote. {@link RecoveryPoll} serves it after a majority has crashed.
  *
  * <p>A vote compares indexes, not digests: the candidate itself compares its outputs with the checkpoints in its log.
- * Whichever node wins, {@link io.dsfm.ratis.core.release.CheckpointRule} lets it add no result until it has computed
- * those of all checkpoints.
+ * Whichever node wins, {@link io.dsfm.ratis.core.release.CheckpointRule} lets it write no checkpoint until it has
+ * computed the results of all earlier ones.
  */
 @NullMarked
 package io.dsfm.ratis.core.election;
