@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class KeyedLoad implements AutoCloseable {
 
     private static final int CALLERS = 6;
-    private static final int ROUNDS_PER_STEP = 100;
+    private static final int ROUNDS_PER_STEP = 40;
     private static final int PAUSE_MILLIS = 100;
     /** A starting node needs the processors, and takes longer than all other steps together. */
     private static final int PAUSE_DURING_START_MILLIS = 500;

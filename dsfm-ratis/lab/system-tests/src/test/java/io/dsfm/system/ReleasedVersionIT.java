@@ -7,13 +7,15 @@ import io.dsfm.demo.SharedData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Whatever a released version had goes on working: its public classes and options, and the data that its nodes have stored.
- * The checks lie beside the project; without them the test is skipped.
+ * Runs the external checks of the released versions, if they are beside the checkout. They are independent of the repository's
+ * own checks, {@link PublicApiTest} and {@link StoredDataIT}, and have larger data.
  */
+@Tag("compatibility")
 @Timeout(900)
 final class ReleasedVersionIT {
 
@@ -24,6 +26,7 @@ final class ReleasedVersionIT {
 
     /** This check needs only a launcher. It starts about a hundred JVMs, so it gets the launcher with a CDS archive. */
     @Test
+    @Tag("extended")
     void opensItsData() throws Exception {
         check("check.sh", Installation.home());
     }

@@ -46,6 +46,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Upgrades a group from {@code ae8d7a18} to this build, and its application to the next version, under a load of orders.
  * {@link ServiceRollingUpgradeIT} starts from a later version.
  */
+@Tag("compatibility")
 @Timeout(300)
 final class RollingUpgradeIT {
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>The service's jar keeps the earlier version's service library throughout, as a user's jar would. {@link UpgradingDsfmIT}
  * follows the manual's steps.
  */
+@Tag("compatibility")
+@Tag("extended")
 @Timeout(900)
 final class ServiceRollingUpgradeIT {
 

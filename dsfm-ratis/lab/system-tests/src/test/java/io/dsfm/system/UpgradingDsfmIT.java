@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows {@code docs/operating/upgrading-dsfm.md} from {@code 148a2332}, under a {@link KeyedLoad}. The earlier version
  * creates the project, deploys a jar with an index, and archives the group. Maven builds every jar, as a user would.
  */
+@Tag("compatibility")
+@Tag("extended")
 @Timeout(1200)
 final class UpgradingDsfmIT {
 
