@@ -1,17 +1,12 @@
 package io.dsfm.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.dsfm.demo.SharedData;
 import io.dsfm.system.Workspace.Program;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
-import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A service with the budgets of an older dsfm-service has an index function that builds a table at its first use. The
  * group acknowledges transfers with a warm JVM, and every later reader executes them with a cold one.
  */
+@Tag("compatibility")
 @Timeout(600)
 final class OlderBudgetsIT {
 
@@ -41,14 +37,14 @@ final class OlderBudgetsIT {
 
     private Workspace workspace;
     private Path home;
+    private StoredSample sample;
 
     @Test
     void aRaisedIndexBudgetKeepsAcknowledgedCallsAndOtherBudgetFailures() throws Exception {
-        Path data = SharedData.released().resolve("format-4/data.tgz");
-        assumeThat(data).isRegularFile();
+        sample = new StoredSample("format-4", directory);
         workspace = new Workspace(directory);
         home = Installation.home();
-        Path jar = build(olderLibrary(data));
+        Path jar = build(sample.file("lib/dsfm-service.jar"));
         configure("first", jar);
         configure("second", jar);
 
@@ -90,27 +86,11 @@ final class OlderBudgetsIT {
      * so {@code impact} has to lend rows to version 1 to classify the differences.
      */
     private void assertOlderTablesAreRead() throws IOException, InterruptedException {
-        assertThat(dsfm("", "history accounts 1 --in archive --until 393").finish())
-                .contains("cents: 100000 -> 100005");
-        assertThat(dsfm("", "impact --with ledger-1.jar --in archive --from 2404")
+        String options = sample.temporaryDirectoryOption();
+        assertThat(dsfm(options, "history accounts 1 --in archive").finish()).contains("cents: 98375 -> 98374");
+        assertThat(dsfm(options, "impact --with ledger-1.jar --in archive --from 47")
                         .finish())
-                .contains("direct differences: inputs=3, rows=4", "consequences: inputs=0, rows=0");
-    }
-
-    /** Extracts dsfm-service from a jar that was built against it. */
-    private Path olderLibrary(Path data) throws IOException, InterruptedException {
-        workspace.start(Map.of(), "tar", "xzf", data.toString()).finish();
-        Path library = directory.resolve("older-service.jar");
-        try (ZipInputStream in = new ZipInputStream(Files.newInputStream(directory.resolve("ledger-1.jar")));
-                ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(library))) {
-            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
-                if (entry.getName().matches("(io/dsfm|META-INF/services)/.*")) {
-                    out.putNextEntry(new ZipEntry(entry.getName()));
-                    in.transferTo(out);
-                }
-            }
-        }
-        return library;
+                .contains("direct differences: inputs=4, rows=2", "consequences: inputs=0, rows=0");
     }
 
     private Path build(Path library) throws IOException, InterruptedException {

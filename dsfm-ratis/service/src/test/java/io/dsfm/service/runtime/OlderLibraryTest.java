@@ -3,17 +3,22 @@ package io.dsfm.service.runtime;
 import static io.dsfm.service.runtime.Probe.note;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import com.google.gson.Gson;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
 import io.dsfm.ratis.application.jar.JarMachine;
 import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.statemachine.Transferable;
 import io.dsfm.statemachine.internal.ServiceTables;
 import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A jar with a released library, which knows nothing of calls, refuses a state that has calls or a founding. */
 final class OlderLibraryTest {
 
-    private static final Path RELEASED = Path.of(System.getProperty("dsfm.shared", "../../../shared"), "released");
+    private static final Path SAMPLES = Path.of("../lab/system-tests/src/test/stored");
     private static final String REFUSAL = "needs-a-newer-dsfm-service";
 
     @TempDir
@@ -29,11 +34,11 @@ final class OlderLibraryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"format-3", "format-4"})
-    void refusesTheStateFromItsFirstCallOrItsFounding(String folder) throws Exception {
+    void refusesTheStateFromItsFirstCallOrItsFounding(String sample) throws Exception {
         List<Consumer<TellerGroup>> uses =
                 List.of(group -> group.command(context -> context.send("b", "Run", note(""))), TellerGroup::found);
         try (Driver older =
-                new Driver(VariantJar.open(ledgerJar(folder), "ledger", "heap").create())) {
+                new Driver(VariantJar.open(ledgerJar(sample), "ledger", "heap").create())) {
             Transferable takeover = Objects.requireNonNull(JarMachine.transferable(older.machine));
             byte[] empty = older.snapshot();
             for (Consumer<TellerGroup> use : uses) {
@@ -60,15 +65,21 @@ final class OlderLibraryTest {
         }
     }
 
-    private Path ledgerJar(String folder) throws IOException, InterruptedException {
-        Path data = RELEASED.resolve(folder).resolve("data.tgz").toAbsolutePath();
-        assumeThat(data)
-                .as("no %s; -Ddsfm.shared=FOLDER names another place", data)
-                .isRegularFile();
-        Process tar = new ProcessBuilder("tar", "xzf", data.toString())
-                .directory(directory.toFile())
-                .start();
-        assertThat(tar.waitFor()).isZero();
+    /** Unpacks a sample's jar and its service library, and adds the other libraries that its manifest names. */
+    private Path ledgerJar(String sample) throws IOException, URISyntaxException {
+        Path libraries = Files.createDirectory(directory.resolve("lib"));
+        try (ZipFile zip = new ZipFile(SAMPLES.resolve(sample + ".zip").toFile())) {
+            for (String name : List.of("ledger-1.jar", "lib/dsfm-service.jar")) {
+                Files.copy(zip.getInputStream(zip.getEntry(name)), directory.resolve(name));
+            }
+        }
+        Files.copy(jarOf(Message.class), libraries.resolve("protobuf-java.jar"));
+        Files.copy(jarOf(JsonFormat.class), libraries.resolve("protobuf-java-util.jar"));
+        Files.copy(jarOf(Gson.class), libraries.resolve("gson.jar"));
         return directory.resolve("ledger-1.jar");
+    }
+
+    private static Path jarOf(Class<?> type) throws URISyntaxException {
+        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     }
 }
