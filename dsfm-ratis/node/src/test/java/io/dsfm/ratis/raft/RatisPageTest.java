@@ -50,7 +50,8 @@ final class RatisPageTest {
 
     @Test
     void everyRowNamesAClassAndATestThatExist() throws IOException {
-        List<String> classes = sources("src/main/java");
+        List<String> classes = new ArrayList<>(sources("src/main/java"));
+        classes.addAll(sources("../core/src/main/java"));
         List<String> tests = new ArrayList<>(sources("src/test/java"));
         tests.addAll(sources("../tools/src/test/java"));
         tests.addAll(sources("../lab/faults/src/test/java"));
