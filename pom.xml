@@ -131,6 +131,7 @@
         <assembly-plugin.version>3.8.0</assembly-plugin.version>
         <clean-plugin.version>3.5.0</clean-plugin.version>
         <compiler-plugin.version>3.16.0</compiler-plugin.version>
+        <plexus-compiler.version>2.15.0</plexus-compiler.version> <!-- Maven 3.8 cannot load 2.16 -->
         <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
         <dependency-plugin.version>3.11.0</dependency-plugin.version>
         <deploy-plugin.version>3.1.4</deploy-plugin.version>
@@ -159,10 +160,7 @@
         <it.order>alphabetical</it.order>
         <surefire-plugin.version>3.6.1</surefire-plugin.version>
 
-        <!-- Off: ArrayRecordComponent (opaque bytes are handed over, not compared), DoNotCallSuggester (matches factories
-             of one failure), FutureReturnValueIgnored (Netty writes), OperatorPrecedence (shifts and masks). -->
-        <error-prone.arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:OperatorPrecedence:OFF ${error-prone.newer}</error-prone.arg>
-        <error-prone.newer/>
+        <error-prone.widened>WARN</error-prone.widened>
         <lint.deprecation>deprecation</lint.deprecation>
 
         <!-- The launcher's options for applications that use Agrona. Tests run without them, unless their module sets
@@ -994,16 +992,35 @@
                                 <arg>-XDcompilePolicy=simple</arg>
                                 <arg>--should-stop=ifError=FLOW</arg>
                                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                                <arg>${error-prone.arg}</arg>
+                                <arg>-XepDisableWarningsInGeneratedCode</arg>
+                                <arg>-XepExcludedPaths:.*/target/generated-(test-)?sources/.*</arg>
+                                <arg>-Xep:ArrayRecordComponent:OFF</arg> <!-- opaque bytes are handed over, not compared -->
+                                <arg>-Xep:DoNotCallSuggester:OFF</arg> <!-- matches factories of one failure -->
+                                <arg>-Xep:FutureReturnValueIgnored:OFF</arg> <!-- Netty writes -->
+                                <arg>-Xep:OperatorPrecedence:OFF</arg> <!-- shifts and masks -->
+                                <!-- Newer versions add or widen these checks, which then flag only deliberate code. -->
+                                <arg>-XepIgnoreUnknownCheckNames</arg>
+                                <arg>-Xep:ListRemoveAmbiguous:OFF</arg>
+                                <arg>-Xep:DistinctVarargsChecker:${error-prone.widened}</arg>
+                                <arg>-Xep:InlineFormatString:${error-prone.widened}</arg>
+                                <arg>-Xep:ReferenceEquality:${error-prone.widened}</arg>
                             </compilerArgs>
-                            <annotationProcessorPaths>
-                                <path>
-                                    <groupId>com.google.errorprone</groupId>
-                                    <artifactId>error_prone_core</artifactId>
-                                    <version>${error-prone.version}</version>
-                                </path>
-                            </annotationProcessorPaths>
+                            <!-- Loads Error Prone once per build. As a javac plugin, it would be loaded and JIT-compiled
+                                 again for each compilation. -->
+                            <compilerId>javac-with-errorprone</compilerId>
                         </configuration>
+                        <dependencies>
+                            <dependency>
+                                <groupId>org.codehaus.plexus</groupId>
+                                <artifactId>plexus-compiler-javac-errorprone</artifactId>
+                                <version>${plexus-compiler.version}</version>
+                            </dependency>
+                            <dependency>
+                                <groupId>com.google.errorprone</groupId>
+                                <artifactId>error_prone_core</artifactId>
+                                <version>${error-prone.version}</version>
+                            </dependency>
+                        </dependencies>
                         <executions>
                             <!-- Finds the Javadoc errors that would otherwise first fail `mvn install`. -->
                             <execution>
@@ -1209,8 +1226,7 @@
             </activation>
             <properties>
                 <error-prone.version>2.53.0</error-prone.version>
-                <!-- Off: checks that this version adds or widens, and that flag only deliberate code here. -->
-                <error-prone.newer>-Xep:DistinctVarargsChecker:OFF -Xep:InlineFormatString:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:ReferenceEquality:OFF</error-prone.newer>
+                <error-prone.widened>OFF</error-prone.widened>
             </properties>
         </profile>
         <profile>
