@@ -59,6 +59,7 @@
         <module>dsfm-ratis/lab/demo</module>
         <module>dsfm-ratis/lab/check</module>
         <module>dsfm-ratis/dist/package</module>
+        <module>dsfm-ratis/lab/service-tests</module>
         <module>dsfm-ratis/lab/system-tests</module>
         <module>maelstrom</module>
     </modules>

@@ -58,18 +58,6 @@
             <artifactId>slf4j-api</artifactId>
         </dependency>
         <dependency>
-            <!-- For its class loaders, which need none of its libraries. -->
-            <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-node-runtime</artifactId>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
             <groupId>com.tngtech.archunit</groupId>
             <artifactId>archunit-junit5</artifactId>
             <scope>test</scope>

@@ -35,6 +35,7 @@ final class GuardedJar {
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         String libraries = Stream.of(
                         service,
+                        Probe.class,
                         ServiceMachine.class,
                         Message.class,
                         JsonFormat.class,

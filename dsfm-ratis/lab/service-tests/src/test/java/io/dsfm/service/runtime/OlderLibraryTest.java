@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A jar with a released library, which knows nothing of calls, refuses a state that has calls or a founding. */
 final class OlderLibraryTest {
 
-    private static final Path SAMPLES = Path.of("../lab/system-tests/src/test/stored");
+    private static final Path SAMPLES = Path.of("../system-tests/src/test/stored");
     private static final String REFUSAL = "needs-a-newer-dsfm-service";
 
     @TempDir
