@@ -9,6 +9,7 @@ usage() {
     cat <<USAGE
 usage: run.sh [SYSTEM...] [OPTION...]
        run.sh --operations [SYSTEM...] [OPTION...]
+       run.sh --network [SYSTEM...] [OPTION...]
        run.sh NAME --class-path PATH [OPTION...]
        run.sh --summary [--results FILE] | --probe
 
@@ -16,9 +17,12 @@ usage: run.sh [SYSTEM...] [OPTION...]
   --quick            fewer and shorter measurements, with cold JVMs
   --operations       snapshots, a leader kill and a rolling restart under load
   --state MIB        with --operations: the size of the state (default: 256)
-  --rate N           with --operations: requests per second (default: 5000)
+  --network          latency with a delay between the nodes, and a service that takes time
+  --delay MICROS     with --network: the one-way delay (default: 250)
+  --work MICROS      with --network: the service's CPU time per request (default: 200)
+  --rate N           requests per second of --operations (default: 5000) or --network (500)
   --seconds N        the duration of each load (default: 3), or of --operations (300)
-  --loads LIST       without --operations: the loads to warm up with and measure, such as closed-1,window-64,open-5000
+  --loads LIST       without --operations or --network: the loads to warm up with and measure, such as closed-1,window-64,open-5000
   --setups REGEX     run only the setups whose name matches, including optional ones unless --quick is given
   --warm-up S        the warm-up in seconds, except for failover setups (default: 60)
   --repeat N         run N rounds, in each of which the systems take turns
@@ -45,22 +49,26 @@ root=${here%/dsfm-ratis/lab/bench/peers}
 java=${BENCH_JAVA:-java}
 results=$here/target/results.jsonl
 action=measure mode=full setups='' repeat=1 wait_quiet=30 failover_rate='' external='' state='' rate=''
-warm_up='' loads='' seconds=''
-systems=() properties=()
+delay=250 work=200 network_option='' warm_up='' loads='' seconds=''
+systems=() properties=() isolate=()
 while (($#)); do
     case $1 in
         --setups | --results | --class-path) (($# > 1)) || fail "$1 needs a value" ;;
         --repeat | --failover-rate | --kills | --rate | --seconds | --warm-up) [[ ${2:-} =~ ^[1-9][0-9]{0,6}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999999" ;;
         --loads) [[ ${2:-}, =~ ^((closed-1|(window|open)-[1-9][0-9]{0,5}),)+$ ]] || fail "invalid value: $1=${2:-}, accepted: closed-1, window-N or open-RATE, separated by commas" ;;
         --state) [[ ${2:-} =~ ^[1-9][0-9]{0,3}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999" ;;
+        --delay) [[ ${2:-} =~ ^([5-9][0-9]|[1-9][0-9]{2,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 50 to 9999 (microseconds)" ;;
+        --work) [[ ${2:-} =~ ^(0|[1-9][0-9]{0,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 0 to 9999 (microseconds)" ;;
         --wait-quiet) [[ ${2:-} =~ ^[0-9]{1,7}$ ]] || fail "invalid value: $1=${2:-}, accepted: 0 to 9999999" ;;
     esac
     case $1 in
-        --quick | --operations)
+        --quick | --operations | --network)
             [[ $mode == full || $mode == "${1#--}" ]] || fail "$1 cannot be combined with --$mode"
             mode=${1#--}
             ;;
         --state) state=$2 && shift ;;
+        --delay) delay=$2 network_option=$1 && shift ;;
+        --work) work=$2 network_option=$1 && shift ;;
         --loads) properties+=("-Dbench.loads=$2") && loads=$2 && shift ;;
         --seconds) properties+=("-Dbench.seconds=$2") && seconds=$2 && shift ;;
         --rate) properties+=("-Dbench.rate=$2") && rate=$2 && shift ;;
@@ -80,8 +88,9 @@ while (($#)); do
     shift
 done
 [[ -z $state || $mode == operations ]] || fail "--state needs --operations"
-[[ -z $rate || $mode == operations ]] || fail "--rate needs --operations"
-[[ -z $warm_up || $mode == full ]] || fail "--warm-up cannot be combined with --$mode"
+[[ -z $rate || $mode == operations || $mode == network ]] || fail "--rate needs --operations or --network"
+[[ -z $network_option || $mode == network ]] || fail "$network_option needs --network"
+[[ -z $warm_up || $mode == full || $mode == network ]] || fail "--warm-up cannot be combined with --$mode"
 [[ -z $loads || $mode == full || $mode == quick ]] || fail "--loads cannot be combined with --$mode"
 [[ -z $seconds || $mode != quick ]] || fail "--seconds cannot be combined with --quick"
 if [[ $mode == operations ]]; then
@@ -99,6 +108,23 @@ if [[ $action == measure && -z $external ]]; then
         modules+=("$system")
     done
 fi
+
+# Builds the delay line and tries it, so that an unsuitable machine is refused before the long build.
+prepare_network() {
+    local directory=$here/target/network tool problem
+    for tool in cc ip unshare nsenter; do
+        PATH=$PATH:/usr/sbin:/sbin command -v $tool >/dev/null ||
+            fail "--network needs the command '$tool'; use Linux with a C compiler, iproute2 and util-linux"
+    done
+    mkdir -p "$directory"
+    cc -O2 -pthread -o "$directory/delay-line" "$here/network/delay-line.c" || fail "cannot compile the delay line"
+    isolate=("$here/network/isolate.sh" "$directory")
+    problem=$("${isolate[@]}" "$directory/delay-line" line "$delay" 2>&1 >/dev/null </dev/null) ||
+        fail "cannot set up the delay: $problem; --network needs root or unprivileged user namespaces, and veth devices"
+    properties+=("-Dbench.network.directory=$directory" "-Dbench.delay.micros=$delay" "-Dbench.work.micros=$work")
+}
+
+[[ $mode != network || $action != measure ]] || prepare_network
 
 # Whether a module's class path is complete, and newer than all sources.
 is_built() {
@@ -167,7 +193,7 @@ for ((i = 0; i < repeat; i++)); do
         else
             configure_peer "$(class_path_of "$system")"
         fi
-        "$java" "${HEAP[@]}" "${OPENS[@]}" "${client_flags[@]}" \
+        ${isolate[@]+"${isolate[@]}"} "$java" "${HEAP[@]}" "${OPENS[@]}" "${client_flags[@]}" \
             "-Dbench.failover.rate=${failover_rate:-500}" "-Dbench.state.mebibytes=$state" ${properties[@]+"${properties[@]}"} \
             "-Dbench.server.flags=${SERVER_HEAP[*]} ${server_flags[*]:-} ${BENCH_SERVER_FLAGS:-}" \
             -cp "$class_path" io.dsfm.ratis.peers.PeerBench \

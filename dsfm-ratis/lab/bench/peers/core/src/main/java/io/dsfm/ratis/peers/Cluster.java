@@ -20,13 +20,22 @@ import java.util.stream.IntStream;
 public record Cluster(
         String system, Map<String, String> options, int size, int basePort, Path disk, Path sharedMemory) {
 
-    /** The address of the nodes and the client. */
+    /** The address of the nodes and the client, except in network setups; see {@link Node#host}. */
     public static final String HOST = "127.0.0.1";
 
     public static final int PORTS_PER_NODE = 10;
 
     public List<Node> nodes() {
         return IntStream.range(0, size).mapToObj(i -> new Node(this, i)).toList();
+    }
+
+    /** The address at which the nodes reach the client. */
+    public String clientHost() {
+        return hasPrivateNetwork() ? PrivateNetwork.CLIENT_HOST : HOST;
+    }
+
+    boolean hasPrivateNetwork() {
+        return option(PrivateNetwork.OPTION, false);
     }
 
     public String option(String name, String otherwise) {

@@ -54,9 +54,11 @@ public final class CountingStateMachine {
         table = new PagedTable(mebibytes);
     }
 
-    /** Consumes {@link #REQUEST_LENGTH} bytes. */
+    /** Consumes {@link #REQUEST_LENGTH} bytes. In network setups, it also does the {@link Work}. */
     public synchronized byte[] apply(ByteBuffer request) {
-
+        if (Work.MICROS > 0 && request.getLong(request.position()) != Work.SKIP) {
+            Work.spin(Work.MICROS, System::nanoTime);
+        }
         for (int i = 0; i < REQUEST_LENGTH; i += Long.BYTES) {
             digest = digest * 31 + request.getLong();
         }

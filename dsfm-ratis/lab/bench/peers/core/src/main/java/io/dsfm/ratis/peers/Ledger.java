@@ -15,12 +15,21 @@ import org.jspecify.annotations.Nullable;
 /** Generates the requests and tallies their outcomes, to check them against the servers' final state. */
 final class Ledger {
 
+    /** One request in this many always does the work, so that the JIT compiler does not treat it as dead code. */
+    private static final int WORK_WHILE_SKIPPING = 1_000;
+
     private final AtomicLong submitted = new AtomicLong();
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder unknown = new LongAdder();
     private final LongAdder sumOfCounts = new LongAdder();
     private final LongAccumulator highestCount = new LongAccumulator(Math::max, 0);
     private volatile @Nullable Throwable lastFailure;
+    private volatile boolean skipsWork;
+
+    /** Sets whether almost all following requests skip the service's {@link Work}. */
+    void skipWork(boolean skips) {
+        skipsWork = skips;
+    }
 
     CompletableFuture<byte[]> send(ClusterClient client) {
         byte[] request = nextRequest();
@@ -40,6 +49,9 @@ final class Ledger {
         ByteBuffer request = ByteBuffer.allocate(CountingStateMachine.REQUEST_LENGTH);
         while (request.hasRemaining()) {
             request.putLong(number * 0x9E3779B97F4A7C15L + request.position());
+        }
+        if (skipsWork && number % WORK_WHILE_SKIPPING != 0) {
+            request.putLong(0, Work.SKIP);
         }
         return request.array();
     }

@@ -16,8 +16,13 @@ public record Node(Cluster cluster, int index) {
         return cluster.basePort() + index * Cluster.PORTS_PER_NODE + offset;
     }
 
+    /** The address at which the other nodes and the client reach this node. */
+    public String host() {
+        return cluster.hasPrivateNetwork() ? PrivateNetwork.host(index) : Cluster.HOST;
+    }
+
     public String address(int portOffset) {
-        return Cluster.HOST + ":" + port(portOffset);
+        return host() + ":" + port(portOffset);
     }
 
     /** The data directory on disk, which survives a restart. */
@@ -36,6 +41,7 @@ public record Node(Cluster cluster, int index) {
         options.removeIf(String::isEmpty);
         options.add("-Djava.io.tmpdir=" + temporaryDirectory()); // A killed process leaves its files there.
         options.add("-D" + CountingStateMachine.STATE_PROPERTY + "=" + CountingStateMachine.STATE_MEBIBYTES);
+        options.add("-D" + Work.PROPERTY + "=" + Work.MICROS);
         options.add(new GcLogs(cluster.sharedMemory()).jvmOption("node" + index));
         return options;
     }

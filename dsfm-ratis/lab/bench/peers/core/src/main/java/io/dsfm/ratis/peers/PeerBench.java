@@ -14,9 +14,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Measures the setups of one system. This process runs the client and the load generator. */
 public final class PeerBench {
@@ -29,6 +32,7 @@ public final class PeerBench {
     private static final String QUICK_LOADS = "closed-1,window-256,open-1000";
     private static final String WARM_UP_PROPERTY = "bench.warm-up";
     private static final int FAILOVER_RATE = Integer.getInteger("bench.failover.rate", 500);
+    private static final int NETWORK_RATE = Integer.getInteger("bench.rate", 500);
     private static final int FILL_WINDOW = 16;
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
@@ -36,6 +40,8 @@ public final class PeerBench {
     private final SystemUnderTest system;
     private final Setup setup;
     private final boolean isQuick;
+    private final Duration warmUp;
+    private final Duration loadTime;
     private final Recorder recorder;
     private final Ledger ledger = new Ledger();
 
@@ -43,6 +49,8 @@ public final class PeerBench {
         this.system = system;
         this.setup = setup;
         this.isQuick = mode.equals("quick");
+        this.warmUp = Duration.ofSeconds(Integer.getInteger(WARM_UP_PROPERTY, isQuick ? 5 : 60));
+        this.loadTime = Duration.ofSeconds(Integer.getInteger("bench.seconds", isQuick ? 2 : 3));
         Map<String, Object> commonFields = new LinkedHashMap<>();
         commonFields.put("run", run);
         commonFields.put("peer", system.name());
@@ -51,7 +59,10 @@ public final class PeerBench {
             commonFields.put("promise", setup.promise().title());
         }
         commonFields.put("mode", mode);
-
+        if (setup.kind() == Setup.Kind.NETWORK) {
+            commonFields.put("delayMicros", DelayLine.DELAY_MICROS);
+            commonFields.put("workMicros", Work.MICROS);
+        }
         Integer warmUpSeconds = Integer.getInteger(WARM_UP_PROPERTY);
         if (warmUpSeconds != null && setup.kind() != Setup.Kind.FAILOVER) {
             commonFields.put("warmUpSeconds", warmUpSeconds);
@@ -61,8 +72,8 @@ public final class PeerBench {
 
     /**
      * Runs the benchmark. Arguments: system, run id, results file, log directory, mode, seconds to wait for a quiet
-     * machine, and a regular expression that selects setups (may be empty). The mode is {@code quick}, {@code full} or
-     * {@code operations}.
+     * machine, and a regular expression that selects setups (may be empty). The mode is {@code quick}, {@code full},
+     * {@code operations} or {@code network}.
      */
     public static void main(String[] args) throws IOException, InterruptedException {
         SystemUnderTest system = SystemUnderTest.named(args[0]);
@@ -101,12 +112,22 @@ public final class PeerBench {
         return switch (setup.kind()) {
             case LOAD, FAILOVER -> mode.equals("quick") || mode.equals("full");
             case OPERATIONS -> mode.equals("operations");
+            case NETWORK -> mode.equals("network");
         };
     }
 
     /** Returns whether the verdict is "ok". */
     private boolean measure(Path logs) throws Exception {
+        if (setup.kind() != Setup.Kind.NETWORK) {
+            return measure(logs, null);
+        }
+        try (DelayLine line = DelayLine.start(logs)) {
+            record("round-trip", new Figures().addAll(line.probe()));
+            return measure(logs, line);
+        }
+    }
 
+    private boolean measure(Path logs, @Nullable DelayLine line) throws Exception {
         try (ServerCluster servers = ServerCluster.start(system, setup, logs);
                 ClusterClient client = system.connect(servers.cluster())) {
             Sender sender = () -> ledger.send(client);
@@ -115,7 +136,7 @@ public final class PeerBench {
             List<String> problems = new ArrayList<>();
             switch (setup.kind()) {
                 case LOAD -> measureLoad(generator);
-
+                case NETWORK -> problems.addAll(measureNetwork(generator, Objects.requireNonNull(line)));
                 case FAILOVER -> {
                     generator.closedLoop(64, Duration.ofSeconds(isQuick ? 2 : 10));
                     measureFailovers(servers, client, sender);
@@ -159,8 +180,6 @@ public final class PeerBench {
     }
 
     private void measureLoad(LoadGenerator generator) throws Exception {
-        Duration warmUp = Duration.ofSeconds(Integer.getInteger(WARM_UP_PROPERTY, isQuick ? 5 : 60));
-        Duration loadTime = Duration.ofSeconds(Integer.getInteger("bench.seconds", isQuick ? 2 : 3));
         long endNanos = System.nanoTime() + warmUp.toNanos();
         while (System.nanoTime() - endNanos < 0) {
             applyLoads(generator, Duration.ofMillis(500), false);
@@ -193,6 +212,33 @@ public final class PeerBench {
                 rateLimit = size;
             }
         }
+    }
+
+    /** Returns the problems with the delay. */
+    private List<String> measureNetwork(LoadGenerator generator, DelayLine line) throws Exception {
+        Duration fifth = warmUp.dividedBy(5);
+        ledger.skipWork(true); // otherwise the JIT compiler gets too few requests, and too little CPU time
+        generator.closedLoop(64, fifth.multipliedBy(3));
+        generator.closedLoop(1, fifth);
+        ledger.skipWork(false);
+        generator.closedLoop(1, fifth);
+
+        List<String> problems =
+                new ArrayList<>(recordDelayedLoad("closed-1", line, () -> generator.closedLoop(1, loadTime)));
+        problems.addAll(recordDelayedLoad(
+                "open-" + NETWORK_RATE, line, () -> generator.openLoopUntilSaturated(NETWORK_RATE, loadTime)));
+        return problems;
+    }
+
+    private List<String> recordDelayedLoad(String name, DelayLine line, Callable<Measurement> load) throws Exception {
+        line.takeTraffic();
+        MachineUse before = MachineUse.now();
+        Measurement measured = load.call();
+        Figures figures = figures(measured, before);
+        DelayLine.Traffic traffic = line.takeTraffic();
+        figures.addAll(traffic.figures(measured.latencies().getTotalCount()));
+        record(name, figures);
+        return traffic.problems(DelayLine.DELAY_MICROS);
     }
 
     /** The figures of a load that has just ended. */

@@ -72,7 +72,11 @@ final class ServerCluster implements AutoCloseable {
         Files.createDirectories(node.directory());
         Files.createDirectories(node.sharedMemory());
         Files.createDirectories(node.temporaryDirectory());
-        servers.launchInteractive(node.index(), operator.process(node));
+        ProcessBuilder process = operator.process(node);
+        if (cluster.hasPrivateNetwork()) {
+            process = PrivateNetwork.onNode(node.index(), process);
+        }
+        servers.launchInteractive(node.index(), process);
     }
 
     void awaitStarted(Node node) throws IOException, InterruptedException {

@@ -24,14 +24,18 @@ public final class ServerMain {
 
     private ServerMain() {}
 
-    /** A JVM with the class path of this process, but none of its options. */
     static List<String> commandFor(Node node) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(node.jvmOptions());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), ServerMain.class.getName()));
-        command.add(Integer.toString(node.index()));
-        command.addAll(node.cluster().toArguments());
+        List<String> arguments = node.cluster().toArguments();
+        arguments.add(0, Integer.toString(node.index()));
+        return java(node.jvmOptions(), ServerMain.class, arguments);
+    }
+
+    /** A JVM with the class path of this process, but none of its options. */
+    static List<String> java(List<String> options, Class<?> program, List<String> arguments) {
+        List<String> command = new ArrayList<>(options);
+        command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
+        command.addAll(arguments);
         return command;
     }
 

@@ -27,7 +27,9 @@ public record Setup(
         /** Failover time. */
         FAILOVER,
         /** The waits during the scenario that all systems share. Runs with {@code --operations}. */
-        OPERATIONS
+        OPERATIONS,
+        /** Latency with a delay between the nodes, and a service that takes time. Runs with {@code --network}. */
+        NETWORK
     }
 
     /** The groups in which the setups of different systems are compared. */
@@ -64,6 +66,12 @@ public record Setup(
 
     public static Setup operations(String name, String durability, Map<String, String> options) {
         return new Setup(name, Kind.OPERATIONS, Extent.FULL, durability, options, null);
+    }
+
+    /** The system must use {@link Node#host} and {@link Cluster#clientHost}, since its nodes share no loopback device. */
+    public static Setup network(String name, Durability durability, Map<String, String> options) {
+        Map<String, String> all = merge(options, Map.of(PrivateNetwork.OPTION, "true"));
+        return new Setup(name, Kind.NETWORK, Extent.FULL, durability.title(), all, null);
     }
 
     public Setup in(Extent otherExtent) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Prints a results file as tables. A figure is the median over the selected runs, with their range in parentheses. */
 public final class Summary {
@@ -31,22 +32,56 @@ public final class Summary {
             System.exit(1);
         }
         Results selected = args.length == 1
-                ? all.where(turn ->
-                        Set.of("full", "operations").contains(turn.path("mode").asText()))
+                ? all.where(turn -> Set.of("full", "operations", "network")
+                        .contains(turn.path("mode").asText()))
                 : all.where("run", args[1]);
         System.out.print(of(selected));
     }
 
     /** Returns all tables that have a row. */
     public static String of(Results results) {
-        Summary summary = new Summary(results);
+        Summary summary =
+                new Summary(results.where(turn -> !turn.path("mode").asText().equals("network")));
         summary.addLoads();
         summary.addFailovers();
         summary.addOperations();
         summary.addEvents();
         summary.addVerdicts();
         summary.add("Comparison by durability", ComparisonTable.of(results));
+        for (Results network : results.where("mode", "network").groupBy("delayMicros", "workMicros")) {
+            summary.text.append(ofNetwork(network));
+        }
         return summary.text.toString();
+    }
+
+    /** The tables of the runs with one delay and one amount of work, which are not comparable with any others. */
+    private static String ofNetwork(Results network) {
+        List<Results> byDurability = Stream.of(Setup.Durability.values())
+                .map(durability -> network.where("durability", durability.title()))
+                .toList();
+        Summary summary = new Summary(new Results(
+                byDurability.stream().flatMap(group -> group.turns().stream()).toList()));
+        summary.addLoads();
+        summary.addDelays();
+        summary.addVerdicts();
+        return "\n# With " + network.text("delayMicros")
+                + " us of one-way delay between nodes, none to the client, and " + network.text("workMicros")
+                + " us of work per request\n" + summary.text;
+    }
+
+    private void addDelays() {
+        Columns<Results> columns = columns()
+                .add(">between nodes, TCP / UDP", setup -> medians(setup, "nodeTcpMicros", "nodeUdpMicros"))
+                .add(">client to node, TCP / UDP", setup -> medians(setup, "clientTcpMicros", "clientUdpMicros"))
+                .add(
+                        ">one-way delay p50 / p99",
+                        setup -> medians(setup.of("closed-1"), "delayP50Micros", "delayP99Micros"))
+                .add(">packets/request", setup -> median(setup.of("closed-1"), "delayedPacketsPerRequest"))
+                .add(">delay line CPU us/request", setup -> median(setup.of("closed-1"), "delayCpuMicrosPerRequest"));
+        add(
+                "The network as measured (microseconds; round trips of a probe,"
+                        + " then the packets between nodes with 1 request in flight)",
+                columns.table(bySetup(results)));
     }
 
     private void addLoads() {
@@ -182,6 +217,10 @@ public final class Summary {
 
     private static String median(Results turns, String figure) {
         return Figures.text(turns.spread(figure).median());
+    }
+
+    private static String medians(Results turns, String first, String second) {
+        return median(turns, first) + " / " + median(turns, second);
     }
 
     private static String most(Results turns, String figure) {

@@ -78,7 +78,7 @@ final class AeronClient implements ClusterClient, EgressListener {
                     .aeronDirectoryName(driver.aeronDirectoryName())
                     .ingressChannel("aeron:udp?term-length=64k")
                     .ingressEndpoints(AeronSystem.ingressEndpoints(cluster))
-                    .egressChannel("aeron:udp?endpoint=" + Cluster.HOST + ":0")
+                    .egressChannel("aeron:udp?endpoint=" + cluster.clientHost() + ":0")
                     .egressListener(this));
             leader = session.leaderMemberId();
         } catch (AeronException e) {

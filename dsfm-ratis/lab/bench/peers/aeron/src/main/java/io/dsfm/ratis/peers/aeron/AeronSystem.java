@@ -85,6 +85,13 @@ public final class AeronSystem implements SystemUnderTest {
                         .in(Extent.ON_REQUEST),
                 Setup.load("sync level 0, sleep 100 us", "page cache (default)", Map.of("idle", "sleep:100"))
                         .in(Extent.ON_REQUEST),
+                Setup.network("sync level 1, yield", Durability.DISK, Setup.merge(YIELD, FDATASYNC)),
+                Setup.network("sync level 1, backoff", Durability.DISK, FDATASYNC),
+                Setup.network("sync level 2, yield", Durability.DISK, Setup.merge(YIELD, FSYNC))
+                        .in(Extent.ON_REQUEST),
+                Setup.network("sync level 2, backoff", Durability.DISK, FSYNC).in(Extent.ON_REQUEST),
+                Setup.network("sync level 0, yield", Durability.MEMORY, YIELD),
+                Setup.network("sync level 0, backoff", Durability.MEMORY, Map.of()),
                 Setup.failover("heartbeat timeout 10 s (default)", "page cache (default)", Map.of()),
                 Setup.failover("heartbeat timeout 200 ms", "page cache (default)", TUNED_ELECTION)
                         .in(Extent.QUICK),
@@ -146,7 +153,7 @@ public final class AeronSystem implements SystemUnderTest {
                 .archiveDir(archiveDirectory.toFile())
                 .controlChannel("aeron:udp?endpoint=" + node.address(PORT_ARCHIVE))
                 .localControlChannel("aeron:ipc?term-length=64k")
-                .replicationChannel("aeron:udp?endpoint=" + Cluster.HOST + ":0")
+                .replicationChannel("aeron:udp?endpoint=" + node.host() + ":0")
                 .recordingEventsEnabled(false)
                 .threadingMode(ArchiveThreadingMode.SHARED)
                 .idleStrategySupplier(idle)
@@ -164,7 +171,7 @@ public final class AeronSystem implements SystemUnderTest {
                 .clusterDir(clusterDirectory.toFile())
                 .ingressChannel("aeron:udp?term-length=64k")
                 .logChannel("aeron:udp?term-length=" + cluster.option("termLength", "64m"))
-                .replicationChannel("aeron:udp?endpoint=" + Cluster.HOST + ":0")
+                .replicationChannel("aeron:udp?endpoint=" + node.host() + ":0")
                 .archiveContext(archiveClient.clone())
                 .idleStrategySupplier(idle)
                 .fileSyncLevel(syncLevel);

@@ -65,6 +65,7 @@ public final class DsfmSystem implements SystemUnderTest {
             boolean isDefault = level == Release.COMMITTED;
             setups.add(Setup.operations((isDefault ? "defaults, " : "") + name(level), durability(level), table(level))
                     .in(isDefault ? Extent.FULL : Extent.ON_REQUEST));
+            setups.add(Setup.network(title(level, 1), comparedAt(level), table(level)));
         }
         Map<String, String> majority =
                 Setup.merge(counters(Release.COMMITTED, 1), Map.of(MORE_SETTINGS, "arbiter: {policy: majority}"));
@@ -116,7 +117,7 @@ public final class DsfmSystem implements SystemUnderTest {
     }
 
     static HostPort clientAddress(Node node) {
-        return new HostPort(Cluster.HOST, node.port(CLIENT_PORT));
+        return new HostPort(node.host(), node.port(CLIENT_PORT));
     }
 
     static Release release(Cluster cluster) {

@@ -75,6 +75,10 @@ public final class JGroupsSystem implements SystemUnderTest {
                         .comparedAt(Durability.MEMORY),
                 Setup.load("file log, fsync, TCP_NODELAY", "fsync", Setup.merge(FSYNC, NO_DELAY))
                         .comparedAt(Durability.DISK),
+                Setup.network("file log, fsync", Durability.DISK, FSYNC),
+                Setup.network("file log, fsync, TCP_NODELAY", Durability.DISK, Setup.merge(FSYNC, NO_DELAY)),
+                Setup.network("file log", Durability.MEMORY, Map.of()),
+                Setup.network("file log, TCP_NODELAY", Durability.MEMORY, NO_DELAY),
                 Setup.failover("verify suspect 1000 ms (default)", "page cache (default)", RESEND),
                 Setup.failover("verify suspect 150 ms", "page cache (default)", Setup.merge(RESEND, SHORT_TIMEOUT))
                         .in(Extent.QUICK),
@@ -86,7 +90,7 @@ public final class JGroupsSystem implements SystemUnderTest {
     @Override
     public AutoCloseable startServer(Node node, CountingStateMachine machine) throws Exception {
         Cluster cluster = node.cluster();
-        InetAddress host = InetAddress.getLoopbackAddress();
+        InetAddress host = InetAddress.getByName(node.host());
         RAFT raft = new RAFT()
                 .members(cluster.nodes().stream().map(JGroupsSystem::raftId).toList())
                 .raftId(raftId(node))
@@ -106,7 +110,7 @@ public final class JGroupsSystem implements SystemUnderTest {
                 transport,
                 new TCPPING()
                         .initialHosts(cluster.nodes().stream()
-                                .map(member -> new InetSocketAddress(host, member.port(1)))
+                                .map(member -> new InetSocketAddress(member.host(), member.port(1)))
                                 .toList())
                         .portRange(0),
                 new MERGE3(),
@@ -150,7 +154,7 @@ public final class JGroupsSystem implements SystemUnderTest {
     @Override
     public ClusterClient connect(Cluster cluster) {
         return new FrontClient(cluster.nodes().stream()
-                .map(node -> new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port(0)))
+                .map(node -> new InetSocketAddress(node.host(), node.port(0)))
                 .toList());
     }
 

@@ -71,6 +71,8 @@ public final class JRaftSystem implements SystemUnderTest {
         return List.of(
                 Setup.load("sync", "fsync (default)", Map.of()).in(Extent.QUICK).comparedAt(Durability.DISK),
                 Setup.load("no sync", "page cache", Map.of("sync", "false")).comparedAt(Durability.MEMORY),
+                Setup.network("sync", Durability.DISK, Map.of()),
+                Setup.network("no sync", Durability.MEMORY, Map.of("sync", "false")),
                 Setup.failover("election 1000-2000 ms (default)", "fsync (default)", Map.of()),
                 Setup.failover("election 150-300 ms", "fsync (default)", TUNED_ELECTION)
                         .in(Extent.QUICK),
@@ -95,8 +97,7 @@ public final class JRaftSystem implements SystemUnderTest {
         options.setFsm(new Machine(machine));
         options.setRaftOptions(raftOptions);
 
-        RpcServer rpcServer =
-                new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(Cluster.HOST, node.port(0), true));
+        RpcServer rpcServer = new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(node.host(), node.port(0), true));
         RaftRpcServerFactory.addRaftRequestProcessors(rpcServer);
         RaftGroupService service = new RaftGroupService(GROUP, peerId(node), options, rpcServer);
         rpcServer.registerProcessor(new Processor(service));
@@ -144,7 +145,7 @@ public final class JRaftSystem implements SystemUnderTest {
     }
 
     private static PeerId peerId(Node node) {
-        return new PeerId(Cluster.HOST, node.port(0), 0);
+        return new PeerId(node.host(), node.port(0), 0);
     }
 
     private static final class Machine extends StateMachineAdapter {
