@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Classes start in alphabetical order. This one takes minutes, so its name makes it start early.
  */
-@Tag("extended")
 final class EveryRunbookIT {
 
     private static final Path PAGES = Path.of("../../docs/operating");
