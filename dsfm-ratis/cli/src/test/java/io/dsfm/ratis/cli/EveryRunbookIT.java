@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Classes start in alphabetical order. This one takes minutes, so its name makes it start early.
  */
+@Tag("extended")
 final class EveryRunbookIT {
 
     private static final Path PAGES = Path.of("../../docs/operating");

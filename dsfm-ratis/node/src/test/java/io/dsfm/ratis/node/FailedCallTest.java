@@ -137,6 +137,25 @@ final class FailedCallTest {
         }
     }
 
+    @Test
+    void aStuckCallWaitsUntilEveryMemberCanReadADecision() throws Exception {
+        try (TestGroup group = group("limited", "limited", "limited")) {
+            Set<String> older = group.partition().withoutKeyText;
+            older.addAll(List.of("n1", "n2", "n3")); // whichever leads has older peers
+            try (GroupClient client = group.start().client()) {
+                var result = client.submit(GREEDY);
+                eventually(
+                        "the status says why",
+                        () -> group.status("n1").toString().contains("the call waits for the end of the upgrade"));
+                assertThat(result).isNotDone();
+
+                older.clear();
+
+                assertThat(result.get(60, TimeUnit.SECONDS).reply()).isEqualTo(GREEDY);
+            }
+        }
+    }
+
     /** An instance that has stopped in the call has another digest until it is rebuilt. */
     private static void awaitOneState(TestGroup group) {
         eventually(

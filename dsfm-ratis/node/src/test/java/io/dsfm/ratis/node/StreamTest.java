@@ -221,6 +221,14 @@ final class StreamTest {
                         () -> group.status(victim).getMetricsOrThrow("stream.newest") == 4_210);
                 long oldest = (long) group.status(victim).getMetricsOrThrow("stream.oldest");
                 assertThat(oldest).isGreaterThan(201);
+                TestGroup.eventually(
+                        "the victim no longer redirects subscribers",
+                        () -> !group.node(victim)
+                                .parts()
+                                .group()
+                                .peers()
+                                .catchUp
+                                .isReturning());
                 RawStream raw = RawStream.subscribe(group.config(victim).self().clientAddress(), 150);
                 StreamEnded refused = raw.ended();
                 assertThat(refused.getReason()).isEqualTo(StreamEndReason.STREAM_TOO_OLD);
@@ -240,6 +248,9 @@ final class StreamTest {
                 .withLongLease()
                 .start()) {
             String old = group.awaitLeader();
+            TestGroup.eventually(
+                    "the leader takes subscribers",
+                    () -> !group.node(old).parts().group().peers().catchUp.isReturning());
             RawStream atOld = RawStream.subscribe(group.config(old).self().clientAddress(), 1);
             try (RawConnection connection =
                     new RawConnection(group.config(old).self().clientAddress())) {

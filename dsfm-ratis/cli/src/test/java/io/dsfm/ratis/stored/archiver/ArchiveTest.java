@@ -240,13 +240,14 @@ final class ArchiveTest extends ArchivedNodeFixture {
 
     @Test
     void continuesAfterAForcedRecoveryOnlyIfNothingArchivedWasLost() throws Exception {
+        settings += "\nrelease: covered";
         start("first");
         submit("one").get();
         once();
         stop();
         Path earlier = directory.resolve("earlier");
         FileTree.copy(directory.resolve("live"), earlier);
-        LostHistory.mark(NodeConfigReader.read(config("live", "first")), 0);
+        forceRecovery();
         start("first");
         submit("two").get();
         once("--snapshot");
@@ -259,6 +260,18 @@ final class ArchiveTest extends ArchivedNodeFixture {
                 NodeConfigReader.read(config("live", "first")), archive.head().term());
         start("first");
         output(8, run("archive", folder.toString(), "--once"));
+    }
+
+    /** Makes the stopped node look crashed, and lets it vote again. */
+    private void forceRecovery() throws IOException {
+        Path marker = directory.resolve("live/stopped-in-order");
+        Files.delete(marker);
+        String config = config("live", "first").toString();
+        assertThat(output(2, CommandRun.of("force-recovery", "--config", config)))
+                .contains("--accept-loss");
+        assertThat(marker).doesNotExist();
+        output(0, CommandRun.of("force-recovery", "--config", config, "--accept-loss"));
+        assertThat(marker).exists();
     }
 
     @Test
