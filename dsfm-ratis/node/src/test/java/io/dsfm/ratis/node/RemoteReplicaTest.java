@@ -31,8 +31,10 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A state machine in a process of its own does what one in the node does. */
 @Tag("slow")
@@ -147,6 +149,16 @@ final class RemoteReplicaTest {
         Replica restored = new Replica(machines.create(), OUTPUT_BYTES);
         restored.restoreSnapshot(new ByteArrayInputStream(snapshot(here)));
         assertThat(restored.digest()).isEqualTo(here.digest());
+    }
+
+    /** The watchdog polls, so it may see the handshake and then the first input, with no pause between them. */
+    @RepeatedTest(4)
+    @Timeout(50)
+    void aHungFirstInputDoesNotGetTheMinuteOfTheHandshake() throws Exception {
+        InputBatch hang = one("hang");
+        Replica replica = new Replica(machines("broken", Duration.ofMillis(100)).create(), OUTPUT_BYTES);
+
+        assertThatThrownBy(() -> outcomes(replica, hang)).isInstanceOf(MachineLostException.class);
     }
 
     @Test

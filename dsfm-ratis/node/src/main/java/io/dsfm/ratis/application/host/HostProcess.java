@@ -168,6 +168,7 @@ final class HostProcess {
     }
 
     private void watch() {
+        Link seenLink = null;
         long seen = 0;
         long waitedNanos = 0;
         HangDetector detector = null;
@@ -178,9 +179,11 @@ final class HostProcess {
                 // Do not count time during which the node itself was paused.
                 long passedNanos = Math.min(nowNanos - lastNanos, 4 * TimeUnit.MILLISECONDS.toNanos(PERIOD_MILLIS));
                 lastNanos = nowNanos;
-                long waits = connector.link().waits();
-                boolean isWaiting = waits == seen && waits % 2 != 0;
+                Link link = connector.link(); // the link after the handshake counts from 0 again
+                long waits = link.waits();
+                boolean isWaiting = link.equals(seenLink) && waits == seen && waits % 2 != 0;
                 waitedNanos = isWaiting ? waitedNanos + passedNanos : 0;
+                seenLink = link;
                 seen = waits;
                 if (!isWaiting) {
                     detector = null;
