@@ -101,6 +101,7 @@ final class QuarantineTest {
             submit(client, "before", 5);
             group.digestsAt(5);
             slower.forEach(Instance::pause);
+            slower.forEach(instance -> instance.execute(replica -> true).join()); // the pause has taken effect
             assertThat(count(client, "differ")).isEqualTo(7);
             slower.forEach(Instance::resume);
 

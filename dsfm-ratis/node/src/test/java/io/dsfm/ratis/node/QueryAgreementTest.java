@@ -169,6 +169,7 @@ final class QueryAgreementTest {
 
     private TestGroup start(String policy, String nodes) throws Exception {
         TestGroup group = group(policy, nodes).start();
+        group.awaitCaughtUp();
         group.lead("n1");
         return group;
     }

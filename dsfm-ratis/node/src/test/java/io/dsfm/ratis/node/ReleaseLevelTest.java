@@ -65,6 +65,9 @@ final class ReleaseLevelTest {
             String old = group.awaitLeader();
             try (RawConnection connection = connect(group, old)) {
                 long session = connection.open(CLIENT).getSessionId();
+                TestGroup.eventually(
+                        "it has a lease",
+                        () -> group.node(old).parts().group().leadership().accepts(ReleaseLevel.LOCAL));
                 connection.submit(CLIENT, session, 1, "first");
                 group.isolate(old);
                 // A majority was heard a moment ago, which is what the lease is made of.

@@ -14,6 +14,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.stream.ResultFilter;
@@ -71,6 +72,9 @@ final class StreamTest {
                 GroupClient client = group.client()) {
             submit(client, 10, "before");
             TestGroup.eventually("n1 has all", () -> group.status("n1").getMetricsOrThrow("stream.newest") == 10);
+            TestGroup.eventually(
+                    "n1 takes subscribers",
+                    () -> !group.node("n1").parts().group().peers().catchUp.isReturning());
             try (ResultStream one = ResultStream.open(stream(group, "n1", StreamOptions.NEXT));
                     ResultStream three = ResultStream.open(stream(group, "n3", 20))) {
                 TestGroup.eventually(
@@ -255,6 +259,9 @@ final class StreamTest {
             try (RawConnection connection =
                     new RawConnection(group.config(old).self().clientAddress())) {
                 long session = connection.open(100).getSessionId();
+                TestGroup.eventually(
+                        "it has a lease",
+                        () -> group.node(old).parts().group().leadership().accepts(ReleaseLevel.LOCAL));
                 connection.submit(100, session, 1, "first");
                 assertThat(atOld.next().sequence()).isEqualTo(1);
                 group.isolate(old);

@@ -32,6 +32,7 @@ final class UncleanRestartTest {
                         .start();
                 GroupClient client = group.client()) {
             submit(client, 10);
+            group.awaitCaughtUp();
             String victim = group.othersThan(group.awaitLeader()).get(0);
             group.stop(victim);
             forget(victim, hasLostItsRecord);
@@ -60,6 +61,7 @@ final class UncleanRestartTest {
                         .start();
                 GroupClient client = group.client()) {
             submit(client, 10);
+            group.awaitCaughtUp();
             for (String node : List.of("n1", "n2", "n3")) {
                 group.stop(node);
                 forget(node, true);
