@@ -104,6 +104,7 @@ final class FallbackTest extends ReplayedGroup {
                     .as("replays are not counted")
                     .isZero();
         }
+        group.awaitCaughtUp();
         assertThat(replay("n1", FROM_FIRST, "plain", "other").difference()).isEmpty();
         assertThat(notes).anyMatch(note -> note.contains("inputs=4001, firstSequence=1") && note.contains("injected"));
     }
@@ -169,6 +170,7 @@ final class FallbackTest extends ReplayedGroup {
             assertThat(group.awaitLeaderOtherThan("n1")).isIn("n2", "n3");
         }
         awaitRebuilt("n1", 1);
+        group.awaitCaughtUp();
         assertThat(replay("n2", FROM_FIRST, "broken").difference()).containsInstanceOf(Difference.FromReleased.class);
         assertThat(replay("n2", FROM_FIRST, "plain", "broken").difference())
                 .get()
@@ -183,6 +185,7 @@ final class FallbackTest extends ReplayedGroup {
         prepare("broken", "broken", "plain");
         group.start();
         group.lead("n1");
+        group.awaitCaughtUp(); // the leader waits only briefly for the verdict of n3
         try (GroupClient client = group.client()) {
             assertThat(count(client, "stumble")).isEqualTo(1);
             assertThat(count(client, "fail")).isEqualTo(FALLBACK);
@@ -251,6 +254,7 @@ final class FallbackTest extends ReplayedGroup {
             eventually("n1 has the entry", () -> execution("n1").feed().lastIndex() >= index);
             group.stop("n1");
         }
+        group.awaitCaughtUp();
         for (String node : List.of("n2", "n3")) {
             takeSnapshot(node);
         }

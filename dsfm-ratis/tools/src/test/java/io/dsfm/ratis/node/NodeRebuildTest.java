@@ -100,6 +100,7 @@ final class NodeRebuildTest extends ReplayedGroup {
         group.start().lead("n1");
         for (int round = 1; round <= 2; round++) {
             submit(List.of("before"));
+            awaitHealthy("n2", 3L * round - 2);
             takeSnapshot("n2");
             submit(List.of("differ", "after"));
             awaitHealthy("n2", 3L * round);
@@ -138,6 +139,7 @@ final class NodeRebuildTest extends ReplayedGroup {
         prepare("deviant", "plain", "other");
         group.start().lead("n1");
         submit(List.of("before"));
+        awaitHealthy("n2", 1);
         takeSnapshot("n2");
         try (GroupClient client = group.client()) {
             var unused = client.submit(input("differ"));
