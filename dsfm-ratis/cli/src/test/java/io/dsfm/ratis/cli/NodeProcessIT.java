@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.config.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +62,7 @@ final class NodeProcessIT {
         assertThat(output("query", "count")).isEqualTo("1");
         assertThat(output("status")).contains("n1").contains("leader");
         assertThat(output("snapshot")).startsWith("n1 took a snapshot: index=");
+        awaitReady();
         assertThat(CommandRun.of("status", "--self", "--config", config.toString())
                         .exitCode())
                 .isZero();
@@ -203,6 +206,16 @@ final class NodeProcessIT {
                 .contains("data-directory: '" + folder.resolve("data") + "' is in use by another process, pid "
                         + first.pid())
                 .doesNotContain("\tat ");
+    }
+
+    /** A new leader serves clients a few ticks before it reports that it is ready. */
+    private void awaitReady() throws Exception {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        try (NodeClient client = NodeClient.connect(HostPort.parse(clientAddress), "g", Duration.ofMinutes(1))) {
+            while (!client.status().join().getReady() && System.nanoTime() - deadlineNanos < 0) {
+                TimeUnit.MILLISECONDS.sleep(20);
+            }
+        }
     }
 
     private CommandRun submitFromThisJvm(String input, String deadline) {
