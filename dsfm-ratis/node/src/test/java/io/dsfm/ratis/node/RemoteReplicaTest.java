@@ -157,6 +157,7 @@ final class RemoteReplicaTest {
     void aHungFirstInputDoesNotGetTheMinuteOfTheHandshake() throws Exception {
         InputBatch hang = one("hang");
         Replica replica = new Replica(machines("broken", Duration.ofMillis(100)).create(), OUTPUT_BYTES);
+        replica.digest(); // the input is then the second wait on its link, as the reply to the handshake was
 
         assertThatThrownBy(() -> outcomes(replica, hang)).isInstanceOf(MachineLostException.class);
     }
