@@ -81,6 +81,7 @@ final class InjectedFaultsTest {
     /** The line is code that stands alone. */
     @ParameterizedTest
     @MethodSource("faults")
+    @Tag("extended")
     void isCaughtAgainByTheLineThatIsPrinted(StateMachineProvider wrong, Check check, int steps, @TempDir Path folder)
             throws Throwable {
         String message = fails(kit(new Injected.Right(), wrong)).getMessage();
@@ -177,6 +178,7 @@ final class InjectedFaultsTest {
 
     /** The kit keeps the last 100,000 steps, which start at another state. */
     @Test
+    @Tag("extended")
     void aFaultThatNeedsALongRunIsRepeatedByTheWholeRun() {
         TestKitFailure failure =
                 fails(kit(new Injected.Right(), new Injected.OtherReplyLate()).count(300_000));

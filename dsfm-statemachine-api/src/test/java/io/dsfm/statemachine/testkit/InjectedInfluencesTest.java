@@ -70,6 +70,7 @@ final class InjectedInfluencesTest {
     /** With what is found in the code allowed, as if it were hidden in reflection or a library. */
     @ParameterizedTest
     @MethodSource("seenInWhatIsShown")
+    @Tag("extended")
     void isSeenInOtherExecutions(StateMachineProvider wrong, Check check, String allowed) {
         TestKitFailure failure = fails(kit(wrong, allowed));
 

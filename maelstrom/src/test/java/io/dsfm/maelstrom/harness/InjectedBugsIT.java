@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The checkers refute each wrong node and accept the right one. */
 @Execution(ExecutionMode.CONCURRENT) // each run waits more than it computes
+@Tag("extended")
 final class InjectedBugsIT {
 
     @TempDir
@@ -83,7 +84,6 @@ final class InjectedBugsIT {
         "kafka, DUPLICATE_AFTER_RESTART, restart-all",
         "kafka, UNSYNCED, power-all",
     })
-    @Tag("extended")
     void wrongNodeIsRefuted(String workload, Wrong wrong, String faults) throws Exception {
         assertRefuted(workload, wrong, faults);
     }
@@ -118,7 +118,6 @@ final class InjectedBugsIT {
     }
 
     @Test
-    @Tag("extended")
     void rightNodeIsAcceptedUnderAllFaults() throws Exception {
         RunResult result = runWithOvertime(Wrong.NOTHING, 12, "partition,kill,power,pause,clock,restart-all,power-all");
         assertThat(result.outcome()).as(result.explanation()).isEqualTo(RunResult.Outcome.VALID);

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** The program as Maelstrom starts it: three processes, with this test in the place of the network. */
 @EnabledOnOs(OS.LINUX)
 @Isolated // its nodes have times to keep
+@Tag("extended")
 class DsfmNodeIT {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();

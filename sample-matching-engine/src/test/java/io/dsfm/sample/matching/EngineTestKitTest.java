@@ -47,6 +47,7 @@ class EngineTestKitTest {
     }
 
     @Test
+    @Tag("extended")
     void theyAreOneWithTheOracle() {
         TestKitReport report = StateMachineTestKit.of(new TreeProvider(), new LadderProvider(), new NaiveProvider())
                 .inputs(Commands::new)

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * -Ddsfm.seed=...} makes it another.
  */
 @Tag("slow")
+@Tag("extended")
 class LongDifferentialTest {
 
     private static final long SEED = Long.getLong("dsfm.seed", 1);

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A group that is watched by a real browser and a real Prometheus, while an instance goes wrong and nodes are killed. Skipped
  * where there is no Chromium, or no Prometheus. With {@code -Ddsfm.pictures=FOLDER} it saves screenshots there.
  */
+@Tag("extended")
 final class LivePageIT {
 
     private static final long AT_ONCE_MILLIS = 1_000;

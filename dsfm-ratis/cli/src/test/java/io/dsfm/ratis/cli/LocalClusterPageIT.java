@@ -8,11 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The test in docs/guides/local-cluster.md passes, in a JVM without any option but the one that the page names. */
+@Tag("extended")
 final class LocalClusterPageIT {
 
     @TempDir

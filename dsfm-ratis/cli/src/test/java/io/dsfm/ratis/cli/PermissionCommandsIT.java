@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What commands say to somebody who may not do what they are asked for, and their exit code. */
 @Timeout(300)
+@Tag("extended")
 final class PermissionCommandsIT {
 
     private static final Pattern WARM_UP_END = Pattern.compile("warmed up|the warm-up failed|ending the warm-up");

@@ -23,12 +23,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The runbook for a state machine that hangs, throws or crashes on every node, with processes that are killed. */
 @Timeout(600)
+@Tag("extended")
 final class SkipCommandIT {
 
     @TempDir

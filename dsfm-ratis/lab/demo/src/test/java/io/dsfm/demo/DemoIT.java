@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -115,6 +116,7 @@ class DemoIT {
 
     @ParameterizedTest
     @EnumSource(names = {"COMMITTED", "LOCAL"})
+    @Tag("extended")
     void theOnlyClientIsKilledWithOrdersUnderWayAtEveryPlaceOfTheSchedule(Release release) throws Exception {
         StringWriter told = new StringWriter();
         DemoOptions options = options(6_000, 1, 3, 1, release);
@@ -171,6 +173,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag("extended")
     void staysUpForThoseWhoWatchUntilItIsInterrupted() throws Exception {
         List<String> command = NodeCommandLine.of(
                 Dsfm.class, 256, List.of("demo", "--orders=500", "--rate=0", "--kills=0", "--variants=tree", "--stay"));

@@ -18,12 +18,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Searches the files of three node processes for a deleted address. One has both engines; the others take local snapshots. */
 @Timeout(600)
+@Tag("extended")
 final class ErasureIT {
 
     private static final String ADDRESS = "Qx7 Zebulon Wharf, Kyrgyz Flats 93";

@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A load that never ends fills three small heaps. No node dies, and a rolling restart lets the load continue. */
 @ExtendWith(ColdNodes.class)
 @Timeout(900)
+@Tag("extended")
 final class FullHeapIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Version 2 of the sample ledger reads its accounts through a new index, on node processes. */
 @ExtendWith(ColdNodes.class)
 @Timeout(600)
+@Tag("extended")
 final class IndexIT {
 
     private static final int ACCOUNTS = 10_000;

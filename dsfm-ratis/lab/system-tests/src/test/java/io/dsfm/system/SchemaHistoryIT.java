@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The sample ledger changes on one node, and is used by commands that have none of its jars. */
 @Timeout(600)
+@Tag("extended")
 final class SchemaHistoryIT {
 
     private static final String OPEN = "Open {\"id\": 1, \"cents\": 900}\nOpen {\"id\": 2}\n";

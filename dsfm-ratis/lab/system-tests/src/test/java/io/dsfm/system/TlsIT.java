@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A group with TLS everywhere, in processes of its own, that loses its primary; and the commands at it. */
 @Timeout(240)
 @ExtendWith(ColdNodes.class)
+@Tag("extended")
 final class TlsIT {
 
     private static final long POLL_MILLIS = 20;

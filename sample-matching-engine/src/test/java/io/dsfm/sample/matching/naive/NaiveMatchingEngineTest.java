@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The oracle {@code naive} keeps the contracts. */
 @Tag("slow")
+@Tag("extended")
 class NaiveMatchingEngineTest {
 
     @Nested

@@ -145,6 +145,7 @@ final class CheckIT {
     }
 
     @Test
+    @Tag("extended")
     void anApplicationThatExitsDoesNotChooseTheExitCode() throws Exception {
         Path jar = counter.jarWith("exits.jar", "LongCounter", "value = sum;", "System.exit(0);");
 

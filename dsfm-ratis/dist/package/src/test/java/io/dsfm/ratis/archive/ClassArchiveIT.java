@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The archive of classes of an installed program: who makes it, when it is used, and what happens where that goes wrong. */
+@Tag("extended")
 final class ClassArchiveIT {
 
     private static final String MAKING = "building the class archive";
@@ -102,7 +103,6 @@ final class ClassArchiveIT {
     }
 
     @Test
-    @Tag("extended")
     void aTrainingThatFailsLeavesNoArchiveAndIsRepeatedByPrepareAlone() throws Exception {
         Path cache = elsewhere.resolve("failed");
         // The training inherits the soft limit, which exceeds its own heap.
@@ -124,7 +124,6 @@ final class ClassArchiveIT {
     }
 
     @Test
-    @Tag("extended")
     void anImagesArchiveForOtherJarsIsReplacedInTheUsersFolder() throws Exception {
         Path cache = elsewhere.resolve("own");
         Map<String, String> cached = Map.of("DSFM_CACHE", cache.toString());

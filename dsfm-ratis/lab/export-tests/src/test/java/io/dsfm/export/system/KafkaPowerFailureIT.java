@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills a broker within a transaction, and cuts the tails off its logs, as a power failure does. Each test continues one of
  * the exports that were prepared before that single restart.
  */
+@Tag("extended")
 final class KafkaPowerFailureIT extends KafkaFixture {
 
     private static final String TRANSACTION_LOG = "__transaction_state";

@@ -24,12 +24,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the code of the guide to side effects. */
 @Timeout(180)
+@Tag("extended")
 final class SideEffectsPageIT {
 
     private static final Path SOURCES = Path.of("src/test/java/io/dsfm/export/system");
