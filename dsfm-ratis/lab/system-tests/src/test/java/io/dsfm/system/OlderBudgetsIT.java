@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("compatibility")
 @Timeout(600)
+@Tag("extended")
 final class OlderBudgetsIT {
 
     private static final String RAISED = "-Ddsfm.index-budget=100000000";
