@@ -154,7 +154,7 @@
         <!-- JUnit tag expressions, with which the jobs of .ci/run select among the slow tests and the *IT classes. -->
         <slow.tags>!extended</slow.tags>
         <it.tags>!extended</it.tags>
-        <!-- Test JVMs per module. Two modules build at once (.mvn/maven.config), so raise this only together with -T1:
+        <!-- Test JVMs per module. Two modules build in parallel (.mvn/maven.config), so raise this only together with -T1:
              more than one JVM per core starves the nodes' timers. -->
         <test.forks>1</test.forks>
         <it.forks>${test.forks}</it.forks>

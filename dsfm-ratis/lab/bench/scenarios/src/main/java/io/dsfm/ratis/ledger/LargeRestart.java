@@ -2,7 +2,7 @@ package io.dsfm.ratis.ledger;
 
 import io.dsfm.bench.ledger.TableLedger;
 import io.dsfm.bench.ledger.proto.OpenRequest;
-import io.dsfm.ratis.bench.driver.Contender;
+import io.dsfm.ratis.bench.driver.Experiment;
 import io.dsfm.ratis.bench.driver.Figures;
 import io.dsfm.ratis.bench.driver.Recorder;
 import io.dsfm.ratis.bench.driver.Results;
@@ -97,11 +97,11 @@ final class LargeRestart extends ScenarioCommand {
         recorder.record(setup, "first snapshot", time(() -> snapshot(node, true)));
 
         Supplier<byte[]> transfers = () -> Requests.TABLES.randomTransfer(random, accounts);
-        Contender snapshot = new Contender(setup, "snapshot", () -> {
+        Experiment snapshot = new Experiment(setup, "snapshot", () -> {
             submit(node, changes, transfers);
             return time(() -> snapshot(node, true));
         });
-        Contender restart = new Contender(setup, "restart", () -> {
+        Experiment restart = new Experiment(setup, "restart", () -> {
             submit(node, changes, transfers);
             kill(node);
             return time(() -> restart(node, transfers));
@@ -110,11 +110,11 @@ final class LargeRestart extends ScenarioCommand {
         out().printf("%s: the log has %,d MB%n", setup, logBytes(node) / 1_000_000);
 
         if (isFull) {
-            Contender portable = new Contender(setup, "portable snapshot", () -> {
+            Experiment portable = new Experiment(setup, "portable snapshot", () -> {
                 submit(node, changes, transfers);
                 return time(() -> snapshot(node, false));
             });
-            Contender restore = new Contender(setup, "restart with a full restore", () -> {
+            Experiment restore = new Experiment(setup, "restart with a full restore", () -> {
                 kill(node);
                 FileTree.delete(tables);
                 return time(() -> restart(node, transfers));

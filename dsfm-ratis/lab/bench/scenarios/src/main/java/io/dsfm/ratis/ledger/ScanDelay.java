@@ -1,6 +1,6 @@
 package io.dsfm.ratis.ledger;
 
-import io.dsfm.ratis.bench.driver.Contender;
+import io.dsfm.ratis.bench.driver.Experiment;
 import io.dsfm.ratis.bench.driver.Figures;
 import io.dsfm.ratis.bench.driver.Recorder;
 import io.dsfm.ratis.bench.driver.Results;
@@ -55,9 +55,9 @@ final class ScanDelay extends ScenarioCommand {
                 out().printf("%s: opening %,d accounts, and warming up for %d s%n", variant, accounts, warmUpSeconds);
                 group.openAccounts(accounts);
                 transferAndScan(group, warmUpSeconds);
-                List<Contender> turns = List.of(
-                        new Contender(variant, "without scans", () -> transfer(group, seconds)),
-                        new Contender(variant, "with scans", () -> transferAndScan(group, seconds)));
+                List<Experiment> turns = List.of(
+                        new Experiment(variant, "without scans", () -> transfer(group, seconds)),
+                        new Experiment(variant, "with scans", () -> transferAndScan(group, seconds)));
                 Rounds.of(rounds).record(turns, recorder);
             }
         }

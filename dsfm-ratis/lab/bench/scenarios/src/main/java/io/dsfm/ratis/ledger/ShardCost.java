@@ -1,6 +1,6 @@
 package io.dsfm.ratis.ledger;
 
-import io.dsfm.ratis.bench.driver.Contender;
+import io.dsfm.ratis.bench.driver.Experiment;
 import io.dsfm.ratis.bench.driver.Figures;
 import io.dsfm.ratis.bench.driver.Recorder;
 import io.dsfm.ratis.bench.driver.Results;
@@ -80,10 +80,10 @@ final class ShardCost extends ScenarioCommand {
                 start(Numbers.count(shards, "shard"), shards, true);
             }
             measureIdle("without accounts", recorder);
-            List<Contender> loads = new ArrayList<>();
+            List<Experiment> loads = new ArrayList<>();
             for (Setup setup : setups) {
                 warmUp(setup);
-                setup.crossings().forEach(isAcross -> loads.add(contender(setup, isAcross)));
+                setup.crossings().forEach(isAcross -> loads.add(experiment(setup, isAcross)));
             }
             Rounds.of(rounds).reversing().record(loads, recorder);
             setups.forEach(setup -> setup.client().requireConstantTotal());
@@ -118,9 +118,9 @@ final class ShardCost extends ScenarioCommand {
         }
     }
 
-    private Contender contender(Setup setup, boolean isAcross) {
+    private Experiment experiment(Setup setup, boolean isAcross) {
         Duration time = Duration.ofSeconds(seconds);
-        return new Contender(
+        return new Experiment(
                 setup.name(),
                 isAcross ? "across" : "within",
                 () -> setup.client().measure(isAcross, time));

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.ledger;
 
-import io.dsfm.ratis.bench.driver.Contender;
+import io.dsfm.ratis.bench.driver.Experiment;
 import io.dsfm.ratis.bench.driver.Figures;
 import io.dsfm.ratis.bench.driver.Recorder;
 import io.dsfm.ratis.bench.driver.Results;
@@ -56,19 +56,19 @@ final class Throughput extends ScenarioCommand {
             }
             for (int window : windows) {
                 StrictLoad load = StrictLoad.closed(window);
-                List<Contender> groups = List.of(
-                        contender(TABLES, tables, load),
-                        contender("SPI, tree", tree, load),
-                        contender("SPI, hash", hash, load));
+                List<Experiment> groups = List.of(
+                        experiment(TABLES, tables, load),
+                        experiment("SPI, tree", tree, load),
+                        experiment("SPI, hash", hash, load));
                 Rounds.of(rounds).record(groups, recorder);
                 print("Throughput, " + load.title(), table(recorder.results().of(load.title())));
             }
         }
     }
 
-    private Contender contender(String name, LedgerGroup group, StrictLoad load) {
+    private Experiment experiment(String name, LedgerGroup group, StrictLoad load) {
         Duration time = Duration.ofSeconds(seconds);
-        return new Contender(name, load.title(), () -> Figures.of(load.apply(group.nativeClient(false), time)));
+        return new Experiment(name, load.title(), () -> Figures.of(load.apply(group.nativeClient(false), time)));
     }
 
     private static Table table(Results results) {

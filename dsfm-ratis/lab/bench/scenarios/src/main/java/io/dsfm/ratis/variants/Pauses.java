@@ -11,7 +11,7 @@ final class Pauses {
     static final String FIRST = "firstPausedMillis";
     /** The sum of the second instance's pauses, in a pair. */
     static final String SECOND = "secondPausedMillis";
-    /** How long both instances of a pair were paused at once. */
+    /** How long both instances of a pair were paused simultaneously. */
     static final String TOGETHER = "bothPausedMillis";
     /** The longest pause of any instance. */
     static final String LONGEST = "longestPauseMillis";

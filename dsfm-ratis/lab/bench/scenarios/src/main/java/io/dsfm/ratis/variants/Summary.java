@@ -38,7 +38,7 @@ record Summary(Results results) {
                 .add("setup", Results::setup)
                 .add(">sum, first instance", runs -> runs.spread(Pauses.FIRST).text())
                 .add(">second", runs -> runs.spread(Pauses.SECOND).text())
-                .add(">both at once", runs -> runs.spread(Pauses.TOGETHER).text())
+                .add(">both paused", runs -> runs.spread(Pauses.TOGETHER).text())
                 .add(">longest", runs -> runs.spread(Pauses.LONGEST).text())
                 .add(">node's longest", runs -> runs.spread(Pauses.NODE_LONGEST).text())
                 .table(results.groupBy(Results.SETUP));

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.variants;
 
-import io.dsfm.ratis.bench.driver.Contender;
+import io.dsfm.ratis.bench.driver.Experiment;
 import io.dsfm.ratis.bench.driver.Figures;
 import io.dsfm.ratis.bench.driver.Recorder;
 import io.dsfm.ratis.bench.driver.Rounds;
@@ -78,10 +78,10 @@ public final class VariantRace extends ScenarioCommand {
 
     @Override
     protected void run(Recorder recorder) throws Exception {
-        List<Contender> contenders = selectedSetups().stream()
-                .map(setup -> new Contender(setup.title(), "race", () -> measure(setup)))
+        List<Experiment> experiments = selectedSetups().stream()
+                .map(setup -> new Experiment(setup.title(), "race", () -> measure(setup)))
                 .toList();
-        Rounds.of(rounds).record(contenders, recorder);
+        Rounds.of(rounds).record(experiments, recorder);
 
         Summary summary = new Summary(comparableResults());
         print(

@@ -5,16 +5,16 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Lets the contenders of a comparison take turns, so that the machine's drift affects all alike.
+ * Lets the experiments of a comparison take turns, so that the machine's drift affects all alike.
  *
  * @param isReversing whether the order reverses after each round
  */
 public record Rounds(int count, boolean isReversing) {
 
-    /** Measures one contender once. Rounds count from 1. */
+    /** Measures one experiment once. Rounds count from 1. */
     @FunctionalInterface
     public interface Turn<C, E extends Exception> {
-        void take(C contender, int round) throws E;
+        void take(C experiment, int round) throws E;
     }
 
     public static Rounds of(int count) {
@@ -25,11 +25,11 @@ public record Rounds(int count, boolean isReversing) {
         return new Rounds(count, true);
     }
 
-    public <C, E extends Exception> void run(List<C> contenders, Turn<C, E> turn) throws E {
-        List<C> order = new ArrayList<>(contenders);
+    public <C, E extends Exception> void run(List<C> experiments, Turn<C, E> turn) throws E {
+        List<C> order = new ArrayList<>(experiments);
         for (int round = 1; round <= count; round++) {
-            for (C contender : order) {
-                turn.take(contender, round);
+            for (C experiment : order) {
+                turn.take(experiment, round);
             }
             if (isReversing) {
                 Collections.reverse(order);
@@ -38,10 +38,10 @@ public record Rounds(int count, boolean isReversing) {
     }
 
     /** Runs the rounds, and records every turn. */
-    public void record(List<Contender> contenders, Recorder recorder) throws Exception {
-        run(contenders, (contender, round) -> {
-            Figures figures = contender.turn().call().add("round", round);
-            recorder.record(contender.setup(), contender.measurement(), figures);
+    public void record(List<Experiment> experiments, Recorder recorder) throws Exception {
+        run(experiments, (experiment, round) -> {
+            Figures figures = experiment.turn().call().add("round", round);
+            recorder.record(experiment.setup(), experiment.measurement(), figures);
         });
     }
 }

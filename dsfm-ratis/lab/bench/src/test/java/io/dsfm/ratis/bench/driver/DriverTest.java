@@ -22,7 +22,7 @@ final class DriverTest {
     private Path directory;
 
     @Test
-    void contendersTakeTurnsInAnOrderThatMayReverse() {
+    void experimentsTakeTurnsInAnOrderThatMayReverse() {
         List<String> turns = new ArrayList<>();
 
         Rounds.of(2).run(List.of("a", "b"), (name, round) -> turns.add(name + round));
@@ -34,9 +34,10 @@ final class DriverTest {
     @Test
     void theResultsFileGivesEachSetupsSpreadAndTheRatiosOfEachRound() throws Exception {
         Path file = directory.resolve("new/results.jsonl");
-        List<Contender> contenders = List.of(contender("a", 1.5, 300.4, 20.0), contender("b", 3.0, Double.NaN, 10.0));
+        List<Experiment> experiments =
+                List.of(experiment("a", 1.5, 300.4, 20.0), experiment("b", 3.0, Double.NaN, 10.0));
 
-        Rounds.of(3).record(contenders, new Recorder(file, Map.of("run", "first"), line -> {}));
+        Rounds.of(3).record(experiments, new Recorder(file, Map.of("run", "first"), line -> {}));
 
         Results results = Results.read(file).where("run", "first");
         assertThat(results.groupBy(Results.SETUP)).extracting(Results::setup).containsExactly("a", "b");
@@ -47,9 +48,9 @@ final class DriverTest {
         assertThat(results.spread("unmeasured").text()).isEqualTo("-");
     }
 
-    private static Contender contender(String setup, Double... seconds) {
+    private static Experiment experiment(String setup, Double... seconds) {
         Iterator<Double> values = List.of(seconds).iterator();
-        return new Contender(setup, "load", () -> new Figures().add("seconds", values.next()));
+        return new Experiment(setup, "load", () -> new Figures().add("seconds", values.next()));
     }
 
     @Test

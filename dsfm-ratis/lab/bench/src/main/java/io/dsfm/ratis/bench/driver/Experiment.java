@@ -7,4 +7,4 @@ import java.util.concurrent.Callable;
  *
  * @param turn measures it once
  */
-public record Contender(String setup, String measurement, Callable<Figures> turn) {}
+public record Experiment(String setup, String measurement, Callable<Figures> turn) {}
