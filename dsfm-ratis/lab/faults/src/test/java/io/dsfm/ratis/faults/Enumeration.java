@@ -89,7 +89,7 @@ final class Enumeration implements AutoCloseable {
             report("cases with faults: " + countByProtocol(cases));
             cases.subList(cases.size() * PERCENT / 100, cases.size()).clear();
             // One protocol after the other, so that an interrupted run has a verdict on some.
-            cases.sort(Comparator.comparing((Case test) -> selected.indexOf(Case.name(test.protocol())))
+            cases.sort(Comparator.comparingInt((Case test) -> selected.indexOf(Case.name(test.protocol())))
                     .thenComparing(Case::protocol));
         }
         List<Outcome> faulty = runAll("with faults", cases);
