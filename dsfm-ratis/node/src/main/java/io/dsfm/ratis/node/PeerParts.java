@@ -35,6 +35,7 @@ import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Fatal;
+import io.dsfm.ratis.support.thread.Termination;
 import java.nio.file.Path;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -130,6 +131,7 @@ final class PeerParts {
 
     void close() {
         executor.shutdownNow();
+        Termination.await("peering", executor);
         snapshotPolls.close();
         guard.close();
     }

@@ -15,14 +15,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import io.dsfm.ratis.LoggedLines;
 import io.dsfm.ratis.config.NodeConfig.Release;
+import io.dsfm.ratis.node.group.coordination.Ticker;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.lifecycle.NodeState;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.raft.server.RatisReplica;
+import io.dsfm.ratis.support.thread.Termination;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,6 +69,42 @@ final class GroupLifecycleTest {
                     .containsSubsequence(LEARNER, FOLLOWER, LEADER, TRANSFERRING, FOLLOWER)
                     .endsWith(REMOVED, STOPPING, STOPPED);
         }
+    }
+
+    /** A tick writes files, and another node may take the data directory as soon as it is unlocked. */
+    @Test
+    void aShutdownWaitsForTheTickInProgress() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain").start()) {
+            DsfmNode node = group.node(group.awaitLeader());
+            CompletableFuture<Void> ticking = new CompletableFuture<>();
+            CompletableFuture<Void> written = new CompletableFuture<>();
+            Ticker ticker = node.parts().group().peers().ticker;
+            ticker.stop();
+            ticker.start(tick -> {
+                ticking.complete(null);
+                written.join(); // ignores interrupts, as creating a file does
+            });
+            ticking.join();
+            Thread closing = new Thread(node::close);
+
+            closing.start();
+
+            try {
+                TestGroup.eventually("the shutdown waits or ends", () -> !closing.isAlive() || isAwaitingTick(closing));
+                assertThat(state("n1")).isEqualTo(STOPPING);
+            } finally {
+                written.complete(null);
+                closing.join();
+            }
+            assertThat(state("n1")).isEqualTo(STOPPED);
+        }
+    }
+
+    private static boolean isAwaitingTick(Thread thread) {
+        return Arrays.stream(thread.getStackTrace())
+                .map(StackTraceElement::getClassName)
+                .toList()
+                .containsAll(List.of(PeerParts.class.getName(), Termination.class.getName()));
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +41,7 @@ final class Evidence {
     private final long[] consideredAt;
 
     private CompletableFuture<Boolean> writing = CompletableFuture.completedFuture(true);
+    private @Nullable Thread writer;
 
     Evidence(Execution execution, SnapshotStore snapshots) {
         this.execution = execution;
@@ -67,13 +69,22 @@ final class Evidence {
             CompletableFuture<Boolean> done = new CompletableFuture<>();
             var unused = done.thenRun(control::cancel);
             writing = done.completeOnTimeout(false, WRITE_SECONDS_MAX, TimeUnit.SECONDS);
-            Daemons.start("evidence", () -> done.complete(tryWrite(losers, control)));
+            writer = Daemons.named("evidence").newThread(() -> done.complete(tryWrite(losers, control)));
+            writer.start();
         }
         return writing;
     }
 
-    synchronized void cancel() {
-        writing.complete(false);
+    /** Gives up the record in progress, and waits until it no longer writes. */
+    void stop(long timeoutMillis) throws InterruptedException {
+        Thread running;
+        synchronized (this) {
+            writing.complete(false);
+            running = writer;
+        }
+        if (running != null) {
+            running.join(timeoutMillis);
+        }
     }
 
     private boolean isOutvoted(Instance instance) {

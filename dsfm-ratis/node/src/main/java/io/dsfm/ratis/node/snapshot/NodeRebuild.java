@@ -293,7 +293,7 @@ public final class NodeRebuild {
     public void stop() throws InterruptedException {
         isStopped = true;
         transfer.cancel();
-        evidence.cancel();
+        evidence.stop(STOP_MILLIS);
         Thread running = attempt;
         if (running != null) {
             running.join(STOP_MILLIS);

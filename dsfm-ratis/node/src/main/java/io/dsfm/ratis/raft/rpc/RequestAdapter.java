@@ -9,6 +9,7 @@ import io.dsfm.ratis.raft.GroupTime;
 import io.dsfm.ratis.raft.PeerListener;
 import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.support.thread.Daemons;
+import io.dsfm.ratis.support.thread.Termination;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -407,12 +408,14 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         listener.onGone(node);
     }
 
-    /** Rejects new offloaded work. */
+    /** Rejects new offloaded work, and waits for a vote or a snapshot chunk that is being written. */
     @Override
     public void close() {
         votes.shutdown();
         snapshots.shutdown();
         appends.shutdown();
+        Termination.await("peer-votes", votes);
+        Termination.await("peer-snapshots", snapshots);
     }
 
     private CompletableFuture<byte[]> call(Executor executor, CheckedSupplier<MessageLite, IOException> call) {
