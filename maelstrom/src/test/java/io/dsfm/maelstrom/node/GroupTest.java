@@ -304,16 +304,16 @@ class GroupTest {
         String third = others(leader).get(1);
         eventually(() -> nodes.get(late).isFitToLead());
         isolate(late);
-        // Enough for segments of the log to be full, and let go once there are snapshots past them.
-        String large = "'" + "x".repeat(60_000) + "'";
-        for (int i = 1; i <= 320; i++) {
-            String value = i > 310 ? Integer.toString(i) : large;
-            assertThat(ask(leader, "{'type':'write','key':" + i % 7 + ",'value':" + value + "}")
-                            .path("type")
-                            .asText())
+        write(leader, 0, 315);
+        // Timing decides which entries the snapshots cover, so no fixed number of writes is sure to compact the log.
+        String large = "{'type':'write','key':%d,'value':'" + "x".repeat(60_000) + "'}";
+        for (int i = 0;
+                segments(leader).anyMatch(name -> name.startsWith("log_0-") || name.equals("log_inprogress_0"));
+                i++) {
+            assertThat(i).as("writes before the log is compacted").isLessThan(5_000);
+            assertThat(ask(leader, large.formatted(1 + i % 6)).path("type").asText())
                     .isEqualTo("write_ok");
         }
-        eventually(() -> segments(leader).noneMatch(name -> name.startsWith("log_0-")));
         network.heal();
         stop(third); // from here on nothing is committed without the one that was cut off
         write(leader, 1, 1_000);
