@@ -76,6 +76,13 @@ public final class Catalog {
         return Collections.unmodifiableSortedMap(tables);
     }
 
+    /** Returns, for each field number of a message, every name that it has had. */
+    public List<List<String>> fieldNames(String message) {
+        return messages.getOrDefault(message, Collections.emptySortedMap()).values().stream()
+                .map(FieldRecord::names)
+                .toList();
+    }
+
     /** Forgets a table whose rows are gone. Its row type stays, because a handler may have emitted rows as events. */
     public Catalog withoutTable(String name) {
         Catalog catalog = copy();

@@ -51,14 +51,20 @@ public final class TableJson implements TableFormat {
     private final Map<String, List<String>> tokens = new HashMap<>();
     private final Map<String, Descriptor> types = new HashMap<>();
     private final Supplier<@Nullable Schema> schema;
-    private final Supplier<Map<String, Descriptor>> catalog;
+    private final Supplier<Catalog> catalog;
+    private final Supplier<Map<String, Descriptor>> catalogTypes;
 
     public TableJson(TablePage page) {
         schema = Suppliers.memoize(() -> page.getSchema().isEmpty()
                 ? null
                 : Schema.decode(page.getSchema().toByteArray()));
-        catalog = Suppliers.memoize(
-                () -> CatalogTypes.of(Catalog.decode(page.getCatalog().toByteArray())));
+        catalog = Suppliers.memoize(() -> Catalog.decode(page.getCatalog().toByteArray()));
+        catalogTypes = Suppliers.memoize(() -> CatalogTypes.of(catalog.get()));
+    }
+
+    @Override
+    public List<List<String>> fieldNames(String fullName) {
+        return catalog.get().fieldNames(fullName);
     }
 
     @Override
@@ -67,7 +73,7 @@ public final class TableJson implements TableFormat {
                 fullName,
                 name -> Optional.ofNullable(schema.get())
                         .map(known -> known.message(name))
-                        .orElseGet(() -> catalog.get().get(CatalogTypes.nameOf(name))));
+                        .orElseGet(() -> catalogTypes.get().get(CatalogTypes.nameOf(name))));
     }
 
     @Override

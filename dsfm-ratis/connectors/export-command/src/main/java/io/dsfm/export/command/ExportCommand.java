@@ -7,14 +7,17 @@ import io.dsfm.export.ExportStatus;
 import io.dsfm.export.Exporter;
 import io.dsfm.export.Sink;
 import io.dsfm.export.mirror.Mirror;
+import io.dsfm.export.mirror.Source;
 import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.ShutdownHook;
+import io.dsfm.ratis.cli.connect.GroupOptions;
 import io.dsfm.ratis.cli.connect.SubscriberCommand;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.StreamOptions;
+import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.network.http.HttpPort;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -22,7 +25,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +46,7 @@ import picocli.CommandLine.Unmatched;
 @Command(
         name = "export",
         description = {
-            "Copies the group's events to a database or to Kafka, exactly once and in order. With --tables, keeps PostgreSQL tables equal to a service's tables instead.",
+            "Copies the group's events to a database or to Kafka, exactly once and in order. With --tables, keeps PostgreSQL tables equal to a service's tables instead; with --shards, to those of all shards.",
             "Runs until it is stopped, and resumes after outages of the sink or the group. Start a second exporter for availability: the one that starts last is active, and the other stands by.",
             "An export of events never skips a result: it exits with 7 if the next one is no longer retained, and with 8 if the group has another history, as after a restore. With --deadline, exits with 4 if it cannot start in that time."
         })
@@ -89,9 +95,23 @@ final class ExportCommand extends SubscriberCommand {
     /** Why the exporter did not start within the deadline. Written by a timer. */
     private volatile @Nullable String timeout;
 
-    /** An export of events, or a mirror. */
+    /** An export of events, or a mirror. It has a status for each sink, and a mirror of all shards has a sink for each. */
     private record Job(
-            String sink, Work work, Runnable stop, BooleanSupplier hasStarted, Supplier<ExportStatus> status) {}
+            Work work, Runnable stop, BooleanSupplier hasStarted, Supplier<Map<String, ExportStatus>> sinks) {
+
+        /** Returns the status of a sink that has a problem, or else of the first. */
+        ExportStatus status() {
+            return Collections.min(
+                    sinks.get().values(),
+                    Comparator.comparing(sink -> sink.problem().isEmpty()));
+        }
+
+        String sequences() {
+            return sinks.get().values().stream()
+                    .map(sink -> Long.toString(sink.sequence()))
+                    .collect(joining(","));
+        }
+    }
 
     private interface Work {
         void run() throws ExportException, InterruptedException;
@@ -108,21 +128,32 @@ final class ExportCommand extends SubscriberCommand {
         if (from != null || isBase64) {
             throw CommandException.usage("--tables takes no --from or --base64: a mirror starts from the current rows");
         }
-        StreamOptions known = streamOptions().build();
-        Supplier<ClientOptions> client = () -> ClientOptions.builder(known.addresses())
+        List<Source> sources = new ArrayList<>();
+        if (group.coversAllShards()) {
+            for (GroupOptions shard : group.shards()) {
+                sources.add(new Source(clients(shard), group.shardMap(), shard.shardName()));
+            }
+        } else {
+            sources.add(new Source(clients(group), null, ""));
+        }
+        Mirror mirror;
+        try {
+            Supplier<String> password = Password.source(passwordFile, environment());
+            mirror = jdbc.mirror(new Destination.Shared(name, user, password, result -> List.of()), sources);
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+        }
+        return run(new Job(mirror::run, mirror::stop, mirror::hasStarted, mirror::status), jdbc);
+    }
+
+    private static Supplier<ClientOptions> clients(GroupOptions source) throws ConfigException {
+        StreamOptions known = source.streamOptions().build();
+        return () -> ClientOptions.builder(known.addresses())
                 .group(known.group())
                 .groupId(known.groupId())
                 .tls(known.tls())
                 .token(known.token())
                 .build();
-        Mirror mirror;
-        try {
-            Supplier<String> password = Password.source(passwordFile, environment());
-            mirror = jdbc.mirror(new Destination.Shared(name, user, password, result -> List.of()), client);
-        } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
-        }
-        return run(new Job(mirror.toString(), mirror::run, mirror::stop, mirror::hasStarted, mirror::status), jdbc);
     }
 
     private int exportEvents(Destination destination) throws Exception {
@@ -145,23 +176,24 @@ final class ExportCommand extends SubscriberCommand {
         Exporter exporter = (isBase64 ? builder : builder.versionCheck(events)).build();
         try (events) {
             return run(
-                    new Job(sink.toString(), exporter::run, exporter::stop, exporter::hasStarted, exporter::status),
+                    new Job(
+                            exporter::run,
+                            exporter::stop,
+                            exporter::hasStarted,
+                            () -> Map.of(sink.toString(), exporter.status())),
                     destination);
         }
     }
 
     private int run(Job job, Destination destination) throws Exception {
-        Supplier<ExportStatus> status = job.status();
-        HttpPort port =
-                listen(() -> ExportPages.metrics(job.sink(), status.get()), () -> ExportPages.readiness(status.get()));
-        ShutdownHook shutdown =
-                stopOnSignal(job.stop(), () -> "sequence=" + status.get().sequence());
+        HttpPort port = listen(() -> ExportPages.metrics(job.sinks().get()), () -> ExportPages.readiness(job.status()));
+        ShutdownHook shutdown = stopOnSignal(job.stop(), () -> "sequence=" + job.sequences());
         try (port;
                 shutdown) {
             stopUnlessStarted(job);
             job.work().run();
         } catch (ExportException e) {
-            throw failure(e, destination, status.get().sequence() > 0);
+            throw failure(e, destination, job.status().sequence() > 0);
         }
         if (timeout != null) {
             throw new CommandException(ExitCode.UNREACHABLE, timeout);
@@ -209,7 +241,7 @@ final class ExportCommand extends SubscriberCommand {
         if (deadline != null) {
             CompletableFuture.delayedExecutor(deadline.toMillis(), TimeUnit.MILLISECONDS)
                     .execute(() -> {
-                        ExportStatus status = job.status().get();
+                        ExportStatus status = job.status();
                         if (!job.hasStarted().getAsBoolean()) {
                             timeout = "the export did not start: deadline=" + deadline.toMillis() + "ms; "
                                     + (status.problem().isEmpty()

@@ -6,6 +6,7 @@ import io.dsfm.ratis.cli.common.MetricsPage;
 import io.dsfm.ratis.network.http.HttpReply;
 import java.math.BigDecimal;
 import java.util.Locale;
+import java.util.Map;
 
 /** The routes of an exporter's HTTP port. */
 final class ExportPages {
@@ -22,7 +23,13 @@ final class ExportPages {
     }
 
     /** The label lets alerts group the exporters of one sink. */
-    static String metrics(String sink, ExportStatus status) {
+    static String metrics(Map<String, ExportStatus> sinks) {
+        return MetricsPage.merge(sinks.entrySet().stream()
+                .map(sink -> page(sink.getKey(), sink.getValue()))
+                .toList());
+    }
+
+    private static MetricsPage page(String sink, ExportStatus status) {
         return new MetricsPage("dsfm_export_", "sink", sink)
                 .add("active", "1 if this exporter holds the lease.", status.role() == Role.ACTIVE ? 1 : 0)
                 .add("standby", "1 if this exporter waits for the lease.", status.role() == Role.STANDBY ? 1 : 0)
@@ -34,7 +41,6 @@ final class ExportPages {
                         BigDecimal.valueOf(status.lag().toMillis(), 3))
                 .add("results_total", "Results that this exporter has written.", status.results())
                 .add("events_total", "Events that this exporter has written.", status.events())
-                .add("errors_total", "Failed calls to the sink.", status.errors())
-                .toString();
+                .add("errors_total", "Failed calls to the sink.", status.errors());
     }
 }

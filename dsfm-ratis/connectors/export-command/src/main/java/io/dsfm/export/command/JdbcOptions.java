@@ -4,10 +4,11 @@ import io.dsfm.export.Sink;
 import io.dsfm.export.jdbc.JdbcSink;
 import io.dsfm.export.mirror.Mirror;
 import io.dsfm.export.mirror.Selection;
+import io.dsfm.export.mirror.Source;
 import io.dsfm.ratis.application.jar.ApplicationClassPath;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
-import io.dsfm.ratis.client.ClientOptions;
+import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.ServiceConfigurationError;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
@@ -54,7 +54,8 @@ final class JdbcOptions implements Destination {
             names = "--exclude",
             paramLabel = "TABLE.FIELD",
             split = ",",
-            description = "With --tables: leave out these fields. Append '?' to one that the active version may lack.")
+            description =
+                    "With --tables: leave out these fields, also after a rename. Append '?' to one that the active version may lack.")
     private List<String> excluded = new ArrayList<>();
 
     /** The password of the latest connection. */
@@ -86,7 +87,7 @@ final class JdbcOptions implements Destination {
     }
 
     /** Creates the mirror, without connecting. An {@link IllegalArgumentException} is reported as a usage error. */
-    Mirror mirror(Shared shared, Supplier<ClientOptions> group) throws CommandException {
+    Mirror mirror(Shared shared, List<Source> sources) throws CommandException {
         if (tables == null) {
             throw CommandException.usage("--exclude requires --tables");
         }
@@ -97,7 +98,8 @@ final class JdbcOptions implements Destination {
         if (url == null || !url.strip().startsWith(POSTGRESQL)) {
             throw CommandException.usage("--tables requires --jdbc with a PostgreSQL URL, such as " + EXAMPLE);
         }
-        return new Mirror(group, connector(shared), usedPassword::get, shared.name(), new Selection(tables, excluded));
+        return new Mirror(
+                sources, connector(shared), usedPassword::get, shared.name(), new Selection(tables, excluded));
     }
 
     private JdbcSink.Connector connector(Shared shared) throws CommandException {
@@ -118,7 +120,12 @@ final class JdbcOptions implements Destination {
         return () -> {
             Properties properties = properties(address, shared);
             usedPassword.set(properties.getProperty("password", ""));
-            return driver.connect(address, properties);
+            Connection connection = driver.connect(address, properties);
+            if (address.startsWith(POSTGRESQL) && !address.contains("socketTimeout=")) {
+                connection.setNetworkTimeout(
+                        Runnable::run, 0); // the sink times its calls, and lets a slow commit finish
+            }
+            return connection;
         };
     }
 

@@ -1,5 +1,7 @@
 package io.dsfm.export.mirror;
 
+import static java.util.stream.Collectors.joining;
+
 import io.dsfm.export.SinkException;
 import io.dsfm.export.SinkException.Kind;
 import io.dsfm.export.jdbc.JdbcSink;
@@ -17,10 +19,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection on which a mirror writes. Each statement has a timeout, but a transaction may take as long as a copy. It
+ * The connection on which a mirror writes. A statement or a commit may take as long as PostgreSQL is working on it. It
  * sets nothing that outlives a transaction, so it works through PgBouncer.
  *
- * <p>Threading: one thread.
+ * <p>Threading: one thread at a time.
  *
  * <p>Failure: after any exception, call {@link #disconnect}, which rolls back.
  */
@@ -34,13 +36,16 @@ final class Database {
      * autovacuum gives way. The idle time covers a request to the group.
      */
     private static final String SETTINGS = "SET TRANSACTION ISOLATION LEVEL READ COMMITTED;"
-            + " SET LOCAL statement_timeout = '15s'; SET LOCAL lock_timeout = '2s';"
+            + " SET CONSTRAINTS ALL DEFERRED; SET LOCAL statement_timeout = 0; SET LOCAL lock_timeout = '2s';"
             + " SET LOCAL idle_in_transaction_session_timeout = '60s'";
 
     private static final String LOCK_TIMEOUT = "55P03";
 
-    /** A table or a column does not exist. */
-    private static final Set<String> DROPPED = Set.of("42P01", "42703");
+    /** A unique index or an exclusion constraint is violated. */
+    private static final Set<String> DUPLICATE = Set.of("23505", "23P01");
+
+    /** A table, a column or a primary key does not exist. */
+    private static final Set<String> DROPPED = Set.of("42P01", "42703", "42704");
 
     private static final String PRIVILEGES =
             "the user needs CREATE on the schema, and must own the mirrored tables and dsfm_mirror";
@@ -50,14 +55,23 @@ final class Database {
     private final Semaphore permits = new Semaphore(CONNECTIONS_MAX);
     private @Nullable TimedConnection connection;
     private String schema = "";
+    private String transaction = "";
 
-    Database(JdbcSink.Connector connector, Supplier<String> password) {
+    /** The SQLSTATE with which the last call failed, or an empty string. */
+    private String failedState = "";
+
+    /** Whether other shards write the same tables, and so may resolve a violated constraint. */
+    private final boolean isShared;
+
+    Database(JdbcSink.Connector connector, Supplier<String> password, boolean isShared) {
+        this.isShared = isShared;
         this.connector = connector;
         this.password = password;
     }
 
     /** Starts a transaction, and connects if necessary. */
     void begin() throws SinkException {
+        transaction = "";
         boolean isNew = connection == null;
         if (isNew) {
             connection = new TimedConnection(connector, TIMEOUT, permits);
@@ -67,6 +81,7 @@ final class Database {
             return true;
         });
         execute(SETTINGS);
+        transaction = query("SELECT " + TimedConnection.TRANSACTION_ID).get(0).get(0);
         if (isNew) {
             inspect();
         }
@@ -95,6 +110,31 @@ final class Database {
 
     boolean exists(String table) throws SinkException {
         return !query("SELECT to_regclass(?)", qualify(table)).get(0).get(0).isEmpty();
+    }
+
+    boolean isUnlogged(String table) throws SinkException {
+        return !query("SELECT FROM pg_class WHERE oid = to_regclass(?) AND relpersistence = 'u'", qualify(table))
+                .isEmpty();
+    }
+
+    /** Lets one transaction at a time create or change the tables that shards share. */
+    void lockSchema() throws SinkException {
+        execute("SELECT pg_advisory_xact_lock(hashtext('dsfm_mirror'), hashtext(current_schema()))");
+    }
+
+    /** New readers queue behind the exclusive lock that this needs, so it gives up quickly. */
+    void addColumns(String qualified, List<String> definitions) throws SinkException {
+        // This weaker lock waits for autovacuum to give way, and blocks no reader.
+        execute("LOCK TABLE " + qualified + " IN SHARE UPDATE EXCLUSIVE MODE; SET LOCAL lock_timeout = '100ms'");
+        execute("ALTER TABLE " + qualified
+                + definitions.stream()
+                        .map(column -> " ADD COLUMN IF NOT EXISTS " + column)
+                        .collect(joining(",")));
+    }
+
+    /** Whether the last call failed because of a duplicate value. A rollback to a savepoint may then follow. */
+    boolean hasFoundDuplicate() {
+        return DUPLICATE.contains(failedState);
     }
 
     void execute(String sql, Object... parameters) throws SinkException {
@@ -154,18 +194,21 @@ final class Database {
         if (connection == null) {
             throw new IllegalStateException("no transaction has begun");
         }
+        failedState = "";
         try {
-            return connection.call(call);
+            return connection.call(call, () -> transaction);
         } catch (SQLException e) {
-            if (LOCK_TIMEOUT.equals(e.getSQLState())) {
+            failedState = String.valueOf(e.getSQLState());
+            if (LOCK_TIMEOUT.equals(failedState)) {
                 throw new SinkException(
                         Kind.TRANSIENT,
                         "another session holds a lock on a mirrored table, such as a long report before a new column; see pg_locks");
             }
             SinkException failure = SqlErrors.convert(e, password.get(), PRIVILEGES);
             // It was dropped after this transaction's check, so the next transaction creates it.
-            boolean isDropped = DROPPED.contains(String.valueOf(e.getSQLState()));
-            throw isDropped ? new SinkException(Kind.TRANSIENT, String.valueOf(failure.getMessage())) : failure;
+            boolean isDropped = DROPPED.contains(failedState);
+            boolean mayPass = isDropped || (isShared && SqlErrors.isViolation(failedState));
+            throw mayPass ? new SinkException(Kind.TRANSIENT, String.valueOf(failure.getMessage())) : failure;
         }
     }
 }

@@ -1,11 +1,9 @@
 package io.dsfm.export.mirror;
 
-import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.TableView;
 import io.dsfm.ratis.proto.TablePage;
 import java.io.IOException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,14 +13,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupViews {
 
-    private final Supplier<ClientOptions> options;
+    final Source source;
+    final SourceIdentity identity;
     private final Selection selection;
     private final MirrorProgress progress;
     private @Nullable GroupClient client;
     private @Nullable View current;
     private boolean isOpen;
 
-    record View(TableView tables, Layout layout) {
+    /** The aliases are those that the selection knew before the layout was computed. */
+    record View(TableView tables, Origin origin, String aliases, Layout layout) {
 
         TablePage description() {
             return tables.description();
@@ -40,8 +40,9 @@ final class GroupViews {
         }
     }
 
-    GroupViews(Supplier<ClientOptions> options, Selection selection, MirrorProgress progress) {
-        this.options = options;
+    GroupViews(Source source, SourceIdentity identity, Selection selection, MirrorProgress progress) {
+        this.source = source;
+        this.identity = identity;
         this.selection = selection;
         this.progress = progress;
     }
@@ -51,7 +52,7 @@ final class GroupViews {
         View previous = current;
         release();
         if (client == null) {
-            client = GroupClient.connect(options.get());
+            client = GroupClient.connect(source.options().get());
         }
         long askedMillis = MirrorProgress.nowMillis();
         TableView tables = TableView.open(client);
@@ -59,7 +60,9 @@ final class GroupViews {
             if (!tables.description().hasStateDigest()) {
                 throw new TooOldException();
             }
-            current = new View(tables, layout(tables.description(), previous));
+            Origin origin = identity.origin(client, tables.groupId());
+            String aliases = selection.aliases();
+            current = new View(tables, origin, aliases, layout(tables.description(), aliases, previous));
         } catch (RuntimeException e) {
             tables.close();
             throw e;
@@ -69,12 +72,13 @@ final class GroupViews {
         return current;
     }
 
-    private Layout layout(TablePage description, @Nullable View previous) {
+    private Layout layout(TablePage description, String aliases, @Nullable View previous) {
         boolean isSame = previous != null
+                && previous.aliases().equals(aliases)
                 && previous.description().getSchema().equals(description.getSchema())
                 && previous.description().getCatalog().equals(description.getCatalog());
         try {
-            return isSame ? previous.layout() : Layout.of(description, selection);
+            return isSame ? previous.layout() : Layout.of(description, selection, source.shard());
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -23,7 +23,7 @@ record Layout(List<TableMapping> tables, long fingerprint) {
     private static final String FORMAT = "1";
 
     /** Throws {@link IllegalArgumentException} if the selection does not fit the view's description. */
-    static Layout of(TablePage description, Selection selection) throws IOException {
+    static Layout of(TablePage description, Selection selection, String shard) throws IOException {
         TableFormat format = ApiPorts.tableFormat(description);
         List<TableInfo> all = description.getTablesList();
         List<TableMapping> tables = new ArrayList<>();
@@ -32,7 +32,7 @@ record Layout(List<TableMapping> tables, long fingerprint) {
                     .filter(table -> table.getName().equals(name))
                     .findFirst()
                     .orElseThrow(() -> unknown(name, all));
-            tables.add(new TableMapping(info, format, selection));
+            tables.add(new TableMapping(info, format, selection, shard));
         }
         long schemaHash = Digest64.of(description.getSchema().toByteArray());
         String text =

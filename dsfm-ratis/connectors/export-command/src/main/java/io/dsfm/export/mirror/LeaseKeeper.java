@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
  * STANDBY    -> ACTIVE   the lease was given up, or has not been renewed
  * </pre>
  *
+ * <p>One lease covers all shards, so that all are written with the same options. One reachable shard suffices to hold it.
+ *
  * <p>An active exporter stays so while the database fails, so that a lost renewal does not end a copy.
  *
  * <p>Threading: its own thread, except for the accessors.
@@ -42,9 +44,12 @@ final class LeaseKeeper implements Runnable {
     /** How long an active exporter keeps its lease without the group, which a standby may still reach. */
     private static final long ISOLATED_MILLIS = 10_000;
 
+    /** How long a new exporter waits for the remaining shards, so that it finds a wrong address before it writes. */
+    private static final long GRACE_MILLIS = 3_000;
+
     private final Sink sink;
     private final String id;
-    private final MirrorProgress progress;
+    private final List<MirrorProgress> groups;
     private final CountDownLatch stopped;
     private final Lease lease = new Lease(LEASE_MILLIS);
     private final Backoff backoff = new Backoff();
@@ -55,11 +60,14 @@ final class LeaseKeeper implements Runnable {
     /** The last checkpoint that was read or written; null after an error. */
     private @Nullable Checkpoint checkpoint;
 
+    /** When a group could first be mirrored. */
+    private @Nullable Long ableMillis;
+
     /** Runs until the latch opens, and then gives up the lease. */
-    LeaseKeeper(Sink sink, String id, MirrorProgress progress, CountDownLatch stopped) {
+    LeaseKeeper(Sink sink, String id, List<MirrorProgress> groups, CountDownLatch stopped) {
         this.sink = sink;
         this.id = id;
-        this.progress = progress;
+        this.groups = groups;
         this.stopped = stopped;
     }
 
@@ -100,7 +108,7 @@ final class LeaseKeeper implements Runnable {
                 await();
             }
             backoff.onSuccess();
-            progress.onWorks(Part.LEASE);
+            groups.forEach(group -> group.onWorks(Part.LEASE));
             return STEP_MILLIS;
         } catch (SinkException e) {
             sink.disconnect();
@@ -111,14 +119,14 @@ final class LeaseKeeper implements Runnable {
             if (e.kind() == SinkException.Kind.FENCED) {
                 becomeStandby();
             } else {
-                progress.onFailure(Part.LEASE, "the sink failed: " + e.getMessage());
+                groups.forEach(group -> group.onFailure(Part.LEASE, "the sink failed: " + e.getMessage()));
             }
             return backoff.nextWaitMillis();
         }
     }
 
     private void renew(Checkpoint own) throws SinkException {
-        if (progress.outageMillis(Part.GROUP) >= ISOLATED_MILLIS) {
+        if (groups.stream().allMatch(group -> group.outageMillis(Part.GROUP) >= ISOLATED_MILLIS)) {
             write(own, "");
             LOG.warn("gave up the lease, because the group is unavailable");
             becomeStandby();
@@ -137,7 +145,10 @@ final class LeaseKeeper implements Runnable {
                 role == Role.CONNECTING || (role == Role.ACTIVE && read.owner().equals(id));
         boolean isFree = lease.isFree(read.owner(), MirrorProgress.nowMillis());
         // An exporter that could not mirror, as with a misspelled table, must not displace one that can.
-        if ((isOwn || isFree) && progress.canMirror()) {
+        boolean isAble = canMirror();
+        if (isAble && role == Role.CONNECTING && !isFree && groups.stream().anyMatch(MirrorProgress::replacesGroup)) {
+            refuseIfStillHeld();
+        } else if ((isOwn || isFree) && isAble) {
             write(sink.fence(), id);
             if (role != Role.ACTIVE) {
                 role = Role.ACTIVE;
@@ -145,6 +156,29 @@ final class LeaseKeeper implements Runnable {
             }
         } else if (role == Role.ACTIVE) {
             becomeStandby();
+        }
+    }
+
+    private boolean canMirror() {
+        long able = groups.stream().filter(MirrorProgress::canMirror).count();
+        return able > 0 && (millisSinceAble() >= GRACE_MILLIS || able == groups.size() || role != Role.CONNECTING);
+    }
+
+    /** Counts from the first call. */
+    private long millisSinceAble() {
+        if (ableMillis == null) {
+            ableMillis = MirrorProgress.nowMillis();
+        }
+        return MirrorProgress.nowMillis() - ableMillis;
+    }
+
+    /** A restored group must not replace a group that is still mirrored, as it would in a restore drill. */
+    private void refuseIfStillHeld() throws SinkException {
+        if (millisSinceAble() >= 2 * LEASE_MILLIS) {
+            throw new SinkException(
+                    SinkException.Kind.PERMANENT,
+                    "the tables hold another group, whose exporter is still active; use another schema or,"
+                            + " if this restored group replaces that group, stop the other exporters first");
         }
     }
 

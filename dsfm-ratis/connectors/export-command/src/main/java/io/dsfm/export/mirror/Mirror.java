@@ -6,55 +6,55 @@ import io.dsfm.export.ExportStatus;
 import io.dsfm.export.ExportStatus.Role;
 import io.dsfm.export.SinkException;
 import io.dsfm.export.jdbc.JdbcSink;
-import io.dsfm.export.mirror.MirrorProgress.Part;
-import io.dsfm.ratis.client.ClientOptions;
-import io.dsfm.ratis.client.GroupClientException;
-import io.dsfm.ratis.client.RefusedException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps PostgreSQL tables equal to a service's tables, until it is stopped. While {@link LeaseKeeper} holds the lease, it
- * lets {@link MirrorWriter} commit a newer state twice a second. Otherwise it only watches both sides. After any failure
- * it starts from the position in the database.
+ * Keeps PostgreSQL tables equal to a service's tables, until it is stopped. It runs one {@link LeaseKeeper}, and a
+ * {@link GroupMirror} on a thread for each source, so that a shard that is down or copying delays no other.
  *
  * <p>Threading: one thread calls {@link #run}. Any thread may call the other methods.
  */
 public final class Mirror {
 
-    /** Each view makes the leader's engine copy the pages that are written while it is open. */
-    private static final long INTERVAL_MILLIS = 500;
+    /** More shards take turns, since PostgreSQL allows only 100 connections by default. */
+    private static final int CONNECTIONS_MAX = 16;
 
-    /** The oldest libraries copy all rows to a file for each view. */
-    private static final long TOO_OLD_MILLIS = 15_000;
+    private static final long POLL_MILLIS = 200;
 
-    private final String name;
-    private final MirrorProgress progress = new MirrorProgress();
-    private final Backoff backoff = new Backoff();
+    /** A shard that is down must not delay the release of the lease. The successor ends any open transaction. */
+    private static final long STOP_MILLIS = 3_000;
+
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final CountDownLatch finished = new CountDownLatch(1);
-    private final Database database;
-    private final MirrorRow row;
-    private final GroupViews views;
-    private final MirrorWriter writer;
+    private final BlockingQueue<Database> databases = new ArrayBlockingQueue<>(CONNECTIONS_MAX, true);
+    private final List<GroupMirror> groups = new ArrayList<>();
     private final LeaseKeeper lease;
 
-    /** Whether {@link MirrorRow#prepare} has run since the last failure or takeover. */
-    private boolean isPrepared;
+    /** By the name of the position. */
+    private final Map<String, MirrorProgress> progress = new LinkedHashMap<>();
 
-    /** Whether a step has succeeded with a role, so that the settings were right once. */
-    private boolean hasWorked;
+    /** The first failure that has ended a group's thread. */
+    private final AtomicReference<@Nullable Throwable> groupFailure = new AtomicReference<>();
 
     /**
      * Creates a mirror without connecting. Throws {@link IllegalArgumentException} for an invalid name.
      *
-     * @param group returns options with a new client id
+     * @param sources one group, or all shards of a map
      * @param password returns the text to remove from the driver's messages
      */
     public Mirror(
-            Supplier<ClientOptions> group,
+            List<Source> sources,
             JdbcSink.Connector connector,
             Supplier<String> password,
             String name,
@@ -64,12 +64,18 @@ public final class Mirror {
                 .name(name)
                 .redactCurrent(password)
                 .readModel(LeaseKeeper.MODEL, (connection, results) -> {});
-        this.name = name;
-        this.lease = new LeaseKeeper(leaseSink, id, progress, finished);
-        this.database = new Database(connector, password);
-        this.row = new MirrorRow(database, name, id);
-        this.views = new GroupViews(group, selection, progress);
-        this.writer = new MirrorWriter(database, row, views, progress, name, this::isActive);
+        sources.forEach(source -> progress.put(source.positionName(name), new MirrorProgress(source.label())));
+        lease = new LeaseKeeper(leaseSink, id, List.copyOf(progress.values()), finished);
+        GroupMirror.Shared shared = new GroupMirror.Shared(name, id, selection, lease, databases, stopped);
+        AtomicReference<Origin> firstShard = new AtomicReference<>(Origin.UNKNOWN);
+        for (Source source : sources) {
+            MirrorProgress own = progress.get(source.positionName(name));
+            GroupViews views = new GroupViews(source, new SourceIdentity(source, firstShard), selection, own);
+            groups.add(new GroupMirror(shared, views, own));
+            if (databases.size() < CONNECTIONS_MAX) {
+                databases.add(new Database(connector, password, source.sharesTables()));
+            }
+        }
     }
 
     /**
@@ -78,21 +84,42 @@ public final class Mirror {
      * @throws ExportException if the mirror cannot continue without an operator
      */
     public void run() throws ExportException, InterruptedException {
-        Thread keeper = new Thread(lease, "dsfm-mirror-lease");
-        keeper.setDaemon(true);
-        keeper.start();
+        Thread keeper = start("dsfm-mirror-lease", lease);
+        List<Thread> writers = groups.stream()
+                .map(group -> start("dsfm-mirror", () -> runGroup(group)))
+                .toList();
         try {
-            long waitMillis = 0;
-            while (!stopped.await(waitMillis, TimeUnit.MILLISECONDS)) {
-                requireLeaseKeeper();
-                waitMillis = step();
+            while (!stopped.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                rethrow(lease.failure());
             }
+            rethrow(groupFailure.get());
         } finally {
-            database.disconnect(); // first, so that a successor finds no lock
-            finished.countDown();
-            views.release();
-            views.disconnect();
+            stop();
+            long endMillis = MirrorProgress.nowMillis() + STOP_MILLIS;
+            for (Thread writer : writers) {
+                writer.join(Math.max(1, endMillis - MirrorProgress.nowMillis()));
+            }
+            List<Database> idle = new ArrayList<>();
+            databases.drainTo(idle);
+            idle.forEach(Database::disconnect);
+            finished.countDown(); // last, so that a successor finds no lock
             keeper.join();
+        }
+    }
+
+    private static Thread start(String name, Runnable task) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        thread.start();
+        return thread;
+    }
+
+    private void runGroup(GroupMirror group) {
+        try {
+            group.run();
+        } catch (ExportException | InterruptedException | RuntimeException | Error e) {
+            groupFailure.compareAndSet(null, e);
+            stop();
         }
     }
 
@@ -101,127 +128,27 @@ public final class Mirror {
         stopped.countDown();
     }
 
-    /** Whether the mirror has reached both the database and the group. */
+    /** Whether the mirror has reached both the database and a group. */
     public boolean hasStarted() {
         return lease.role() != Role.CONNECTING;
     }
 
-    /** Returns the current state. Its events are the rows that this exporter has written. */
-    public ExportStatus status() {
-        return progress.status(lease.role());
+    /** Returns the state of each source, by the name of its sink. Its events are the rows that this exporter has written. */
+    public Map<String, ExportStatus> status() {
+        Map<String, ExportStatus> all = new LinkedHashMap<>();
+        progress.forEach((name, group) -> all.put("dsfm_mirror/" + name, group.status(lease.role())));
+        return all;
     }
 
-    @Override
-    public String toString() {
-        return "dsfm_mirror/" + name;
-    }
-
-    private boolean isActive() {
-        return lease.role() == Role.ACTIVE && stopped.getCount() > 0;
-    }
-
-    private void requireLeaseKeeper() throws ExportException {
-        Throwable failure = lease.failure();
+    private static void rethrow(@Nullable Throwable failure) throws ExportException {
+        if (failure instanceof ExportException known) {
+            throw known;
+        }
         if (failure instanceof SinkException) {
             throw new ExportException(Reason.SINK, String.valueOf(failure.getMessage()), failure);
         }
         if (failure != null) {
-            throw new IllegalStateException("the lease's thread failed", failure);
+            throw new IllegalStateException("a thread of the mirror failed", failure);
         }
-    }
-
-    /** Returns the time until the next step. */
-    private long step() throws ExportException {
-        long startMillis = MirrorProgress.nowMillis();
-        try {
-            Role role = lease.role();
-            if (role == Role.ACTIVE) {
-                write();
-            } else {
-                watch();
-            }
-            hasWorked |= role != Role.CONNECTING;
-            backoff.onSuccess();
-            return Math.max(0, INTERVAL_MILLIS - (MirrorProgress.nowMillis() - startMillis));
-        } catch (SinkException e) {
-            abandon();
-            onSinkFailure(e);
-        } catch (GroupClientException e) {
-            abandon();
-            onGroupFailure(e);
-        } catch (GroupViews.TooOldException e) {
-            abandon();
-            if (!hasWorked) {
-                throw new ExportException(Reason.INVALID, String.valueOf(e.getMessage()));
-            }
-            progress.onFailure(Part.GROUP, String.valueOf(e.getMessage()));
-            return TOO_OLD_MILLIS;
-        } catch (IllegalArgumentException e) {
-            throw new ExportException(Reason.INVALID, String.valueOf(e.getMessage()), e);
-        }
-        return backoff.nextWaitMillis();
-    }
-
-    private void write() throws SinkException {
-        if (!isPrepared) {
-            // The group is asked first, so that its outage ends before a long copy, and not after it.
-            views.next();
-            views.release();
-            progress.onWorks(Part.GROUP);
-            database.begin();
-            row.prepare();
-            database.commit();
-            isPrepared = true;
-        }
-        writer.advance();
-        views.release();
-        progress.onWorks(Part.TABLES);
-    }
-
-    /** Finds out whether this exporter could take over, and how far the active one is behind. */
-    private void watch() throws SinkException {
-        isPrepared = false;
-        views.next();
-        views.release();
-        progress.onWorks(Part.GROUP);
-        database.begin();
-        row.hasLeaseTable(); // throws before this exporter can take another schema's lease
-        progress.onPosition(row.sequence());
-        database.commit();
-        progress.onWorks(Part.TABLES);
-    }
-
-    private void abandon() {
-        isPrepared = false;
-        database.disconnect();
-    }
-
-    private void onSinkFailure(SinkException failure) throws ExportException {
-        views.release();
-        if (backoff.isFinal(failure, hasWorked)) {
-            throw new ExportException(Reason.SINK, String.valueOf(failure.getMessage()), failure);
-        }
-        if (failure.kind() != SinkException.Kind.FENCED) {
-            progress.onFailure(Part.TABLES, "the sink failed: " + failure.getMessage());
-        }
-    }
-
-    private void onGroupFailure(GroupClientException failure) throws ExportException {
-        boolean isSilent =
-                failure instanceof RefusedException late && late.reason() == RefusedException.Reason.DEADLINE;
-        if (!isSilent) {
-            views.release(); // the leader allows only a few
-        }
-        views.disconnect();
-        String message = String.valueOf(failure.getMessage());
-        if (failure instanceof RefusedException refused) {
-            if (refused.reason() == RefusedException.Reason.NOT_PERMITTED && backoff.isDenialFinal(hasWorked)) {
-                throw new ExportException(Reason.NOT_PERMITTED, message);
-            }
-            if (refused.reason() == RefusedException.Reason.INVALID && !hasWorked) {
-                throw new ExportException(Reason.INVALID, message);
-            }
-        }
-        progress.onFailure(Part.GROUP, "the group is unavailable: " + message);
     }
 }

@@ -5,13 +5,15 @@ import io.dsfm.export.ExportStatus.Role;
 import io.dsfm.export.LagTracker;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a mirror's {@link ExportStatus} and its outages, and logs them at a limited rate.
+ * Keeps a mirrored group's {@link ExportStatus} and its outages, and logs them at a limited rate.
  *
  * <p>Threading: thread-safe.
  */
@@ -30,6 +32,8 @@ final class MirrorProgress {
 
     private record Outage(String problem, long sinceMillis) {}
 
+    private final String label;
+    private final Set<String> warnings = new HashSet<>();
     private final LagTracker lag = new LagTracker(nowMillis());
     private final Map<Part, Outage> outages = new EnumMap<>(Part.class);
     private long sequence;
@@ -40,6 +44,12 @@ final class MirrorProgress {
     private long loggedRows;
     private boolean hasSeenGroup;
     private boolean hasSeenDatabase;
+    private boolean replacesGroup;
+
+    /** Starts each log message with the label. */
+    MirrorProgress(String label) {
+        this.label = label;
+    }
 
     static long nowMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
@@ -65,6 +75,21 @@ final class MirrorProgress {
         lag.onPosition(position);
     }
 
+    /** Notes whether the stored rows are those of another group, as after a restore. */
+    synchronized void onCompared(boolean isOtherGroup) {
+        replacesGroup = isOtherGroup;
+    }
+
+    synchronized boolean replacesGroup() {
+        return replacesGroup;
+    }
+
+    synchronized void warnOnce(String warning) {
+        if (warnings.add(warning)) {
+            LOG.warn("{}{}", label, warning);
+        }
+    }
+
     synchronized void onCommitted(long from, long to) {
         results += Math.max(0, to - from);
         onPosition(to);
@@ -73,7 +98,7 @@ final class MirrorProgress {
     synchronized void onRows(int count) {
         rows += count;
         if (rows > loggedRows && nowMillis() - loggedMillis >= LOG_MILLIS) {
-            LOG.info("mirroring: sequence={}, rowsWritten={}, lagResults={}", sequence, rows, lag.results());
+            LOG.info("{}mirroring: sequence={}, rowsWritten={}, lagResults={}", label, sequence, rows, lag.results());
             loggedMillis = nowMillis();
             loggedRows = rows;
         }
@@ -81,19 +106,23 @@ final class MirrorProgress {
 
     synchronized void onFailure(Part part, String problem) {
         Outage earlier = outages.get(part);
-        outages.put(part, new Outage(problem, earlier == null ? nowMillis() : earlier.sinceMillis()));
+        outages.put(part, new Outage(label + problem, earlier == null ? nowMillis() : earlier.sinceMillis()));
         if (part != Part.GROUP) {
             errors++;
         }
         if (earlier == null || nowMillis() - loggedMillis >= LOG_MILLIS) {
-            LOG.warn("{}; retrying: lagSeconds={}", problem, TimeUnit.MILLISECONDS.toSeconds(lag.millis(nowMillis())));
+            LOG.warn(
+                    "{}{}; retrying: lagSeconds={}",
+                    label,
+                    problem,
+                    TimeUnit.MILLISECONDS.toSeconds(lag.millis(nowMillis())));
             loggedMillis = nowMillis();
         }
     }
 
     synchronized void onWorks(Part part) {
         if (outages.remove(part) != null && outages.isEmpty()) {
-            LOG.info("the sink and the group are available: sequence={}", sequence);
+            LOG.info("{}the sink and the group are available: sequence={}", label, sequence);
         }
     }
 

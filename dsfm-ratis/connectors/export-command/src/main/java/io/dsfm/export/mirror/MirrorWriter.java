@@ -1,13 +1,17 @@
 package io.dsfm.export.mirror;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
 import io.dsfm.export.SinkException;
+import io.dsfm.export.jdbc.SqlErrors;
 import io.dsfm.export.mirror.GroupViews.View;
 import io.dsfm.export.mirror.MirrorRow.Position;
 import io.dsfm.export.mirror.TableMapping.Column;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.proto.TableRow;
+import io.dsfm.statemachine.Digest64;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -44,6 +48,11 @@ final class MirrorWriter {
     private final MirrorProgress progress;
     private final String name;
     private final BooleanSupplier isActive;
+    private final Source source;
+
+    private interface RowWriter {
+        void write(List<TableRow> rows) throws SinkException;
+    }
 
     MirrorWriter(
             Database database,
@@ -55,6 +64,7 @@ final class MirrorWriter {
         this.database = database;
         this.row = row;
         this.views = views;
+        this.source = views.source;
         this.progress = progress;
         this.name = name;
         this.isActive = isActive;
@@ -66,8 +76,10 @@ final class MirrorWriter {
         Position stored = row.lock();
         progress.onPosition(stored.sequence());
         View view = views.next();
+        views.identity.requireSuccessor(stored, view);
+        String owner = source.sharesTables() ? name + "/" + view.origin().deployment() : name;
         List<SqlTable> tables = view.layout().tables().stream()
-                .map(mapping -> new SqlTable(database, mapping, name))
+                .map(mapping -> new SqlTable(database, mapping, owner))
                 .toList();
         List<SqlTable> absent = new ArrayList<>();
         for (SqlTable table : tables) {
@@ -77,21 +89,71 @@ final class MirrorWriter {
             } else if (!missing.isEmpty()) {
                 addColumns(table, missing);
                 return;
+            } else {
+                check(table);
             }
         }
-        String reason = reasonToCopy(stored, view, absent);
+        if (source.sharesTables() && !absent.isEmpty()) {
+            createShared(absent);
+            return;
+        }
+        String reason = reasonToCopy(stored, view, tables, absent);
         if (reason != null) {
             LOG.info(
-                    "copying all rows, because {}: sequence={}",
+                    "{}copying all rows, because {}: sequence={}",
+                    source.label(),
                     reason,
                     view.tables().sequence());
             copy(stored, view, tables, absent);
         } else if (!update(stored, view, tables)) {
             LOG.warn(
-                    "the leader does not remember all writes since the mirror's state: sequence={}", stored.sequence());
+                    "{}the leader does not remember all writes since the mirror's state: sequence={}",
+                    source.label(),
+                    stored.sequence());
             row.requireCopy();
             database.commit();
         }
+    }
+
+    /** Checks what a user may have changed about a table. */
+    private void check(SqlTable table) throws SinkException {
+        if (database.isUnlogged(table.mapping.sqlName())) {
+            // It may have lost its rows by the time that it is logged again.
+            database.rollback();
+            database.begin();
+            row.requireCopyOfAll();
+            database.commit();
+            throw SqlErrors.unlogged(database.qualify(table.mapping.sqlName()));
+        }
+        if (source.sharesTables()) {
+            for (String index : table.indexesAcrossShards()) {
+                progress.warnOnce(
+                        "a unique index spans the shards, which commit separately, so values that move between shards can stall the mirror: index="
+                                + index + "; add the column shard to it");
+            }
+        }
+    }
+
+    /** Commits at once, because the other shards could not write a new table until this shard's copy ends. */
+    private void createShared(List<SqlTable> absent) throws SinkException {
+        database.lockSchema();
+        for (SqlTable table : absent) {
+            if (table.missingColumns() == null) {
+                table.create();
+                row.clearSequences();
+            }
+        }
+        database.commit();
+    }
+
+    /** Includes a shared table's incarnation, because only the shard that creates a table or column sees that it was missing. */
+    private long fingerprint(View view, List<SqlTable> tables) {
+        long layout = view.layout().fingerprint();
+        if (!source.sharesTables()) {
+            return layout;
+        }
+        String text = layout + " " + tables.stream().map(SqlTable::incarnation).toList();
+        return Digest64.of(text.getBytes(UTF_8));
     }
 
     /** Commits at once, because the table is locked against readers until then. */
@@ -105,7 +167,7 @@ final class MirrorWriter {
                 columns.stream().map(Column::name).toList());
     }
 
-    private static @Nullable String reasonToCopy(Position stored, View view, List<SqlTable> absent) {
+    private @Nullable String reasonToCopy(Position stored, View view, List<SqlTable> tables, List<SqlTable> absent) {
         if (!absent.isEmpty()) {
             return "the table " + absent.get(0).mapping.sqlName() + " does not exist";
         }
@@ -115,7 +177,7 @@ final class MirrorWriter {
         if (!stored.groupId().equals(view.tables().groupId())) {
             return "the group has another id, as after a restore";
         }
-        return stored.layout() == view.layout().fingerprint() ? null : "the tables or their fields have changed";
+        return stored.layout() == fingerprint(view, tables) ? null : "the tables or their fields have changed";
     }
 
     /** Returns false if the changes are lost. The row is then locked in a new transaction. */
@@ -129,8 +191,8 @@ final class MirrorWriter {
                 return false;
             }
         }
-        if (hasChanges || stored.sequence() != view.tables().sequence()) {
-            row.update(view.description(), view.layout());
+        if (!row.isCurrent(stored, view)) {
+            row.update(view, fingerprint(view, tables));
         }
         commit(stored, view);
         return true;
@@ -164,9 +226,9 @@ final class MirrorWriter {
                 next = page.getNext();
             } while (!next.isEmpty());
         }
-        row.update(view.description(), view.layout());
+        row.update(view, fingerprint(view, tables));
         commit(stored, view);
-        LOG.info("copied all rows: sequence={}", view.tables().sequence());
+        LOG.info("{}copied all rows: sequence={}", source.label(), view.tables().sequence());
     }
 
     /** Takes the rows that are copied so far to a newer view: those of the finished tables, and those before a key. */
@@ -199,6 +261,29 @@ final class MirrorWriter {
     /** Returns false if the changes are lost. Some may have been applied, so the caller must roll back. */
     private boolean applyChanges(View view, long sinceDigest, SqlTable table, Predicate<ByteString> isWanted)
             throws SinkException {
+        database.execute("SAVEPOINT changes");
+        boolean isComplete;
+        try {
+            isComplete = forChanges(view, sinceDigest, table, isWanted, table::apply);
+        } catch (SinkException e) {
+            if (!database.hasFoundDuplicate()) {
+                throw e;
+            }
+            // A unique index cannot be deferred, and no order of updates swaps two values. Once all changed rows are
+            // deleted, the table has only rows of the new state, so only a real duplicate fails again.
+            database.execute("ROLLBACK TO changes");
+            table.requireNoCascade("moving a value of a unique index between rows");
+            isComplete = forChanges(view, sinceDigest, table, isWanted, table::delete)
+                    && forChanges(view, sinceDigest, table, isWanted, table::apply);
+        }
+        database.execute("RELEASE changes");
+        return isComplete;
+    }
+
+    /** Passes each page of changed rows to the writer. Returns false if the changes are lost. */
+    private boolean forChanges(
+            View view, long sinceDigest, SqlTable table, Predicate<ByteString> isWanted, RowWriter writer)
+            throws SinkException {
         Set<ByteString> seen = new HashSet<>();
         long seenBytes = 0;
         ByteString next = ByteString.EMPTY;
@@ -223,7 +308,7 @@ final class MirrorWriter {
                     seenBytes += changed.getKey().size() + SEEN_OVERHEAD_BYTES;
                 }
             }
-            table.apply(rows);
+            writer.write(rows);
             progress.onRows(rows.size());
             next = page.getNext();
         } while (!next.isEmpty());

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SqlTable {
 
-    /** Keeps a statement well within its timeout. */
+    /** Keeps each statement short. */
     private static final long DELETE_BLOCKS = 1_024;
 
     final TableMapping mapping;
@@ -30,28 +30,36 @@ final class SqlTable {
     private final String table;
     private final String mark;
 
-    SqlTable(Database database, TableMapping mapping, String mirrorName) {
+    private String primaryKey = "";
+    private String incarnation = "";
+
+    /** The owner is the mirror's name and, if shards share the table, their deployment. */
+    SqlTable(Database database, TableMapping mapping, String owner) {
         this.database = database;
         this.mapping = mapping;
         this.table = database.qualify(mapping.sqlName());
-        this.mark = "dsfm_mirror_" + SqlText.hash(mirrorName) + "_";
+        this.mark = "dsfm_mirror_" + SqlText.hash(owner) + "_";
     }
 
     /** Returns the columns that the table lacks, or null if it does not exist. Throws if the mirror cannot use it. */
     @Nullable
     List<Column> missingColumns() throws SinkException {
+        // The cache of to_regclass could miss a table that another shard has just created.
         List<List<String>> found = database.query(
-                "SELECT attname, format_type(atttypid, atttypmod), conname, attnum = ANY (conkey)"
+                "SELECT attname, format_type(atttypid, atttypmod), conname, attnum = ANY (conkey), attnum"
                         + " FROM pg_class c LEFT JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped"
                         + " LEFT JOIN pg_constraint ON conrelid = c.oid AND contype = 'p'"
-                        + " WHERE c.oid = to_regclass(?) ORDER BY attnum",
-                table);
+                        + " JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = current_schema() AND relname = ?::name"
+                        + " ORDER BY attnum",
+                mapping.sqlName());
         if (found.isEmpty()) {
             return null;
         }
-        if (!found.get(0).get(2).startsWith(mark)) {
+        primaryKey = found.get(0).get(2);
+        if (!primaryKey.startsWith(mark)) {
             throw refusal(
-                    "the table exists, but this mirror did not create it", "drop or rename it, or use another schema");
+                    "the table exists, but this mirror did not create it",
+                    "drop or rename it, or use another schema; shards share tables only in one mirror, with --shards and without --shard");
         }
         List<String> key = found.stream()
                 .filter(column -> column.get(3).equals("t"))
@@ -75,42 +83,67 @@ final class SqlTable {
                         "drop or rename the column");
             }
         }
+        List<String> names = mapping.fields.stream().map(Column::name).toList();
+        incarnation = primaryKey
+                + found.stream()
+                        .filter(column -> names.contains(column.get(0)))
+                        .map(column -> column.get(4))
+                        .toList();
         return missing;
+    }
+
+    /** Returns a text that changes if the table or a mirrored column is created again. Call {@link #missingColumns} first. */
+    String incarnation() {
+        return incarnation;
+    }
+
+    /** Returns the unique indexes and exclusion constraints that compare the rows of different shards. */
+    List<String> indexesAcrossShards() throws SinkException {
+        String sql =
+                "SELECT indexrelid::regclass FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attname = ?::name"
+                        + " WHERE indrelid = to_regclass(?) AND (indisunique OR indisexclusion) AND attnum <> ALL (indkey)";
+        return database.query(sql, TableMapping.SHARD, table).stream()
+                .map(row -> row.get(0))
+                .toList();
     }
 
     void create() throws SinkException {
         // An index's name must be unique in the schema, even after the table is renamed.
-        String primaryKey = mark + SqlText.hash(UUID.randomUUID().toString());
+        primaryKey = mark + SqlText.hash(UUID.randomUUID().toString());
         database.execute("CREATE TABLE " + table + " (" + list(mapping.columns(), SqlTable::definition)
                 + ", CONSTRAINT " + primaryKey + " PRIMARY KEY (" + list(mapping.keys, SqlTable::name) + "))");
     }
 
-    /** New readers queue behind the exclusive lock that this needs, so it gives up quickly. */
     void add(List<Column> columns) throws SinkException {
-        // This weaker lock waits for autovacuum to give way, and blocks no reader.
-        database.execute("LOCK TABLE " + table + " IN SHARE UPDATE EXCLUSIVE MODE; SET LOCAL lock_timeout = '100ms'");
-        database.execute("ALTER TABLE " + table + " " + list(columns, column -> "ADD COLUMN " + definition(column)));
+        database.addColumns(table, columns.stream().map(SqlTable::definition).toList());
     }
 
-    /** Deletes all rows. {@code TRUNCATE} would block readers, and show an empty table to an older snapshot. */
-    void clear() throws SinkException {
+    /** Throws if deleting rows, in order to insert them again, would change a user's table. */
+    void requireNoCascade(String purpose) throws SinkException {
         database.execute("LOCK TABLE " + table + " IN ROW EXCLUSIVE MODE");
         List<List<String>> cascades = database.query(
                 "SELECT conname FROM pg_constraint WHERE confrelid = to_regclass(?) AND confdeltype IN ('c', 'n', 'd')",
                 table);
         if (!cascades.isEmpty()) {
             throw refusal(
-                    "a new copy would change other tables through the foreign keys "
+                    purpose + " would change other tables through the foreign keys "
                             + cascades.stream().map(row -> row.get(0)).toList(),
                     "make them NO ACTION and DEFERRABLE INITIALLY DEFERRED, or drop them");
         }
+    }
+
+    /** Deletes all rows of the group. {@code TRUNCATE} would block readers, and show an empty table to an older snapshot. */
+    void clear() throws SinkException {
+        requireNoCascade("a new copy");
+        String shard = mapping.shard.isEmpty() ? "''" : TableMapping.SHARD;
         String size = "SELECT pg_relation_size(to_regclass(?)) / current_setting('block_size')::int";
         long blocks = Long.parseLong(database.query(size, table).get(0).get(0));
         for (long from = 0; from < blocks; from += DELETE_BLOCKS) {
             database.execute(
-                    "DELETE FROM " + table + " WHERE ctid >= ?::tid AND ctid < ?::tid",
+                    "DELETE FROM " + table + " WHERE ctid >= ?::tid AND ctid < ?::tid AND " + shard + " = ?",
                     "(" + from + ",0)",
-                    "(" + (from + DELETE_BLOCKS) + ",0)");
+                    "(" + (from + DELETE_BLOCKS) + ",0)",
+                    mapping.shard);
         }
     }
 
@@ -119,20 +152,21 @@ final class SqlTable {
         run(insertion(), rows.stream().map(mapping::values).toList());
     }
 
+    void delete(List<TableRow> rows) throws SinkException {
+        run(
+                "DELETE FROM " + table + " WHERE (" + list(mapping.keys, SqlTable::name) + ") IN ("
+                        + select(mapping.keys) + ")",
+                rows.stream().map(mapping::keyValues).toList());
+    }
+
     /** Deletes, inserts or updates rows with different keys. */
     void apply(List<TableRow> rows) throws SinkException {
-        String key = list(mapping.keys, SqlTable::name);
-        run(
-                "DELETE FROM " + table + " WHERE (" + key + ") IN (" + select(mapping.keys) + ")",
-                rows.stream()
-                        .filter(TableRow::getDeleted)
-                        .map(mapping::keyValues)
-                        .toList());
+        delete(rows.stream().filter(TableRow::getDeleted).toList());
         String update = mapping.fields.isEmpty()
                 ? "NOTHING"
                 : "UPDATE SET " + list(mapping.fields, column -> name(column) + " = excluded." + name(column));
         run(
-                insertion() + " ON CONFLICT (" + key + ") DO " + update,
+                insertion() + " ON CONFLICT ON CONSTRAINT " + SqlText.quote(primaryKey) + " DO " + update,
                 rows.stream()
                         .filter(row -> !row.getDeleted())
                         .map(mapping::values)

@@ -29,6 +29,12 @@ final class TableMapping {
     /** The only field of a row that has a well-known type, such as a Timestamp. */
     private static final String WHOLE_ROW = "value";
 
+    /** The last column of the key in a mirror of all shards, since two shards may use the same key. */
+    static final String SHARD = "shard";
+
+    /** The value of that column; empty if there is none. */
+    final String shard;
+
     /** The table's name in the service. */
     final String name;
 
@@ -41,7 +47,8 @@ final class TableMapping {
     record Column(String name, SqlType type, @Nullable FieldDescriptor field) {}
 
     /** Throws {@link IllegalArgumentException} if the table cannot be mirrored. */
-    TableMapping(TableInfo info, TableFormat format, Selection selection) {
+    TableMapping(TableInfo info, TableFormat format, Selection selection, String shard) {
+        this.shard = shard;
         this.name = info.getName();
         this.info = info;
         this.format = format;
@@ -56,6 +63,9 @@ final class TableMapping {
         for (String part : parts) {
             keys.add(new Column(parts.size() == 1 ? "key" : "key" + (keys.size() + 1), SqlType.ofKeyPart(part), null));
         }
+        if (!shard.isEmpty()) {
+            keys.add(new Column(SHARD, SqlType.STRING, null));
+        }
         addFields(format.type(info.getRowType()), selection);
         Set<String> names = new HashSet<>();
         for (Column column : columns()) {
@@ -69,13 +79,13 @@ final class TableMapping {
     private void addFields(Descriptor row, Selection selection) {
         if (row.getFullName().startsWith("google.protobuf.") && !row.getFields().isEmpty()) {
             selection
-                    .keep(name, List.of(WHOLE_ROW))
+                    .keep(name, List.of(WHOLE_ROW), List.of(), field -> false)
                     .forEach(kept -> fields.add(new Column(kept, SqlType.of(row), null)));
             return;
         }
         List<String> declared =
                 row.getFields().stream().map(FieldDescriptor::getName).toList();
-        for (String kept : selection.keep(name, declared)) {
+        for (String kept : selection.keep(name, declared, format.fieldNames(row.getFullName()), row::isReservedName)) {
             FieldDescriptor field = row.findFieldByName(kept);
             boolean isTaken = SYSTEM_COLUMNS.contains(kept)
                     || keys.stream().anyMatch(key -> key.name().equals(kept));
@@ -96,8 +106,11 @@ final class TableMapping {
     List<@Nullable String> keyValues(TableRow row) {
         List<Object> parts = format.keyParts(info.getKeyType(), row.getKey().toByteArray());
         List<@Nullable String> values = new ArrayList<>(keys.size() + fields.size());
-        for (int i = 0; i < keys.size(); i++) {
+        for (int i = 0; i < parts.size(); i++) {
             values.add(keys.get(i).type().print(parts.get(i)));
+        }
+        if (!shard.isEmpty()) {
+            values.add(shard);
         }
         return values;
     }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,7 @@ final class ExportPagesTest {
 
     @Test
     void theReferenceHasEveryMetricAndNoOther() throws IOException {
-        String metrics = ExportPages.metrics("a\"b", status(Role.STANDBY, ""));
+        String metrics = ExportPages.metrics(Map.of("a\"b", status(Role.STANDBY, ""), "c", status(Role.ACTIVE, "")));
         var rows = Pattern.compile("# HELP (\\S+) (.*)\n# TYPE \\S+ (.*)")
                 .matcher(metrics)
                 .results()
@@ -29,6 +30,7 @@ final class ExportPagesTest {
                 .filteredOn(line -> line.startsWith("| `dsfm_export_"))
                 .isEqualTo(rows.toList());
         assertThat(metrics.lines())
+                .contains("dsfm_export_active{sink=\"c\"} 1")
                 .contains("dsfm_export_lag_seconds{sink=\"a\\\"b\"} 3.500", "dsfm_export_active{sink=\"a\\\"b\"} 0");
     }
 

@@ -130,7 +130,8 @@ public final class JdbcSink implements Sink {
         try {
             Tables used = tables == null ? timed.call(this::tablesOn) : tables;
             tables = used;
-            return timed.call(open -> call.run(used.session(), used.position(), used.contents()));
+            return timed.call(
+                    open -> call.run(used.session(), used.position(), used.contents()), used.session()::committing);
         } catch (SQLException e) {
             throw SqlErrors.convert(e, password.get());
         } finally {
@@ -188,7 +189,10 @@ public final class JdbcSink implements Sink {
             return this;
         }
 
-        /** Sets how long a login or a transaction may take: up to 1 hour, 15 seconds by default. */
+        /**
+         * Sets how long a login or a transaction may take: up to 1 hour, 15 seconds by default. A commit may take longer
+         * while PostgreSQL confirms, on a second connection, that it is still executing it.
+         */
         public Builder timeout(Duration duration) {
             if (duration.compareTo(Duration.ofMillis(1)) < 0 || duration.compareTo(Duration.ofHours(1)) > 0) {
                 throw new IllegalArgumentException("invalid timeout: timeout=" + duration + ", accepted: 1ms to 1h");

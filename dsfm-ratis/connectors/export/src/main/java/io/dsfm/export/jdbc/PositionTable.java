@@ -146,10 +146,12 @@ final class PositionTable {
     /**
      * Ends the session of an exporter that is frozen or cut off within a transaction. PostgreSQL's own timeouts miss one
      * that stopped while sending a statement. A row's {@code xmax} is the transaction that is updating it.
+     * A slow commit is spared, or two exporters would abort each other forever.
      */
     private boolean terminateLockHolder() throws SQLException {
         String sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = session_user"
                 + " AND application_name = current_setting('application_name')"
+                + " AND NOT (" + TimedConnection.IS_WORKING + ")"
                 + " AND backend_xid = (SELECT xmax FROM {table} WHERE {name} = ?)";
         return table.run(sql, name);
     }

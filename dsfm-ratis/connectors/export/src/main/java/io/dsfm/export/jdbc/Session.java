@@ -2,6 +2,7 @@ package io.dsfm.export.jdbc;
 
 import io.dsfm.export.SinkException;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -15,6 +16,7 @@ final class Session {
     final Connection connection;
     final Dialect dialect;
     private final Duration timeout;
+    private volatile String committing = "";
 
     interface Work<T> {
         T run() throws SQLException, SinkException;
@@ -30,12 +32,9 @@ final class Session {
     /** Commits the work, or rolls it back. Transactions do not nest. */
     <T> T transact(Work<T> work) throws SQLException, SinkException {
         try {
-            if (dialect == Dialect.POSTGRESQL) {
-                // The server also gives up on what this sink has abandoned, and so releases its locks.
-                execute("SET LOCAL statement_timeout = " + timeout.toMillis()
-                        + "; SET LOCAL idle_in_transaction_session_timeout = " + timeout.toMillis());
-            }
+            String id = dialect == Dialect.POSTGRESQL ? begin() : "";
             T result = work.run();
+            committing = id;
             connection.commit();
             return result;
         } catch (SQLException | SinkException e) {
@@ -45,7 +44,25 @@ final class Session {
                 e.addSuppressed(broken);
             }
             throw e;
+        } finally {
+            committing = "";
         }
+    }
+
+    /** Returns the transaction's id. The server also gives up on what this sink has abandoned, and so releases its locks. */
+    private String begin() throws SQLException {
+        String millis = "'" + timeout.toMillis() + "'";
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT " + TimedConnection.TRANSACTION_ID
+                        + ", set_config('statement_timeout', " + millis + ", true)"
+                        + ", set_config('idle_in_transaction_session_timeout', " + millis + ", true)")) {
+            return row.next() ? row.getString(1) : "";
+        }
+    }
+
+    /** Returns the id of the PostgreSQL transaction whose commit is running, or an empty string. Any thread may ask. */
+    String committing() {
+        return committing;
     }
 
     boolean execute(String sql) throws SQLException {

@@ -27,6 +27,7 @@ public final class SqlErrors {
     /** A prepared statement already exists, or does not exist. */
     private static final Set<String> PREPARED_STATEMENT_MIX_UP = Set.of("42P05", "26000");
 
+    private static final String CONSTRAINT_CLASS = "23";
     private static final String CONNECTION_CLASS = "08";
     private static final String CONNECTION_REJECTED = "08004";
     private static final String INVALID_AUTHORIZATION_CLASS = "28";
@@ -40,6 +41,19 @@ public final class SqlErrors {
     private static final int MESSAGE_CHARS_MAX = 500;
 
     private SqlErrors() {}
+
+    /** Returns the refusal of an unlogged table. */
+    public static SinkException unlogged(String table) {
+        return new SinkException(
+                Kind.PERMANENT,
+                "the table is UNLOGGED, so a crash or a failover of PostgreSQL empties it: table=" + table
+                        + "; run ALTER TABLE " + table + " SET LOGGED");
+    }
+
+    /** Whether this SQLSTATE reports a violated constraint or unique index. */
+    public static boolean isViolation(String state) {
+        return state.startsWith(CONSTRAINT_CLASS);
+    }
 
     static boolean isMissingTable(SQLException failure) {
         return MISSING_TABLE.contains(state(failure))
@@ -103,6 +117,9 @@ public final class SqlErrors {
     }
 
     private static String advice(String state) {
+        if (isViolation(state)) {
+            return "; drop or relax that constraint or index, and the export can continue from its position";
+        }
         return PREPARED_STATEMENT_MIX_UP.contains(state)
                 ? "; behind a pool in transaction mode, add prepareThreshold=0 to the URL"
                 : "";

@@ -117,7 +117,7 @@ final class Table {
         }
     }
 
-    /** Creates the table if it is missing, checks that it has these columns, and returns its {@link #columns}. */
+    /** Creates the table if it is missing, checks that it is durable and has these columns, and returns its {@link #columns}. */
     Map<String, String> require(String definition, List<String> names) throws SQLException, SinkException {
         Map<String, String> found = columns();
         if (found == null) {
@@ -130,7 +130,24 @@ final class Table {
             }
             found = columns();
         }
+        if (session.dialect == Dialect.POSTGRESQL) {
+            String unlogged = session.transact(this::findUnlogged);
+            if (!unlogged.isEmpty()) {
+                throw SqlErrors.unlogged(unlogged);
+            }
+        }
         return requireColumns(found == null ? Map.of() : found, names);
+    }
+
+    /** Returns the name of the table, or of one of its partitions, if that is unlogged; otherwise an empty string. */
+    private String findUnlogged() throws SQLException {
+        String query = "WITH RECURSIVE parts (id) AS (SELECT to_regclass(?)::oid"
+                + " UNION SELECT inhrelid FROM pg_inherits JOIN parts ON inhparent = id)"
+                + " SELECT id::regclass::text FROM parts JOIN pg_class c ON c.oid = id WHERE relpersistence = 'u' AND relkind = 'r'";
+        try (PreparedStatement select = prepare(query, sql("{table}"));
+                ResultSet row = select.executeQuery()) {
+            return row.next() ? row.getString(1) : "";
+        }
     }
 
     Map<String, String> requireColumns(Map<String, String> found, List<String> names) throws SinkException {

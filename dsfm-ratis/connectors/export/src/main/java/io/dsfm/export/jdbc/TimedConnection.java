@@ -3,6 +3,7 @@ package io.dsfm.export.jdbc;
 import io.dsfm.export.SinkException;
 import io.dsfm.export.SinkException.Kind;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +11,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Internal: a connection with a thread of its own, so that the caller can abandon a call that takes too long. A driver's timeouts
@@ -20,6 +25,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one caller at a time.
  */
 public final class TimedConnection {
+
+    /** A PostgreSQL expression that identifies the current transaction. Behind a pool, a process id alone would not. */
+    public static final String TRANSACTION_ID = "pg_backend_pid() || '/' || extract(epoch FROM now())";
+
+    /** The condition on {@code pg_stat_activity} that a session executes a statement, and does not wait for its client. */
+    static final String IS_WORKING = "state = 'active' AND wait_event_type IS DISTINCT FROM 'Client'";
+
+    private static final Logger LOG = LoggerFactory.getLogger(JdbcSink.class);
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
     private final JdbcSink.Connector connector;
     private final Duration timeout;
@@ -45,6 +60,15 @@ public final class TimedConnection {
 
     /** Connects if necessary, and makes the call. After a timeout, only {@link #close} may follow. */
     public <T> T call(Call<T> call) throws SQLException, SinkException {
+        return call(call, () -> "");
+    }
+
+    /**
+     * Like {@link #call(Call)}, but keeps waiting while PostgreSQL confirms that it is working. A retry would only repeat that work.
+     *
+     * @param transaction returns the {@link #TRANSACTION_ID} to ask about at each timeout, or an empty string to give up
+     */
+    public <T> T call(Call<T> call, Supplier<String> transaction) throws SQLException, SinkException {
         CompletableFuture<T> result = new CompletableFuture<>();
         thread.execute(() -> {
             try {
@@ -57,8 +81,12 @@ public final class TimedConnection {
                 result.completeExceptionally(e);
             }
         });
-        if (!await(result)) {
-            result.cancel(false);
+        while (!await(result) && isWorking(transaction.get())) {
+            LOG.warn(
+                    "waiting for a slow statement or commit, which PostgreSQL is still executing; see pg_stat_activity,"
+                            + " and check for triggers, foreign keys without an index, and synchronous replicas");
+        }
+        if (result.completeExceptionally(new TimeoutException())) {
             abandon();
             throw new SinkException(Kind.TRANSIENT, "no answer: timeoutMillis=" + timeout.toMillis());
         }
@@ -73,6 +101,32 @@ public final class TimedConnection {
             throw e;
         }
         return result.join();
+    }
+
+    /** Asks on another connection. */
+    private boolean isWorking(String transaction) {
+        if (transaction.isEmpty()) {
+            return false;
+        }
+        try {
+            TimedConnection probe = new TimedConnection(connector, PROBE_TIMEOUT, permits);
+            try {
+                return probe.call(open -> findsWorking(open, transaction));
+            } finally {
+                probe.close();
+            }
+        } catch (SQLException | SinkException e) {
+            return false; // the caller reports the timeout
+        }
+    }
+
+    private static boolean findsWorking(Connection open, String transaction) throws SQLException {
+        try (PreparedStatement select = open.prepareStatement(
+                "SELECT pid FROM pg_stat_activity WHERE pid || '/' || extract(epoch FROM xact_start) = ? AND "
+                        + IS_WORKING)) {
+            select.setString(1, transaction);
+            return select.executeQuery().next();
+        }
     }
 
     boolean isAbandoned() {

@@ -15,6 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -76,6 +79,58 @@ final class PostgresSinkTest extends JdbcSinkContract {
             thread.shutdown();
         }
         assertThat(events()).containsExactly("1");
+    }
+
+    /** The commit waits for a lock that the test holds until the sink has probed it twice. */
+    @Test
+    void neitherTheTimeoutNorASuccessorAbortsACommitThatIsExecuting() throws Exception {
+        fenced();
+        execute(
+                "CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL; END $$;"
+                        + " CREATE CONSTRAINT TRIGGER hold AFTER UPDATE ON " + table
+                        + "_position INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION hold()");
+        try (Connection gate = connect();
+                Connection writer = connect()) {
+            Session holder = new Session(gate, Duration.ofHours(1));
+            holder.execute("SELECT pg_advisory_xact_lock(1)");
+            Session session = new Session(writer, Duration.ofHours(1));
+            FutureTask<Boolean> commit = new FutureTask<>(
+                    () -> session.transact(() -> session.execute("UPDATE " + table + "_position SET owner = 'slow'")));
+            new Thread(commit).start();
+            while (column("SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND NOT granted")
+                    .isEmpty()) {
+                Thread.sleep(20);
+            }
+            assertThat(tryFence(sink())).isFalse();
+
+            CompletableFuture<String> answer = new CompletableFuture<>();
+            AtomicInteger timeouts = new AtomicInteger();
+            TimedConnection timed = new TimedConnection(this::connect, Duration.ofMillis(50), new Semaphore(2));
+            String result = timed.call(open -> answer.join(), () -> {
+                if (timeouts.incrementAndGet() > 2) {
+                    answer.complete("waited");
+                }
+                return session.committing();
+            });
+            timed.close();
+            assertThat(result).isEqualTo("waited");
+            gate.commit();
+            commit.get();
+        }
+        assertThat(sink().read().owner()).isEqualTo("slow");
+    }
+
+    @Test
+    void refusesAnUnloggedPartitionOrPosition() throws Exception {
+        execute("CREATE TABLE " + table
+                + " (sequence bigint, ordinal int, time timestamp, type text, event json) PARTITION BY RANGE (sequence);"
+                + " CREATE UNLOGGED TABLE part PARTITION OF " + table + " DEFAULT");
+        assertFails(Kind.PERMANENT, "ALTER TABLE part SET LOGGED", this::fenced);
+
+        execute("ALTER TABLE part SET LOGGED");
+        fenced();
+        execute("ALTER TABLE " + table + "_position SET UNLOGGED");
+        assertFails(Kind.PERMANENT, "_position SET LOGGED", this::fenced);
     }
 
     private static boolean tryFence(JdbcSink sink) {

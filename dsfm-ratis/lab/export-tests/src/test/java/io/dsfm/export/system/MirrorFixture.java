@@ -11,6 +11,7 @@ import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.TableView;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.embedded.EmbeddedNode;
+import io.dsfm.ratis.stored.restore.LostHistory;
 import io.dsfm.service.Keys;
 import io.dsfm.service.Services;
 import io.dsfm.service.wire.Envelope;
@@ -68,6 +69,12 @@ final class MirrorFixture implements AutoCloseable {
         node.close();
     }
 
+    /** Stops the node, and gives it the term that a restore would. */
+    void stopNodeAsRestored() throws IOException {
+        stopNode();
+        LostHistory.mark(node.config(), 0);
+    }
+
     void submit(String method, Message request) {
         Result result = client.submit(new Envelope(method, request.toByteArray()).encode())
                 .join();
@@ -94,13 +101,18 @@ final class MirrorFixture implements AutoCloseable {
         return exportAs(role(), url(), options);
     }
 
+    /** Takes the options that name the groups too. */
+    Child exportFrom(String source, String... options) throws IOException {
+        return start(source, role(), url(), options);
+    }
+
     Child exportAs(String user, String url, String... options) throws IOException {
+        return start("--nodes=" + address(), user, url, options);
+    }
+
+    private Child start(String source, String user, String url, String... options) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
-                "export",
-                "--nodes=" + address(),
-                "--jdbc=" + url,
-                "--user=" + user,
-                "--password-file=" + postgres.passwordFile()));
+                "export", source, "--jdbc=" + url, "--user=" + user, "--password-file=" + postgres.passwordFile()));
         arguments.addAll(List.of(options));
         Path log = directory.resolve("exporter-" + exporters.size() + ".log");
         Child exporter = new Child(Launcher.dsfm(Launcher.QUICK_START, arguments), log);
@@ -129,6 +141,19 @@ final class MirrorFixture implements AutoCloseable {
             }
         }
         assertThat(rows("SELECT key, count FROM counts ORDER BY key")).isEqualTo(expected);
+    }
+
+    /** Waits until a query has these rows. Its table or column may not exist yet. */
+    void awaitRows(Child exporter, String query, String... expected) throws Exception {
+        Await.until(query + " = " + List.of(expected), () -> {
+            exporter.requireAlive();
+            try {
+                return rows(query).equals(List.of(expected));
+            } catch (SQLException e) {
+                assertThat(e.getSQLState()).as(e.getMessage()).isIn("42P01", "42703");
+                return false;
+            }
+        });
     }
 
     String url() {

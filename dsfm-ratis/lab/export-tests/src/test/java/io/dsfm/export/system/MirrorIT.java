@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -237,11 +238,92 @@ final class MirrorIT {
         exporter.resume();
         mirror.assertCountsEqual(exporter);
 
-        // Another group id, as after a restore.
+        // Another group id is accepted only after a restore.
+        List<String> total = mirror.rows(TOTAL);
         mirror.stopNode();
         mirror.startNode(directory.resolve("new"));
         mirror.fill(400, 410, 7);
+        assertThat(failure(exporter, 1)).contains("was not restored", "DELETE FROM dsfm_mirror");
+        assertThat(mirror.rows(TOTAL)).isEqualTo(total);
+        mirror.stopNodeAsRestored();
+        mirror.startNode(directory.resolve("new"));
+        mirror.awaitRows(mirror.export("--tables=counts"), TOTAL, "70");
+    }
+
+    @Test
+    void shardsShareTablesAndEachKeepsItsOwnRows() throws Exception {
+        String sums = "SELECT shard, sum(count) FROM counts GROUP BY shard ORDER BY shard";
+        try (ShelfShards shards = new ShelfShards(directory.resolve("live"))) {
+            shards.fill(0, 0, 10, 1);
+            shards.fill(1, 0, 10, 2);
+            Child exporter = mirror.exportFrom(shards.map(), "--tables=counts");
+            mirror.awaitRows(exporter, sums, "s0|10", "s1|20");
+            assertThat(mirror.rows("SELECT name FROM dsfm_mirror WHERE sequence > 0"))
+                    .containsExactlyInAnyOrder("default/s0", "default/s1");
+
+            mirror.execute("ALTER TABLE counts DROP COLUMN count"); // only one shard adds it, but both must fill it
+            mirror.awaitRows(exporter, sums, "s0|10", "s1|20");
+
+            shards.stop(1);
+            shards.fill(0, 0, 5, 0);
+            mirror.awaitRows(exporter, sums, "s0|5", "s1|20");
+            mirror.execute("UPDATE counts SET count = 9 WHERE shard = 's0'");
+            mirror.execute("DELETE FROM dsfm_mirror WHERE shard = 's0'");
+            mirror.awaitRows(exporter, sums, "s0|5", "s1|20");
+
+            assertThat(failure(mirror.exportFrom(shards.map(), "--shard=s0", "--tables=counts"), 1))
+                    .contains("the mirror holds all shards");
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void refusesAnotherShardAndAnotherDeploymentWithTheSameNames() throws Exception {
+        try (ShelfShards live = new ShelfShards(directory.resolve("live"));
+                ShelfShards test = new ShelfShards(directory.resolve("test"))) {
+            live.fill(0, 0, 10, 1);
+            live.fill(1, 0, 10, 2);
+            Child one = mirror.exportFrom(live.map(), "--shard=s0", "--tables=counts");
+            mirror.awaitRows(one, TOTAL, "10");
+            assertThat(failure(mirror.exportFrom(live.map(), "--shard=s1", "--tables=counts"), 1))
+                    .contains("the tables hold shard s0", "without --shard");
+            one.terminate();
+
+            mirror.execute("DROP TABLE counts; DELETE FROM dsfm_mirror");
+            Child all = mirror.exportFrom(live.map(), "--tables=counts");
+            mirror.awaitRows(all, TOTAL, "30");
+            assertThat(failure(mirror.exportFrom(test.map(), "--tables=counts"), 1))
+                    .contains("of deployment");
+            Child mixed = mirror.exportFrom(live.mapWith(test), "--tables=counts");
+            assertThat(mixed.awaitExit()).isIn(1, 2); // depends on the shard that answers first
+            assertThat(mixed.log()).contains("of deployment");
+            assertThat(mirror.rows(TOTAL)).containsExactly("30");
+        }
+    }
+
+    @Test
+    void swapsValuesOfAUniqueIndexButRefusesAnUnloggedTable() throws Exception {
+        // As version 1.0 created it.
+        mirror.execute("CREATE TABLE dsfm_mirror (name text PRIMARY KEY, sequence bigint, tables text[],"
+                + " updated_at timestamptz, group_id text, state_digest bigint, layout bigint)");
+        mirror.fill(1, 2, 1);
+        mirror.fill(2, 3, 2);
+        Child exporter = mirror.exportAs(Postgres.USER, mirror.url(), "--tables=counts");
         mirror.assertCountsEqual(exporter);
+        mirror.execute("CREATE UNIQUE INDEX by_count ON counts (count)");
+
+        mirror.execute("BEGIN; SELECT FROM dsfm_mirror FOR UPDATE"); // so that one transaction has the whole swap
+        mirror.fill(1, 2, 2);
+        mirror.fill(2, 3, 1);
+        mirror.execute("COMMIT");
+        mirror.assertCountsEqual(exporter);
+        assertThat(lines(exporter, "copied all rows")).isEqualTo(1);
+
+        mirror.execute("ALTER TABLE counts SET UNLOGGED");
+        assertThat(failure(exporter, 1)).contains("is UNLOGGED", "SET LOGGED");
+        assertThat(mirror.rows("SELECT layout FROM dsfm_mirror"))
+                .as("the next start copies again")
+                .containsExactly("null");
     }
 
     private static void copy(Path from, Path to) throws IOException {

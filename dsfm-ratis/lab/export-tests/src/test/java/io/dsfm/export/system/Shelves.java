@@ -10,6 +10,7 @@ import io.dsfm.export.system.shelves.PutRequest;
 import io.dsfm.export.system.shelves.ShelvesProto;
 import io.dsfm.service.Keys;
 import io.dsfm.service.Service;
+import io.dsfm.service.ShardKey;
 import io.dsfm.service.State;
 import io.dsfm.service.Table;
 import io.dsfm.service.Triple;
@@ -38,6 +39,7 @@ public final class Shelves {
         var unused = items.index("by-size", Keys.INT, Item::getSmall);
     }
 
+    @ShardKey(ShardKey.NONE)
     public Done put(PutRequest request) {
         var key = new Triple<>(request.getName(), -1, ByteString.copyFrom(new byte[] {0, -1}));
         if (request.hasItem()) {
@@ -52,6 +54,7 @@ public final class Shelves {
         return Done.getDefaultInstance();
     }
 
+    @ShardKey(ShardKey.NONE)
     public Done fill(FillRequest request) {
         Count count = Count.newBuilder()
                 .setCount(request.getCount())
@@ -69,6 +72,7 @@ public final class Shelves {
     }
 
     /** Pushes earlier writes out of the journal. */
+    @ShardKey(ShardKey.NONE)
     public Done churn(FillRequest request) {
         for (long count = request.getFrom(); count < request.getTo(); count++) {
             scratch.put(LONG_KEY, Count.newBuilder().setCount(count).build());

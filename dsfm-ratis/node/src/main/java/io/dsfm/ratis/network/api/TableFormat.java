@@ -36,6 +36,9 @@ public interface TableFormat {
     /** Returns the message type with this full name. */
     Descriptor type(String fullName);
 
+    /** Returns, for each field number of a message, its names in all versions that the group has run. */
+    List<List<String>> fieldNames(String fullName);
+
     /** Parses a row as a handler would, or throws {@link IllegalArgumentException}. */
     Message parse(String rowType, byte[] row);
 
