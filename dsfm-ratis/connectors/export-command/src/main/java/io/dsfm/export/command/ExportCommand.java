@@ -269,6 +269,7 @@ final class ExportCommand extends SubscriberCommand {
                         ExitCode.OTHER_HISTORY,
                         message
                                 + "\nCheck with 'dsfm status' that these are the right nodes, and that none has diverged."
+                                + "\nIf the sink holds another group or shard, give this one its own --table or --topic."
                                 + "\nIf the group was restored, " + destination.adviceAfterRestore() + ".");
             case NOT_PERMITTED -> new CommandException(ExitCode.NOT_PERMITTED, message);
             case INVALID -> new CommandException(ExitCode.USAGE, message, failure);

@@ -18,6 +18,11 @@ interface Contents {
     /** Checks the tables against the position, while no other exporter can write. */
     default void verify(long lastEvent) throws SQLException, SinkException {}
 
+    /** Whether exports of several groups may write here, each under its own name. */
+    default boolean acceptsSeveralGroups() {
+        return true;
+    }
+
     /** Writes at least one result, in the position's transaction. */
     void write(Connection connection, List<StreamResult> results, long lastEvent) throws SQLException, SinkException;
 }

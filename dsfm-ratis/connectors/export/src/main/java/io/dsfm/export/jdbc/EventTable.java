@@ -77,6 +77,12 @@ final class EventTable implements Contents {
         }
     }
 
+    /** A row does not name its group, and the sequences of two groups overlap. */
+    @Override
+    public boolean acceptsSeveralGroups() {
+        return false;
+    }
+
     @Override
     public void verify(long lastEvent) throws SQLException, SinkException {
         long newest = lastEvent == 0 ? 0 : newest(lastEvent);

@@ -2,6 +2,7 @@ package io.dsfm.export.jdbc;
 
 import io.dsfm.export.Checkpoint;
 import io.dsfm.export.EventFormat;
+import io.dsfm.export.Position;
 import io.dsfm.export.Sink;
 import io.dsfm.export.SinkException;
 import io.dsfm.export.jdbc.PositionTable.Row;
@@ -38,6 +39,7 @@ public final class JdbcSink implements Sink {
     private @Nullable TimedConnection connection;
     private @Nullable Tables tables;
     private long lastEvent;
+    private boolean hasPosition;
 
     /** Opens connections, as {@code dataSource::getConnection} does. */
     @FunctionalInterface
@@ -92,6 +94,7 @@ public final class JdbcSink implements Sink {
             return position.fence(rows);
         });
         lastEvent = row.lastEvent();
+        hasPosition = row.checkpoint().position() != null;
         return row.checkpoint();
     }
 
@@ -103,7 +106,11 @@ public final class JdbcSink implements Sink {
                 .max()
                 .orElse(lastEvent);
         long previousEvent = lastEvent;
+        Position first = hasPosition ? null : checkpoint.position();
         lastEvent = call((session, position, rows) -> session.transact(() -> {
+            if (first != null && !rows.acceptsSeveralGroups()) {
+                position.requireNoOtherGroup(first.groupId());
+            }
             position.update(new Row(checkpoint, newestEvent));
             if (!results.isEmpty()) {
                 rows.write(session.connection, results, previousEvent);
@@ -112,6 +119,7 @@ public final class JdbcSink implements Sink {
             }
             return newestEvent;
         }));
+        hasPosition = checkpoint.position() != null;
     }
 
     @Override

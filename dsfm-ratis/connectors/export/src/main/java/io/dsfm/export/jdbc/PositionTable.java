@@ -156,6 +156,29 @@ final class PositionTable {
         return table.run(sql, name);
     }
 
+    /** Refuses a table to which another group is exported. Locks all rows, so that two new exports cannot both pass. */
+    void requireNoOtherGroup(String groupId) throws SQLException, SinkException {
+        try (PreparedStatement select =
+                table.prepare("SELECT {name}, {group_id} FROM {table} WHERE {name} <> ?", name)) {
+            table.run("UPDATE {table} SET {revision} = {revision}");
+            try (ResultSet row = select.executeQuery()) {
+                while (row.next()) {
+                    String other = text(row, 2);
+                    if (!other.isEmpty() && !other.equals(groupId)) {
+                        throw new SinkException(
+                                SinkException.Kind.PERMANENT,
+                                "the table holds the events of another group: name=" + text(row, 1) + ", groupId="
+                                        + other + ", expected: " + groupId
+                                        + "; give each group or shard its own --table; if this group was restored from the other, delete that name's row in "
+                                        + table.name);
+                    }
+                }
+            }
+        } catch (SQLException e) {
+            throw unlessDropped(e);
+        }
+    }
+
     /** Stores the row in the current transaction, unless another exporter has started an epoch. */
     void update(Row row) throws SQLException, SinkException {
         Position position = row.checkpoint().position();

@@ -217,6 +217,24 @@ abstract class JdbcSinkContract {
     }
 
     @Test
+    void twoGroupsShareAReadModelButNoTableOfEvents() throws Exception {
+        Checkpoint ofOtherGroup = new Checkpoint(new Position("00000000000000bb", 1, 1), "other", 1);
+        JdbcSink.Builder other = JdbcSink.builder(this::connect).name("other");
+        JdbcSink events = closeLater(other.events(table, FORMAT));
+        events.fence();
+        events.write(List.of(), ofOtherGroup);
+
+        assertFails(Kind.PERMANENT, "name=other, groupId=00000000000000bb", () -> write(fenced(), 2, "2"));
+        disconnect();
+        assertThat(events()).isEmpty();
+
+        JdbcSink model = closeLater(JdbcSink.builder(this::connect).readModel(table, (connection, results) -> {}));
+        model.fence();
+        write(model, 2, "2");
+        assertThat(model.read()).isEqualTo(at(2));
+    }
+
+    @Test
     void refusesATableWithOtherColumns() throws Exception {
         execute("CREATE TABLE " + table + " (id INTEGER)");
 
