@@ -2,7 +2,9 @@ package io.dsfm.ratis.config;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The age by which data that the application has deleted is in none of a node's files.
@@ -33,7 +35,13 @@ public record Erasure(Duration maxAge, Duration log, Duration results) {
     }
 
     /** Passes the limit to the disk engine, which runs in the application's jar and owns its files. */
-    InstanceProfile applyTo(InstanceProfile one) {
+    static List<InstanceProfile> apply(@Nullable Erasure limits, List<InstanceProfile> instances) {
+        return limits == null
+                ? List.copyOf(instances)
+                : instances.stream().map(limits::applyTo).toList();
+    }
+
+    private InstanceProfile applyTo(InstanceProfile one) {
         Map<String, String> settings = new LinkedHashMap<>(one.settings());
         if (one.variant().matches("(.+-)?disk")) {
             settings.put(ENGINE_SETTING, maxAge.toSeconds() + "s");

@@ -54,7 +54,7 @@ public record NodeConfig(
     public NodeConfig {
         members = List.copyOf(members);
         variants = List.copyOf(variants);
-        instances = List.copyOf(instances);
+        instances = Erasure.apply(snapshots.erasure(), instances);
         if (!variants.equals(NodeConfigCopy.variantsOf(instances))) {
             throw new IllegalArgumentException("the instances do not match the variants: variants=" + variants
                     + ", instances=" + NodeConfigCopy.variantsOf(instances));

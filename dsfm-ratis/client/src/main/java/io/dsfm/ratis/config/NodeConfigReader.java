@@ -193,9 +193,7 @@ public final class NodeConfigReader {
                 sessions,
                 stream,
                 tls,
-                erasure == null
-                        ? instances
-                        : instances.stream().map(erasure::applyTo).toList(),
+                instances,
                 threads,
                 network,
                 bootstrap);

@@ -145,7 +145,7 @@ public final class TestGroup implements AutoCloseable {
         return URI.create("http://" + config(node).self().httpAddress());
     }
 
-    TestGroup with(Snapshots policy) {
+    public TestGroup with(Snapshots policy) {
         snapshots = policy;
         return this;
     }

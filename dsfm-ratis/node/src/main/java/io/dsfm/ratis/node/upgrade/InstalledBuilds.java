@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -39,6 +40,9 @@ import org.slf4j.LoggerFactory;
 public final class InstalledBuilds {
 
     private static final Logger LOG = LoggerFactory.getLogger(InstalledBuilds.class);
+
+    /** Erasure adds this setting to every instance of the disk engine, so it does not count as a shadow's own. */
+    private static final Set<String> NODE_SETTINGS = Set.of("max-age");
 
     private final List<Build> full = new ArrayList<>();
     private final List<Build> shadows = new ArrayList<>();
@@ -189,7 +193,7 @@ public final class InstalledBuilds {
         InstanceProfile shadow = next.profile();
         boolean keepsSettings = keepsVariant
                 && shadow.variant().equals(own.variant())
-                && shadow.settings().isEmpty();
+                && NODE_SETTINGS.containsAll(shadow.settings().keySet());
         var settings = keepsSettings ? own.settings() : shadow.settings();
         var process = own.hasProgram() || shadow.hasProgram() ? shadow.process() : own.process();
         return new Build(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.ratis.application.jar.LedgerRelease;
 import io.dsfm.ratis.application.jar.Releases;
 import io.dsfm.ratis.application.jar.VariantJar;
+import io.dsfm.ratis.config.Erasure;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
@@ -17,6 +18,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -113,6 +115,21 @@ final class InstalledBuildsTest {
         assertThat(successors(first, disk)).containsExactly("heap{}", "disk{cache=2g}");
         assertThat(successors(first, disk, heap)).containsExactly("heap{}", "disk{cache=2g}");
         assertThat(successors(first, heap.from(twoVariants(2, false)))).containsExactly("heap{}", "heap{}");
+    }
+
+    @Test
+    void erasureDoesNotMakeAnInstanceLoseItsSettingsToAShadow() throws Exception {
+        List<InstanceProfile> instances = List.of(
+                new InstanceProfile("disk", "", Map.of("directory", "/ssd"), null).from(twoVariants(5, true)),
+                InstanceProfile.of("disk").from(twoVariants(6, true)).asShadow());
+        Erasure erasure = new Erasure(Duration.ofDays(30), Duration.ofDays(15), Duration.ofDays(30));
+        NodeConfig config = new TestGroup(directory, "disk")
+                .with(new NodeConfig.Snapshots(1_000, 1 << 20, 2, 1 << 20, erasure))
+                .configure(each -> each.withInstances(instances))
+                .config("n1");
+        InstalledBuilds builds = new InstalledBuilds(config, VariantCheck.choose(config, "test", List.of()), 5);
+
+        assertThat(builds.of(0).get(1).profile().settings()).containsOnlyKeys("directory", "max-age");
     }
 
     @Test
