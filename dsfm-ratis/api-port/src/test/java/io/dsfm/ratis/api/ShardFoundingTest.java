@@ -8,8 +8,11 @@ import static io.dsfm.ratis.api.Stub.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.client.ShardDescriptions;
+import io.dsfm.ratis.client.ShardLink;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NamedGroup;
 import io.dsfm.ratis.config.NodeConfig;
@@ -17,8 +20,10 @@ import io.dsfm.ratis.config.ShardMap;
 import io.dsfm.ratis.embedded.EmbeddedNode;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.proto.BackupPiece;
+import io.dsfm.ratis.proto.Calls.Description;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.restore.Restore;
+import io.dsfm.ratis.wire.SocketTransport;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
@@ -248,6 +253,24 @@ final class ShardFoundingTest {
         store(client, nodes.key(1, ">" + target)).join();
         GroupClient ofA = nodes.client(a);
         eventually("it calls under its first name", () -> row(ofA, target).equals("wiped by dsfm:b;"));
+    }
+
+    @Test
+    void aCopyThatIsRestoredForATestForwardsNothingToTheLiveShards() throws Exception {
+        nodes.start(a, map(a, b));
+        nodes.start(b, map(a, b));
+        assertThat(store(nodes.client(a), nodes.key(0, "")).join()).isEqualTo(ONCE);
+        Description copied = ShardDescriptions.decode(
+                nodes.client(a).query(ShardDescriptions.query()).join());
+        ShardMap drill = ShardMap.of(entry("a", nodes.group("a-drill")), entry("b", b));
+        ClientOptions options = ClientOptions.builder(entry("b", b).addresses())
+                .deadline(Stub.TIMEOUT)
+                .build();
+
+        try (GroupClient forwarder = ShardLink.connect(drill, 1, copied, options, SocketTransport.INSTANCE)) {
+            assertThatThrownBy(store(forwarder, nodes.key(1, ""))::join)
+                    .hasMessageContaining("group=a-drill, accepted: a");
+        }
     }
 
     private static boolean says(DsfmNode node, String text) {

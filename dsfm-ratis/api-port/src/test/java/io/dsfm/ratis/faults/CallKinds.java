@@ -90,6 +90,9 @@ final class CallKinds {
     }
 
     private static Kind ofCourier(ClientFrame frame) throws IOException {
+        if (frame.hasQuery()) {
+            return Kind.INTRODUCTION;
+        }
         Set<Kind> kinds = EnumSet.noneOf(Kind.class);
         for (Submit submit : frame.getSubmit().getRequestsList()) {
             if (!submit.getSkip()) {
@@ -100,6 +103,9 @@ final class CallKinds {
     }
 
     private static Kind ofReceiver(NodeFrame frame) throws IOException {
+        if (frame.hasAnswer()) {
+            return Kind.INTRODUCTION_ANSWER;
+        }
         Set<Kind> kinds = EnumSet.noneOf(Kind.class);
         for (Outcome outcome : frame.getOutcomes().getOutcomesList()) {
             if (!outcome.getReply().isEmpty()) {

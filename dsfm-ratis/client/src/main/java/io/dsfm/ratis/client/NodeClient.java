@@ -198,6 +198,13 @@ public final class NodeClient implements AutoCloseable {
                 .thenApply(NodeFrame::getInputs);
     }
 
+    /** Reads a page of the calls between groups that the node's restore has found in its backup. The first offset is 0. */
+    public CompletableFuture<LoggedInputs> restoredCalls(long offset) {
+        var request = InputsRequest.newBuilder().setFromIndex(Long.MAX_VALUE).setRestoredOffset(offset);
+        return ask(id -> ClientFrame.newBuilder().setInputs(request.setCorrelationId(id)))
+                .thenApply(NodeFrame::getInputs);
+    }
+
     /** Makes the node take a portable snapshot, and compact its log. */
     public CompletableFuture<SnapshotTaken> snapshot() {
         return snapshot(false);

@@ -1,9 +1,12 @@
 package io.dsfm.ratis.client;
 
+import com.google.protobuf.Any;
 import com.google.protobuf.StringValue;
+import io.dsfm.ratis.config.NamedGroup;
 import io.dsfm.ratis.config.ShardMap;
 import io.dsfm.ratis.proto.Calls.Description;
 import io.dsfm.ratis.proto.Calls.Found;
+import io.dsfm.ratis.proto.Calls.Introduction;
 import io.dsfm.ratis.wire.ServiceReply;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -15,11 +18,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardDescriptions {
 
+    private static final String NAME = "$Describe";
+
     private ShardDescriptions() {}
 
     /** Returns the query. An envelope without a body is encoded like a wrapped string. */
     public static byte[] query() {
-        return StringValue.of("$Describe").toByteArray();
+        return StringValue.of(NAME).toByteArray();
+    }
+
+    /** Returns the query of a node, which the shard compares with its own map. */
+    static byte[] query(NamedGroup sender) {
+        Introduction introduction = Introduction.newBuilder()
+                .setFrom(sender.name())
+                .setFromGroup(sender.group())
+                .build();
+        // Any has the fields of an envelope.
+        return Any.newBuilder()
+                .setTypeUrl(NAME)
+                .setValue(introduction.toByteString())
+                .build()
+                .toByteArray();
     }
 
     /**
@@ -50,11 +69,13 @@ public final class ShardDescriptions {
         if (!founded.getName().equals(name)) {
             return "wrong shard map, the group is another shard: shard=" + name + ", found=" + founded.getName();
         }
-        return null;
+        return description.getObjection().isEmpty()
+                ? null
+                : "shard " + name + " refuses this node: " + description.getObjection();
     }
 
     /** Returns the message for two shards that have recorded different group ids. */
-    static String otherDeployment(String shard, String other) {
+    public static String otherDeployment(String shard, String other) {
         return "wrong shard map, " + shard + " and " + other
                 + " belong to different deployments; check their addresses";
     }

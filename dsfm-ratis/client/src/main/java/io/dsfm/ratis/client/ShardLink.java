@@ -29,6 +29,11 @@ public final class ShardLink {
 
     /** Hears the answers to {@link #describe}. */
     interface Listener {
+        /** The query that asks for the description. */
+        default byte[] query() {
+            return ShardDescriptions.query();
+        }
+
         /** The shard is open and matches the map. */
         void onDescribed(ShardLink link, Description description);
 
@@ -40,7 +45,13 @@ public final class ShardLink {
     }
 
     /** A node knows its deployment from its own shard. */
-    private record NodeListener(Description own) implements Listener {
+    private record NodeListener(Description own, NamedGroup entry) implements Listener {
+        /** A restored copy has the group ids of its original, so only the other shard's map can tell them apart. */
+        @Override
+        public byte[] query() {
+            return ShardDescriptions.query(entry);
+        }
+
         @Override
         public void onDescribed(ShardLink link, Description description) {
             if (description.getGroupIdsList().equals(own.getGroupIdsList())) {
@@ -97,7 +108,8 @@ public final class ShardLink {
      */
     public static GroupClient connect(
             ShardMap map, int shard, Description own, ClientOptions options, Transport transport) {
-        ShardLink link = new ShardLink(map, shard, options, transport, new NodeListener(own));
+        NamedGroup entry = map.shards().get(map.names().indexOf(own.getFounded().getName()));
+        ShardLink link = new ShardLink(map, shard, options, transport, new NodeListener(own, entry));
         link.client.eventLoop().execute(link::describe);
         return link.client;
     }
@@ -135,7 +147,7 @@ public final class ShardLink {
     }
 
     private void probe() {
-        PendingQuery probe = new PendingQuery(ShardDescriptions.query(), "", null, ClientClock.after(PROBE_TIMEOUT));
+        PendingQuery probe = new PendingQuery(listener.query(), "", null, ClientClock.after(PROBE_TIMEOUT));
         probe.isProbe = true;
         // The agent completes the query in the middle of its own work, so it must not be entered from here.
         var unused = client.ask(probe).whenCompleteAsync(this::onProbed, client.eventLoop());

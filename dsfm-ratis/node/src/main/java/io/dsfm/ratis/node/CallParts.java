@@ -3,10 +3,12 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.base.log.Eras;
 import io.dsfm.ratis.network.access.MethodSet;
 import io.dsfm.ratis.network.gateway.Gateway;
 import io.dsfm.ratis.node.calls.CourierAgent;
 import io.dsfm.ratis.node.calls.GroupLinks;
+import io.dsfm.ratis.node.calls.Introductions;
 import io.dsfm.ratis.node.calls.LocalReads;
 import io.dsfm.ratis.node.calls.PairStatus;
 import io.dsfm.ratis.node.calls.ShardGate;
@@ -18,6 +20,7 @@ import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.tls.ClientTls;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,9 @@ final class CallParts {
     private final GroupFeatures features;
     private final ShardGate gate;
     private final Fatal fatal;
+
+    /** Completes at the start, which follows the opening of the client port. */
+    private final CompletableFuture<Introductions> introductions = new CompletableFuture<>();
 
     private volatile @Nullable GroupLinks links;
     private volatile @Nullable ShardOpener opener;
@@ -70,9 +76,11 @@ final class CallParts {
         ClientTls tls = ClientTls.of(config, "configuration");
         GroupLinks created = new GroupLinks(config, tls, gateway, surroundings.clients(), this::members, proof);
         links = created;
-        opener = new ShardOpener(
-                config, gate, created, new LocalReads(execution.queries(), created.loop()), new OwnNode());
-        courier = new CourierAgent(config, created, execution, features, group.join()::groupIdText, this::duty);
+        LocalReads reads = new LocalReads(execution.queries(), created.loop());
+        Introductions checks = new Introductions(config, created, reads, new OwnNode());
+        introductions.complete(checks);
+        opener = new ShardOpener(config, gate, created, reads, new OwnNode());
+        courier = new CourierAgent(config, created, checks, execution, features, group.join()::groupIdText, this::duty);
     }
 
     private List<HostPort> members() {
@@ -130,6 +138,15 @@ final class CallParts {
         }
     }
 
+    /** Returns the answer to a query. If another group has introduced itself with it, this node adds any objection. */
+    CompletableFuture<byte[]> checkIntroduction(byte[] query, CompletableFuture<byte[]> answer) {
+        if (!Introductions.isIntroduction(query)
+                || !isService(execution.mostAdvanced().provider())) {
+            return answer;
+        }
+        return answer.thenCompose(reply -> introductions.thenCompose(started -> started.answer(query, reply)));
+    }
+
     /** The pairs by name; none unless this node leads. */
     List<PairStatus> pairs() {
         CourierAgent started = courier;
@@ -145,7 +162,12 @@ final class CallParts {
         }
     }
 
-    private final class OwnNode implements ShardOpener.Node {
+    private final class OwnNode implements ShardOpener.Node, Introductions.Node {
+        @Override
+        public boolean hasLostHistory() {
+            return Eras.followsLostHistory(ledTerm)
+                    || execution.feed().decisions().lastChoiceIndex() > 0;
+        }
 
         @Override
         public boolean isCaughtUp() {

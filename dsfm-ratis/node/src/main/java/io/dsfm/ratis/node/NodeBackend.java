@@ -42,6 +42,7 @@ import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.HistoryRequest;
+import io.dsfm.ratis.proto.InputsRequest;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.LoggedInputs;
 import io.dsfm.ratis.proto.MemberAction;
@@ -61,6 +62,7 @@ import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.stored.backup.BackupSender;
+import io.dsfm.ratis.stored.directory.RestoredCalls;
 import io.dsfm.ratis.tls.Caller;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +82,7 @@ final class NodeBackend implements NodeService {
     private final RequestParts requestParts;
     private final AccessParts access;
     private final UpgradeParts upgrade;
+    private final CallParts calls;
     private final VersionChange versions;
     private final StopNotices stopNotices;
     private final StatusReader statusReader;
@@ -105,6 +108,7 @@ final class NodeBackend implements NodeService {
             RequestParts requestParts,
             AccessParts access,
             UpgradeParts upgrade,
+            CallParts calls,
             Operations operations) {
         this.config = config;
         this.log = storage.log();
@@ -113,6 +117,7 @@ final class NodeBackend implements NodeService {
         this.requestParts = requestParts;
         this.access = access;
         this.upgrade = upgrade;
+        this.calls = calls;
         this.versions = upgrade.versions().change();
         this.statusReader = operations.status();
         this.disputes = new DisputeReader(log, execution, storage.store());
@@ -277,7 +282,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<byte[]> query(String caller, byte[] query, QueryTicket ticket) {
-        return reads.query(caller, query, ticket);
+        return calls.checkIntroduction(query, reads.query(caller, query, ticket));
     }
 
     @Override
@@ -296,8 +301,10 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
-    public CompletableFuture<LoggedInputs> inputs(long fromIndex) {
-        return inputs.read(log.reader(), fromIndex);
+    public CompletableFuture<LoggedInputs> inputs(InputsRequest request) {
+        return request.hasRestoredOffset()
+                ? inputs.readRestored(new RestoredCalls(config.dataDirectory()), request.getRestoredOffset())
+                : inputs.read(log.reader(), request.getFromIndex());
     }
 
     @Override

@@ -285,7 +285,16 @@ final class NodeParts {
         NodeBackend.Operations operations =
                 new NodeBackend.Operations(status, backups, snapshotParts.snapshots(), monitoring.stopNotices());
         NodeBackend backend = new NodeBackend(
-                config, surroundings.network(), storage, execution, group, requests, access, upgrade, operations);
+                config,
+                surroundings.network(),
+                storage,
+                execution,
+                group,
+                requests,
+                access,
+                upgrade,
+                calls,
+                operations);
         return ports.openClients(config, surroundings, backend, backups, metrics);
     }
 

@@ -12,15 +12,20 @@ import io.dsfm.ratis.proto.Calls.Item;
 import io.dsfm.ratis.proto.Calls.Receipt;
 import io.dsfm.ratis.proto.Calls.Reply;
 import io.dsfm.ratis.proto.LoggedInput;
+import io.dsfm.ratis.proto.RestoredCall;
+import io.dsfm.ratis.stream.ResultCodec;
 import io.dsfm.ratis.stream.StreamResult;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds consecutive calls of one stream in a group's retained results, in order. The receiver's results have each call's method
- * and outcome. Requests, and everything on the sender's side, come from the log, which is usually shorter.
+ * and outcome. Requests, and everything on the sender's side, come from the log, which is usually shorter. A restored group also has the
+ * calls in its backup's log.
  *
  * <p>Threading: one thread.
  */
@@ -67,6 +72,7 @@ final class CallSearch {
                 .source(StreamOptions.Source.LEADER)
                 .build();
         try (LoggedRequests requests = new LoggedRequests(side.group())) {
+            scanRestored(listener);
             while (true) {
                 try (ResultStream results = ResultStream.open(options)) {
                     scan(results, requests, listener);
@@ -79,6 +85,28 @@ final class CallSearch {
                                 e.missing() == null ? ExitCode.FAILED : ExitCode.NOT_PERMITTED,
                                 "the results of " + side.name() + " cannot be read: " + e.getMessage(),
                                 e);
+                    }
+                }
+            }
+        }
+    }
+
+    private void scanRestored(Listener listener) throws Exception {
+        try (RestoredCallReader reader = new RestoredCallReader(side)) {
+            for (List<RestoredCall> page = reader.nextPage();
+                    !page.isEmpty() && next <= last;
+                    page = reader.nextPage()) {
+                for (RestoredCall call : page) {
+                    StreamResult result =
+                            ResultCodec.decode(ByteBuffer.wrap(call.getResult().toByteArray()));
+                    Receipt receipt = receipt(result);
+                    if (receipt != null) {
+                        report(
+                                result,
+                                receipt,
+                                ServiceBytes.parse(call.getInput().toByteArray())
+                                        .body(),
+                                listener);
                     }
                 }
             }
@@ -101,12 +129,17 @@ final class CallSearch {
                 ByteString input = logged.hasInput()
                         ? ServiceBytes.parse(logged.getInput().toByteArray()).body()
                         : null;
-                PastCall call = isReceiver ? executed(result, receipt, input) : settled(result, input);
-                if (call != null) {
-                    next = call.number() + 1;
-                    listener.onCall(call);
-                }
+                report(result, receipt, input, listener);
             }
+        }
+    }
+
+    private void report(StreamResult result, Receipt receipt, @Nullable ByteString input, Listener listener)
+            throws Exception {
+        PastCall call = isReceiver ? executed(result, receipt, input) : settled(result, input);
+        if (call != null) {
+            next = call.number() + 1;
+            listener.onCall(call);
         }
     }
 

@@ -11,8 +11,10 @@ import io.dsfm.ratis.cli.connect.NodeRequests;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.ShardDescriptions;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.proto.Calls.Found;
 import io.dsfm.ratis.proto.Calls.Item;
 import io.dsfm.ratis.proto.Calls.OutboxRequest;
 import io.dsfm.ratis.proto.Calls.Outcome;
@@ -42,6 +44,7 @@ final class Side implements AutoCloseable {
     private final GroupOptions group;
     private String name;
     private Pairs pairs = Pairs.getDefaultInstance();
+    private Found founding = Found.getDefaultInstance();
     private @Nullable GroupClient client;
     private @Nullable Formats formats;
 
@@ -60,7 +63,24 @@ final class Side implements AutoCloseable {
                         + group.addresses() + "; accepted: the nodes of " + expected);
             }
             side.name = founded.isEmpty() ? expected : founded;
+            side.founding = side.readFounding();
             return side;
+        }
+    }
+
+    private Found readFounding() throws Exception {
+        byte[] answer =
+                GroupAnswers.await(client().query(ShardDescriptions.query()), group, "the calls could not be read");
+        return ShardDescriptions.decode(answer).getFounded();
+    }
+
+    /** Refuses two shards with the same map that were not opened together, because their counters are unrelated. */
+    void requireSameDeployment(Side other) throws CommandException {
+        boolean areComparable = founding.getGroupIdsCount() > 0
+                && other.founding.getGroupIdsCount() > 0
+                && founding.getShardsList().equals(other.founding.getShardsList());
+        if (areComparable && !founding.getGroupIdsList().equals(other.founding.getGroupIdsList())) {
+            throw CommandException.usage(ShardDescriptions.otherDeployment(name, other.name));
         }
     }
 

@@ -33,7 +33,7 @@ final class Survey implements AutoCloseable {
     }
 
     /**
-     * Fails only if a single group is chosen, and does not answer.
+     * Fails only if a single group is chosen and does not answer, or if the shards belong to different deployments.
      *
      * @param onlyPeer limits the survey to the pairs with this group
      * @param peerNodes replaces its addresses, unless it is empty
@@ -52,6 +52,11 @@ final class Survey implements AutoCloseable {
             others.keySet().removeIf(name -> name.equals(own.name()) || !survey.includes(name));
         }
         survey.read(others, chosenNames);
+        for (GroupPair pair : survey.pairs()) {
+            if (pair.far() != null) {
+                pair.near().requireSameDeployment(pair.far());
+            }
+        }
         return survey;
     }
 

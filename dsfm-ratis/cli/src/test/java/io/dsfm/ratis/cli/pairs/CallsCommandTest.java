@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dsfm.ratis.cli.CommandRun;
 import io.dsfm.ratis.proto.Calls.Continue;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,6 +143,44 @@ final class CallsCommandTest {
     }
 
     @Test
+    void listsTheCallsInTheBackupsAfterAllShardsAreRestoredUntilTheyAreErased() throws Exception {
+        try (Tellers shards = new Tellers(folder, true, "a", "b")) {
+            shards.start("a", "b");
+            shards.pay("a", "b", 1);
+            shards.awaitJournal("a", "paid1");
+            shards.backUp("a");
+            shards.pay("a", "b", 2, 5);
+            shards.awaitJournal("a", "paid1 paid2 refunded5");
+            shards.pay("b", "a", 7);
+            shards.awaitJournal("b", "credited1 credited2 paid7");
+            shards.backUp("b");
+            shards.restore("a");
+            shards.restore("b");
+            shards.start("a", "b");
+            shards.awaitStopped("a", "b");
+            String map = "--shards=" + shards.map();
+
+            assertThat(calls(run(WAITING, "calls", map, "--json")))
+                    .containsExactly(
+                            "a>b lost-by-sender #2 Credit 2 -> 2",
+                            "a>b lost-by-sender #3 Credit 5 -> NOT_FOUND",
+                            "b>a lost-by-receiver #1 Credit 7 -> 7");
+
+            Path file = shards.restoredCalls("b");
+            byte[] damaged = Files.readAllBytes(file);
+            damaged[damaged.length - 1] ^= 1;
+            Files.write(file, damaged);
+            assertThat(run(1, "calls", map, "--continue").err()).contains("the restored calls are damaged");
+
+            shards.settings = "erasure: {max-age: 30d, log: 5s}";
+            shards.start("b");
+            Tellers.await(() -> Files.exists(file), exists -> !exists);
+            assertThat(calls(run(WAITING, "calls", map, "--json")))
+                    .containsExactly("a>b lost-by-sender #2 to #3", "b>a lost-by-receiver #1 to #1");
+        }
+    }
+
+    @Test
     @Tag("extended")
     void asksTheOperatorForOutcomesThatTwoRestoredGroupsHaveLost() throws Exception {
         try (Tellers groups = new Tellers(folder, false, "a", "b")) {
@@ -158,6 +197,7 @@ final class CallsCommandTest {
             groups.backUp("b");
             groups.restore("a");
             groups.restore("b");
+            Files.delete(groups.restoredCalls("b"));
             groups.start("a", "b");
             groups.awaitStopped("a", "b");
             String config = "--config=" + groups.config("a");

@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import io.dsfm.ratis.cli.CommandRun;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfigReader;
@@ -17,6 +18,7 @@ import io.dsfm.ratis.proto.Calls.OutboxRequest;
 import io.dsfm.ratis.proto.Calls.Outcome;
 import io.dsfm.ratis.proto.Calls.Pair;
 import io.dsfm.ratis.proto.Calls.Pairs;
+import io.dsfm.ratis.stored.directory.RestoredCalls;
 import io.dsfm.service.runtime.HeapVariant;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.VariantSource;
@@ -60,6 +62,12 @@ final class Tellers implements AutoCloseable {
     private final boolean areShards;
     private final Map<String, Home> homes = new TreeMap<>();
     private final Map<String, DsfmNode> nodes = new HashMap<>();
+
+    /** The addresses that the next files have for a name, instead of the right one. */
+    final Map<String, List<HostPort>> listed = new HashMap<>();
+
+    /** Further lines for the next files. */
+    String settings = "";
 
     Tellers(Path folder, boolean areShards, String... names) {
         this.folder = folder;
@@ -106,13 +114,18 @@ final class Tellers implements AutoCloseable {
                 members: [{node: n1, raft-address: '127.0.0.1:%2$d', client-address: '%3$s'}]
                 %4$s: %5$s
                 """.formatted(home.group(), home.raftPort(), home.address(), areShards ? "shards" : "calls", groups());
-        return Files.writeString(folder.resolve(name + ".yaml"), text);
+        return Files.writeString(folder.resolve(name + ".yaml"), text + settings);
     }
 
     private List<String> groups() {
         List<String> entries = new ArrayList<>();
-        homes.forEach((name, home) ->
-                entries.add("{name: %s, group: %s, addresses: ['%s']}".formatted(name, home.group(), home.address())));
+        homes.forEach((name, home) -> {
+            List<String> quoted = listed.getOrDefault(name, List.of(home.address())).stream()
+                    .map(address -> "'" + address + "'")
+                    .toList();
+            entries.add("{name: %s, group: %s%s}"
+                    .formatted(name, home.group(), quoted.isEmpty() ? "" : ", addresses: " + quoted));
+        });
         return entries;
     }
 
@@ -192,6 +205,16 @@ final class Tellers implements AutoCloseable {
                 () -> pairs(name),
                 pairs -> pairs.getPairsList().stream()
                         .anyMatch(pair -> pair.getPeer().equals(peer) && condition.test(pair)));
+    }
+
+    void awaitWarning(String name, String text) throws Exception {
+        try (NodeClient node = NodeClient.connect(address(name), homes.get(name).group(), PATIENCE)) {
+            await(() -> node.status().join().getWarningsList().toString(), warnings -> warnings.contains(text));
+        }
+    }
+
+    Path restoredCalls(String name) {
+        return new RestoredCalls(folder.resolve(homes.get(name).group())).file();
     }
 
     void awaitStopped(String one, String other) throws Exception {

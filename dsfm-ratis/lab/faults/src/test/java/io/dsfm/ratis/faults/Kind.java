@@ -52,6 +52,9 @@ enum Kind {
     SESSION_OPENED,
     SUBMIT,
     RESULT,
+    /** The query with which a courier introduces its group. */
+    INTRODUCTION,
+    INTRODUCTION_ANSWER,
     /** A courier's first input to another group. */
     GREETING,
     /** The receipt with which the other group accepts a greeting. */

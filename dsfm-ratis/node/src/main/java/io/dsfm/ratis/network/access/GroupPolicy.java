@@ -29,7 +29,7 @@ public final class GroupPolicy {
 
     private final Set<String> shardGroups = new HashSet<>();
 
-    GroupPolicy(NodeConfig config) {
+    public GroupPolicy(NodeConfig config) {
         ownGroup = config.group();
         seesCertificates =
                 config.tls() != null && config.tls().clientCertificates() == NodeConfig.ClientCertificates.REQUIRED;
@@ -70,6 +70,17 @@ public final class GroupPolicy {
         return shardGroups.contains(groupOf(client));
     }
 
+    /** Returns why this node's files do not give the name {@code from} to a group, or null if they do. */
+    public @Nullable String whyUnexpected(String from, String group) {
+        String expected = listed.getOrDefault(from, from);
+        if (group.equals(expected)) {
+            return null;
+        }
+        return "the call comes from another group than the receiver expects: name=" + from + ", group=" + group
+                + ", accepted: " + expected + "; after a restore, set 'group' for that name in the receiver's"
+                + " 'shards' or 'calls'";
+    }
+
     /**
      * Returns why a client without this group's proof may not send a call from a group, or null if it may.
      *
@@ -77,11 +88,9 @@ public final class GroupPolicy {
      */
     public @Nullable String whyNotSender(Caller client, String from, String restoredAs) {
         String group = restoredAs.isEmpty() ? from : restoredAs;
-        String expected = listed.getOrDefault(from, from);
-        if (!group.equals(expected)) {
-            return "the call comes from another group than the receiver expects: name=" + from + ", group=" + group
-                    + ", accepted: " + expected + "; after a restore, set 'group' for that name in the receiver's"
-                    + " 'shards' or 'calls'";
+        String unexpected = whyUnexpected(from, group);
+        if (unexpected != null) {
+            return unexpected;
         }
         if (group.equals(ownGroup)) {
             return "only the group's own nodes may call in its name: group=" + group;

@@ -15,6 +15,7 @@ import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.HistoryRequest;
+import io.dsfm.ratis.proto.InputsRequest;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.LoggedInputs;
 import io.dsfm.ratis.proto.MemberRequest;
@@ -216,7 +217,7 @@ public interface NodeService {
     CompletableFuture<Void> transfer(String node);
 
     /** Reads a page of requests from the committed log. */
-    CompletableFuture<LoggedInputs> inputs(long fromIndex);
+    CompletableFuture<LoggedInputs> inputs(InputsRequest request);
 
     /** Lets this node bootstrap the group for a short time, if all voters are empty. */
     void permitBootstrap();

@@ -135,7 +135,7 @@ final class RequestAdapter {
             case INPUTS ->
                 call(
                         id,
-                        () -> node.inputs(frame.getInputs().getFromIndex()),
+                        () -> node.inputs(frame.getInputs()),
                         page -> reply.setInputs(page.toBuilder().setCorrelationId(id)));
             case TRANSFER -> {
                 String target = frame.getTransfer().getNode();

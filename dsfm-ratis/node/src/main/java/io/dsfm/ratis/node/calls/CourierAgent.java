@@ -40,6 +40,7 @@ public final class CourierAgent {
     private final NodeConfig config;
     private final GroupLinks links;
     private final LocalReads reads;
+    private final Introductions introductions;
     private final Execution execution;
     private final GroupFeatures features;
     private final Supplier<String> groupId;
@@ -68,12 +69,14 @@ public final class CourierAgent {
     public CourierAgent(
             NodeConfig config,
             GroupLinks links,
+            Introductions introductions,
             Execution execution,
             GroupFeatures features,
             Supplier<String> groupId,
             Supplier<@Nullable Duty> duties) {
         this.config = config;
         this.links = links;
+        this.introductions = introductions;
         this.reads = new LocalReads(execution.queries(), links.loop());
         this.execution = execution;
         this.features = features;
@@ -140,7 +143,7 @@ public final class CourierAgent {
         duty = next;
         pairs = List.of();
         awaitedSequence = Long.MAX_VALUE;
-        Routes routes = new LinkRoutes(links, reads, this::found, callback -> onAnswer(own, callback));
+        Routes routes = new LinkRoutes(links, reads, introductions, this::found, callback -> onAnswer(own, callback));
         courier = next == null ? null : new Courier(next.ledTerm() != 0, new OwnNode(), routes, System::nanoTime);
     }
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,14 @@ public final class GroupLink {
         void onDone(@Nullable ByteString response, @Nullable Throwable failure);
     }
 
-    private record Input(byte[] bytes, Callback callback) {}
+    /** Checks by queries that a link has reached the right group. Once is enough, since a client keeps to one group id. */
+    @FunctionalInterface
+    interface Handshake {
+        /** Calls {@code done} later on the event loop, with null if the link may send inputs. */
+        void run(GroupLink link, Consumer<@Nullable Throwable> done);
+    }
+
+    private record Input(byte[] bytes, @Nullable Handshake handshake, Callback callback) {}
 
     private final EventLoop loop;
     private final Supplier<GroupClient> clients;
@@ -45,6 +53,11 @@ public final class GroupLink {
     private final ArrayDeque<Input> waiting = new ArrayDeque<>();
 
     private @Nullable GroupClient client;
+
+    /** Whether {@link #client} has begun its handshake. */
+    private boolean isHandshakeStarted;
+
+    private boolean isVerified;
     private int unanswered;
     private boolean wasUsed;
     private boolean isCheckingSession;
@@ -58,12 +71,17 @@ public final class GroupLink {
     }
 
     public void submit(String name, MessageLite request, Callback callback) {
+        submit(name, request, null, callback);
+    }
+
+    /** Submits an input, but only through a client that has passed a handshake, unless that is null. */
+    void submit(String name, MessageLite request, @Nullable Handshake handshake, Callback callback) {
         if (isClosed) {
             refuse(callback);
             return;
         }
         unanswered++;
-        waiting.add(new Input(ServiceWire.request(name, request), callback));
+        waiting.add(new Input(ServiceWire.request(name, request), handshake, callback));
         sendWaiting();
     }
 
@@ -94,6 +112,11 @@ public final class GroupLink {
     private void sendWaiting() {
         while (!waiting.isEmpty()) {
             GroupClient used = client();
+            Handshake handshake = waiting.peek().handshake();
+            if (handshake != null && !isVerified) {
+                verify(used, handshake);
+                return;
+            }
             CompletableFuture<Result> sent = used.trySubmit(waiting.peek().bytes(), options);
             if (sent == null) {
                 return;
@@ -104,6 +127,25 @@ public final class GroupLink {
             } else {
                 sent.whenComplete((result, failure) -> onResult(used, result, failure, callback));
             }
+        }
+    }
+
+    private void verify(GroupClient used, Handshake handshake) {
+        if (!isHandshakeStarted) {
+            isHandshakeStarted = true;
+            handshake.run(this, failure -> onHandshake(used, failure));
+        }
+    }
+
+    private void onHandshake(GroupClient used, @Nullable Throwable failure) {
+        if (!used.equals(client)) {
+            return;
+        }
+        if (failure == null) {
+            isVerified = true;
+            sendWaiting();
+        } else {
+            disconnect(failure);
         }
     }
 
@@ -160,6 +202,8 @@ public final class GroupLink {
         wasUsed = true;
         if (client == null) {
             client = clients.get();
+            isHandshakeStarted = false;
+            isVerified = false;
             watchIdleness(client);
         }
         return client;

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.calls;
 
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.ShardDescriptions;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NamedGroup;
 import io.dsfm.ratis.config.NodeConfig;
@@ -9,9 +10,12 @@ import io.dsfm.ratis.network.gateway.Gateway;
 import io.dsfm.ratis.tls.ClientTls;
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
@@ -30,6 +34,9 @@ public final class GroupLinks {
 
     private static final long CLOSE_MILLIS = 1_000;
 
+    /** A peer waits for the result, within its own deadline. */
+    private static final Duration FIND_DEADLINE = GroupLink.DEADLINE.dividedBy(4);
+
     private final NodeConfig config;
     private final @Nullable ClientTls tls;
     private final EventLoop loop;
@@ -37,6 +44,7 @@ public final class GroupLinks {
     private final GroupLink own;
     private final GroupLink self;
     private final Map<String, GroupLink> peers = new HashMap<>();
+    private final Map<String, Seeds> seeds = new HashMap<>();
     private boolean isClosed;
 
     /**
@@ -86,12 +94,30 @@ public final class GroupLinks {
         if (group == null || group.addresses().isEmpty()) {
             return null;
         }
-        GroupLink link = new GroupLink(loop, clients(group.group(), group::addresses, others), "");
+        seeds.put(name, new Seeds(group.addresses()));
+        GroupLink link = new GroupLink(loop, clients(group.group(), seeds(name)::current, others), "");
         if (isClosed) {
             link.close();
         }
         peers.put(name, link);
         return link;
+    }
+
+    /** Returns the seeds of a link that {@link #peer} has returned. */
+    Seeds seeds(String name) {
+        return Objects.requireNonNull(seeds.get(name));
+    }
+
+    /** Succeeds, on the event loop, if the group with this id answers at any of a peer's addresses. */
+    CompletableFuture<?> find(NamedGroup peer, String groupId) {
+        ClientOptions options = ClientOptions.builder(peer.addresses())
+                .group(peer.group())
+                .groupId(groupId)
+                .deadline(FIND_DEADLINE)
+                .tls(tls)
+                .build();
+        GroupClient client = GroupClient.connect(options, others);
+        return client.query(ShardDescriptions.query()).whenCompleteAsync((reply, failure) -> client.close(), loop);
     }
 
     /** Fails the requests in flight, and all later ones. Call it before the client port closes, from another thread. */

@@ -18,7 +18,12 @@ import org.jspecify.annotations.Nullable;
  * @param found the request of {@code $Found}
  * @param courier runs a callback, unless its courier has been replaced
  */
-record LinkRoutes(GroupLinks links, LocalReads reads, Supplier<Calls.Found> found, Consumer<Runnable> courier)
+record LinkRoutes(
+        GroupLinks links,
+        LocalReads reads,
+        Introductions introductions,
+        Supplier<Calls.Found> found,
+        Consumer<Runnable> courier)
         implements Routes {
 
     @Override
@@ -38,8 +43,13 @@ record LinkRoutes(GroupLinks links, LocalReads reads, Supplier<Calls.Found> foun
 
     @Override
     public void call(Calls.Call call, Answer<Calls.Receipt> answer) {
-        GroupLink link = call.getTo().equals(call.getFrom()) ? links.self() : links.peer(call.getTo());
-        Objects.requireNonNull(link).submit("$Call", call, parsing(Calls.Receipt.parser(), answer));
+        GroupLink.Callback callback = parsing(Calls.Receipt.parser(), answer);
+        if (call.getTo().equals(call.getFrom())) {
+            links.self().submit("$Call", call, callback);
+        } else {
+            GroupLink.Handshake handshake = (link, done) -> introductions.introduce(call, link, done);
+            Objects.requireNonNull(links.peer(call.getTo())).submit("$Call", call, handshake, callback);
+        }
     }
 
     @Override

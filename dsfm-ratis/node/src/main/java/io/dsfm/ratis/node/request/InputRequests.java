@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.proto.LoggedInput;
 import io.dsfm.ratis.proto.LoggedInputs;
 import io.dsfm.ratis.raft.LogReader;
+import io.dsfm.ratis.stored.directory.RestoredCalls;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,6 +37,19 @@ public final class InputRequests {
     /** Returns a page of whole entries that starts at {@code from}. Fails if too many reads are waiting. */
     public CompletableFuture<LoggedInputs> read(LogReader log, long from) {
         return CompletableFuture.completedFuture(from).thenApplyAsync(first -> page(log, first), reader);
+    }
+
+    /** Like {@link #read}, for the calls from before a restore. */
+    public CompletableFuture<LoggedInputs> readRestored(RestoredCalls calls, long offset) {
+        return CompletableFuture.completedFuture(offset).thenApplyAsync(first -> page(calls, first), reader);
+    }
+
+    private static LoggedInputs page(RestoredCalls calls, long offset) {
+        try {
+            return calls.read(offset, PAGE_BYTES);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static LoggedInputs page(LogReader log, long from) {

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.snapshot;
 import io.dsfm.ratis.config.Erasure;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.directory.RestoredCalls;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
@@ -73,6 +74,10 @@ public final class Eraser {
             new EvidenceStore(data.store()).deleteOlderThan(nowNanos - schedule.evidenceNanos());
             if (snapshots.isIdle() && !snapshots.isRestoring()) {
                 renewSnapshots(nowNanos, schedule);
+            }
+            RestoredCalls calls = data.restoredCalls();
+            if (calls.oldestNanos() < nowNanos - schedule.evidenceNanos()) {
+                Files.deleteIfExists(calls.file());
             }
         } catch (IOException | RuntimeException e) {
             warning.log(

@@ -63,7 +63,7 @@ record ErasureSchedule(Erasure limits) {
         return ageNanos >= graceNanos() && ageNanos < retentionNanos();
     }
 
-    /** Returns the age of its oldest data at which the record of a dispute is deleted. */
+    /** Returns the age of its oldest data at which the record of a dispute, or the file of restored calls, is deleted. */
     long evidenceNanos() {
         return (STEPS_PER_LIMIT - 1) * stepNanos();
     }

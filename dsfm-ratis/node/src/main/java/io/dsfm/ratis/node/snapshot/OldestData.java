@@ -7,6 +7,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
+import io.dsfm.ratis.stored.directory.RestoredCalls;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.FileTree;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +44,11 @@ public record OldestData(SnapshotStore store, Execution execution, LongSupplier 
                 "set-aside",
                 () -> setAside().stream()
                         .map(OldestData::modifiedNanos)
-                        .reduce(new EvidenceStore(store).oldestNanos(), Math::min));
+                        .reduce(
+                                Math.min(
+                                        new EvidenceStore(store).oldestNanos(),
+                                        restoredCalls().oldestNanos()),
+                                Math::min));
         kinds.forEach((kind, oldest) ->
                 metrics.register("data.oldestMillis." + kind, (Gauge<@Nullable Long>) () -> ageMillis(oldest)));
     }
@@ -76,6 +82,11 @@ public record OldestData(SnapshotStore store, Execution execution, LongSupplier 
             }
         }
         return found[0];
+    }
+
+    RestoredCalls restoredCalls() {
+        return new RestoredCalls(Objects.requireNonNull(
+                store.directory().storage().toAbsolutePath().getParent()));
     }
 
     /** Lists damaged snapshots, and those that have not arrived completely. */

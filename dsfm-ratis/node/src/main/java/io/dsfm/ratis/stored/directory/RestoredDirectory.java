@@ -31,6 +31,7 @@ public final class RestoredDirectory implements AutoCloseable {
     private static final List<String> PARTS = List.of(
             "raft",
             "jars",
+            RestoredCalls.FILE,
             "membership",
             "membership" + DurableFile.TEMP_SUFFIX,
             "stopped-in-order",

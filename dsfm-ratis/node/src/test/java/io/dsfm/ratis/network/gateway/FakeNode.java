@@ -14,6 +14,7 @@ import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.HistoryRequest;
+import io.dsfm.ratis.proto.InputsRequest;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.LoggedInputs;
 import io.dsfm.ratis.proto.Member;
@@ -483,7 +484,7 @@ public final class FakeNode implements NodeService, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<LoggedInputs> inputs(long fromIndex) {
+    public CompletableFuture<LoggedInputs> inputs(InputsRequest request) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this node has no log"));
     }
 

@@ -14,6 +14,7 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,8 +69,10 @@ public final class GroupReplay implements AutoCloseable {
                 && (replica.sequence() > point.sequence() || replica.timestampNanos() > point.timestampNanos());
     }
 
-    public void run(EntryListener listener) throws IOException, DamagedDataException {
-        engine.add(replica, check, listener).run();
+    public void run(EntryListener... listeners) throws IOException, DamagedDataException {
+        EntryListener[] all =
+                Stream.concat(Stream.of(check), Stream.of(listeners)).toArray(EntryListener[]::new);
+        engine.add(replica, all).run();
     }
 
     /**

@@ -58,10 +58,10 @@ final class BackupReplay implements AutoCloseable {
      *
      * @throws DamagedBackupException if it is corrupt before the restore point
      */
-    Replica run() throws IOException, RestoreException {
+    Replica run(EntryListener listener) throws IOException, RestoreException {
         requireTakenAfterUntil();
         restoreSnapshot();
-        executeEntries();
+        executeEntries(listener);
         if (group.engine().endedBeforeSequence()) {
             throw new RestoreException(
                     Kind.NOT_THERE, "the backup ends before sequence " + until.sequence() + ": " + group.position());
@@ -163,9 +163,9 @@ final class BackupReplay implements AutoCloseable {
         }
     }
 
-    private void executeEntries() throws IOException, RestoreException {
+    private void executeEntries(EntryListener listener) throws IOException, RestoreException {
         try {
-            group.run(new FallbackCounter());
+            group.run(new FallbackCounter(), listener);
         } catch (DamagedDataException e) {
             throw new IllegalStateException("only a data directory reports damage in this way", e);
         } catch (VersionException e) {

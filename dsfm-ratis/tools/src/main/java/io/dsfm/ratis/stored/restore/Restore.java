@@ -25,6 +25,7 @@ import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.stored.directory.RestoredDirectory;
+import io.dsfm.ratis.stored.replay.EntryListener;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -113,8 +114,9 @@ public final class Restore {
                 BackupReplay replay =
                         replay(backup, config.network().deploy() ? config.dataDirectory() : temporary.directory())) {
             Replica replica;
-            try {
-                replica = replay.run();
+            try (CallKeeper calls = new CallKeeper(directory.path())) {
+                replica = replay.run(calls);
+                calls.finish();
             } catch (DamagedBackupException | IllegalArgumentException e) {
                 throw damaged(name, e, replay.sequence());
             }
@@ -164,7 +166,7 @@ public final class Restore {
                                 + " in DSFM_CLASSPATH");
             }
             try (BackupReplay replay = new BackupReplay(backup, temporary, builds, RestorePoint.END)) {
-                Restored replayed = describe(backup, replay.run(), 0);
+                Restored replayed = describe(backup, replay.run(new EntryListener() {}), 0);
                 if (!groupDigest.equals(OptionalLong.of(replayed.digest()))) {
                     replay.requireConfirmed("");
                 }
