@@ -68,6 +68,12 @@ public interface Outputs {
     default void markFailed(Throwable cause) {}
 
     /**
+     * Internal: describes the calls that a service has sent, for {@link TextFormat#formatSentCalls}. The description is not
+     * part of the output, which has only the calls' fingerprint. The array is not copied.
+     */
+    default void describeSentCalls(byte[] description) {}
+
+    /**
      * Internal: reports that this execution is not a result, because it ran into a limit of this JVM. The state machine
      * has emitted nothing, and is in the state from before the call. DSFM repeats the call, or the group fails it.
      */

@@ -2,6 +2,7 @@ package io.dsfm.statemachine;
 
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -103,6 +104,16 @@ public interface TextFormat {
     /** Internal: whether the cancellation of this timer is the fingerprint of the calls that a service has sent. */
     default boolean standsForSentCalls(long timerId) {
         return false;
+    }
+
+    /** Internal: whether this is a service that describes its sent calls, and compares them as calls. */
+    default boolean describesSentCalls() {
+        return false;
+    }
+
+    /** Internal: formats each call of {@link Outputs#describeSentCalls} as one line. */
+    default List<String> formatSentCalls(byte[] description) {
+        return List.of();
     }
 
     /** Describes the syntax that {@link #parseInput} and {@link #parseQuery} accept, in one or more lines. */

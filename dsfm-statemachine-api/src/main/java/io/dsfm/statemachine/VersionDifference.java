@@ -41,8 +41,14 @@ public record VersionDifference(
      * @param reply the reply; empty for a timer
      * @param events the events, in order
      * @param timers the timer changes, in order
+     * @param sentCalls internal: see {@link Outputs#describeSentCalls}. It may be empty, and {@link #equals} ignores it
      */
-    public record Given(byte[] reply, List<Event> events, List<TimerChange> timers) {
+    public record Given(byte[] reply, List<Event> events, List<TimerChange> timers, byte[] sentCalls) {
+
+        /** Creates an output without a description of sent calls. */
+        public Given(byte[] reply, List<Event> events, List<TimerChange> timers) {
+            this(reply, events, timers, new byte[0]);
+        }
 
         /** Copies the lists. */
         public Given {

@@ -88,7 +88,7 @@ public interface Context {
     /**
      * Calls a method of this service, on the shard that owns the request's key, or in this group if it is no shard. The call
      * is executed later, as an input of its own: exactly once, and after this group's earlier calls to the same receiver.
-     * Its outcome goes to the {@link OnReply} handler for the request's type.
+     * Its outcome goes to the {@link OnReply} handler of the method.
      *
      * @param method the name of the rpc, such as {@code Credit}
      * @param request at most 30 KiB, like the response

@@ -7,11 +7,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks the handler for the outcomes of the {@linkplain Context#send(String, com.google.protobuf.Message) sent} calls with one
- * type of request. The method's name is free, and the {@link Context} is optional.
+ * Marks the handler for the outcomes of the {@linkplain Context#send(String, com.google.protobuf.Message) sent} calls of one
+ * method. The {@link Context} is optional.
  *
  * <pre>{@code
- * @OnReply
+ * @OnReply("Credit")
  * public void onCredit(CreditRequest request, Outcome<Account> outcome, Context context) { ... }
  * }</pre>
  *
@@ -22,4 +22,20 @@ import java.lang.annotation.Target;
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
-public @interface OnReply {}
+public @interface OnReply {
+
+    /** As a {@link #group}: every group that has no handler of its own. {@link Context#caller} tells them apart. */
+    String ANY_GROUP = "*";
+
+    /**
+     * The rpc that was called. After a rename, also list the old name until its calls have drained.
+     *
+     * <p>The default is for services that predate this attribute: the rpc that the handler is named after, as in
+     * {@code onCredit}, or else the only one that the service can be calling with the request's type. Sending that type to an
+     * rpc without a handler then fails.
+     */
+    String[] value() default {};
+
+    /** The group that was called, or {@link #ANY_GROUP}. The default is this group and the other shards of its service. */
+    String group() default "";
+}

@@ -18,11 +18,14 @@ final class Agreement {
         Check ofReply = kind == Mutation.NONE ? Check.REPLY : Check.MALFORMED_INPUT;
         Same sameReply = (a, b) -> a.output().hasSameReplyAs(b.output());
         Same sameEvents = (a, b) -> a.output().hasSameEventsAs(b.output());
+        Same sameCalls =
+                (a, b) -> a.output().callsFingerprint(a.format()) == b.output().callsFingerprint(b.format());
         Same sameTimers = (a, b) -> a.output().hasSameTimersAs(b.output());
         for (int i = 1; i < instances.size(); i++) {
             TestInstance other = instances.get(i);
             require(ofReply, "replies", instances, other, sameReply);
             require(Check.EVENTS, "events", instances, other, sameEvents);
+            require(Check.CALLS, "sent calls", instances, other, sameCalls);
             require(Check.TIMERS, "timers scheduled or cancelled", instances, other, sameTimers);
             require(Check.DIGEST, "digests", instances, other, (a, b) -> a.digest() == b.digest());
         }

@@ -5,6 +5,7 @@ import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.TextFormat;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.ObjIntConsumer;
 
@@ -17,12 +18,14 @@ final class OutputBuffer implements Outputs {
     private static final int NO_REPLY = -1;
     private static final byte SCHEDULE = 1;
     private static final byte CANCEL = 2;
+    private static final byte[] NO_CALLS = {};
 
     private final int bytesMax;
     private byte[] reply = new byte[64];
     private int replyLength = NO_REPLY;
     private ByteBuffer events = ByteBuffer.allocate(256);
     private ByteBuffer timers = ByteBuffer.allocate(64);
+    private byte[] sentCalls = NO_CALLS;
     /** The output's size, counted as a node counts it. */
     private long bytes;
 
@@ -46,6 +49,7 @@ final class OutputBuffer implements Outputs {
         replyLength = NO_REPLY;
         events.clear();
         timers.clear();
+        sentCalls = NO_CALLS;
     }
 
     /** Ends the call, and returns the rule that it broke, or the empty string. */
@@ -111,6 +115,11 @@ final class OutputBuffer implements Outputs {
     }
 
     @Override
+    public void describeSentCalls(byte[] description) {
+        sentCalls = description;
+    }
+
+    @Override
     public void markFailed(Throwable cause) {
         requireOpen();
         failure = Objects.requireNonNull(cause, "cause");
@@ -150,6 +159,16 @@ final class OutputBuffer implements Outputs {
         return Arrays.equals(timers.array(), 0, timers.position(), other.timers.array(), 0, other.timers.position());
     }
 
+    /** Returns the fingerprint of the calls that a service has sent, or 0. */
+    long callsFingerprint(TextFormat format) {
+        for (int i = 0; i < timers.position(); i += 17) {
+            if (format.standsForSentCalls(timers.getLong(i + 1))) {
+                return timers.getLong(i + 1);
+            }
+        }
+        return 0;
+    }
+
     void forEachEvent(ObjIntConsumer<ByteBuffer> consumer) {
         for (int i = 0; i < events.position(); i += 8 + events.getInt(i + 4)) {
             consumer.accept(
@@ -177,6 +196,14 @@ final class OutputBuffer implements Outputs {
             text.append(", event ").append(format.formatEvent(type, event)).append(empty);
         });
         for (int i = 0; i < timers.position(); i += 17) {
+            if (format.standsForSentCalls(timers.getLong(i + 1))) {
+                List<String> calls = format.formatSentCalls(sentCalls);
+                text.append(
+                        calls.isEmpty()
+                                ? ", sent calls " + TestInstance.hex(timers.getLong(i + 1))
+                                : ", sent call " + String.join(", sent call ", calls));
+                continue;
+            }
             text.append(timers.get(i) == SCHEDULE ? ", schedule timer " : ", cancel timer ")
                     .append(timers.getLong(i + 1))
                     .append(timers.get(i) == SCHEDULE ? " at " + timers.getLong(i + 9) : "");

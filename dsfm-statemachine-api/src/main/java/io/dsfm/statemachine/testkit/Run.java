@@ -28,7 +28,14 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
 
     /** Checks that can also fail because an earlier mark, query or snapshot changed the state. */
     private static final Set<Check> COMPARISONS = Set.of(
-            Check.REPLY, Check.EVENTS, Check.TIMERS, Check.DIGEST, Check.MALFORMED_INPUT, Check.SNAPSHOT, Check.QUERY);
+            Check.REPLY,
+            Check.EVENTS,
+            Check.TIMERS,
+            Check.CALLS,
+            Check.DIGEST,
+            Check.MALFORMED_INPUT,
+            Check.SNAPSHOT,
+            Check.QUERY);
 
     record Options(StepSource.Plan plan, Recording recording, List<String> allowed, boolean isInThisProcessOnly) {}
 

@@ -66,7 +66,9 @@ public final class TestKitFailure extends AssertionError {
         /** Outputs and state do not depend on {@link io.dsfm.statemachine.InputContext#isReplay}. */
         REPLAY,
         /** Every state has the properties that were passed to {@link StateMachineTestKit#invariant}. */
-        INVARIANT
+        INVARIANT,
+        /** Variants of a service send the same calls in the same order. */
+        CALLS
     }
 
     private final Check check;

@@ -2,8 +2,7 @@ package io.dsfm.service.runtime;
 
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
-import io.dsfm.service.wire.CallMessages;
-import io.dsfm.statemachine.Digest64;
+import io.dsfm.service.wire.SentCall;
 import io.dsfm.statemachine.Outputs;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +12,8 @@ import java.util.function.Consumer;
  * The events and timer changes of a transaction, held back until it commits. Counts their size as a node does.
  *
  * <p>Sent calls are rows, which variants compare only later. So that they count as output, their fingerprint is published as
- * the cancellation of a timer that cannot exist. That needs no new format, and subscribers do not see it.
+ * the cancellation of a timer that cannot exist. The digests in existing logs fix that encoding. Comparisons and reports
+ * use the description of the calls, which accompanies the output.
  */
 final class Effects {
 
@@ -21,13 +21,16 @@ final class Effects {
     private static final int SCHEDULED_BYTES = 17;
     private static final int CANCELLED_BYTES = 9;
 
+    /** An input's calls are described only up to this size, so that they fit into a message of the process protocol. */
+    private static final int DESCRIPTION_BYTES_MAX = 8 << 20;
+
     private final int bytesMax;
     private final List<Consumer<Outputs>> effects = new ArrayList<>();
     /** Includes what did not fit, so that the call is rejected even if the handler catches the rejection. */
     private long sizeBytes;
 
-    private boolean hasSent;
-    private long fingerprint;
+    private final List<SentCall> calls = new ArrayList<>();
+    private boolean acceptsDescriptions = true;
 
     Effects(int bytesMax) {
         this.bytesMax = bytesMax;
@@ -45,12 +48,15 @@ final class Effects {
         add(outputs -> outputs.cancelTimer(timerId), CANCELLED_BYTES);
     }
 
-    void sent(long callHash) {
-        if (!hasSent) {
-            add(outputs -> outputs.cancelTimer(CallMessages.timerIdOf(fingerprint)), CANCELLED_BYTES);
-            hasSent = true;
+    void sent(SentCall call) {
+        if (!hasSent()) {
+            add(this::publishCalls, CANCELLED_BYTES);
         }
-        fingerprint = Digest64.append(fingerprint, callHash);
+        calls.add(call);
+    }
+
+    boolean hasSent() {
+        return !calls.isEmpty();
     }
 
     /** Throws a {@link Rejection} unless the effects and a reply of this size fit into one output. */
@@ -73,8 +79,23 @@ final class Effects {
     void clear() {
         effects.clear();
         sizeBytes = 0;
-        hasSent = false;
-        fingerprint = 0;
+        calls.clear();
+    }
+
+    private void publishCalls(Outputs outputs) {
+        outputs.cancelTimer(SentCall.fingerprint(calls));
+        long bytes = 0;
+        for (SentCall call : calls) {
+            bytes +=
+                    call.group().length() + call.method().length() + call.type().length() + call.request().length;
+        }
+        if (acceptsDescriptions && bytes <= DESCRIPTION_BYTES_MAX) {
+            try {
+                outputs.describeSentCalls(SentCall.describe(calls));
+            } catch (NoSuchMethodError olderNode) {
+                acceptsDescriptions = false;
+            }
+        }
     }
 
     private void add(Consumer<Outputs> effect, long bytes) {

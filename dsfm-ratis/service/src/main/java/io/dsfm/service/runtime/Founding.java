@@ -54,6 +54,11 @@ final class Founding {
         this.table = rows.table(TABLE);
     }
 
+    /** Whether a peer is this group, or another shard of its service. */
+    boolean isOwn(String peer) {
+        return peer.equals(name()) || founded().shards().contains(peer);
+    }
+
     /** Empty until the group is founded. */
     String name() {
         return founded().name();

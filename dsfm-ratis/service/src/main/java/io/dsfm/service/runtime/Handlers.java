@@ -40,7 +40,7 @@ final class Handlers {
     private final List<String> problems = new ArrayList<>();
     private final Map<String, Handler> rpcs = new HashMap<>();
     private final SortedMap<String, Handler> timers = new TreeMap<>();
-    private final SortedMap<String, ReplyHandler> replies;
+    private final ReplyHandlers replies;
     private final ShardKeys shardKeys = new ShardKeys();
     private final @Nullable MethodHandle migration;
 
@@ -56,7 +56,7 @@ final class Handlers {
         service.getMethods().forEach(rpc -> bindRpc(rpc, candidates(rpc, plain), bound));
         problems.addAll(shardKeys.problems(methods, bound.keySet()));
         bindTimers(methods.stream().filter(isTimer).toList());
-        replies = ReplyHandlers.bind(methods.stream().filter(isReply).toList(), problems);
+        replies = new ReplyHandlers(service, methods, problems);
         migration = bindMigration(methods.stream().filter(isMigration).toList());
     }
 
@@ -79,8 +79,7 @@ final class Handlers {
         return timers;
     }
 
-    /** The reply handlers, by the full name of their request. */
-    SortedMap<String, ReplyHandler> replies() {
+    ReplyHandlers replies() {
         return replies;
     }
 

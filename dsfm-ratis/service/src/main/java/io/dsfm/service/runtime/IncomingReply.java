@@ -105,7 +105,7 @@ final class IncomingReply implements Delivery {
 
     private Receipt.@Nullable Kind settle(PairState pair, Outbox.Entry entry) {
         calledMethod = Failures.shownName(entry.item().method());
-        ReplyHandler handler = entry.shelf().handler();
+        ReplyHandler handler = outbox.handlerOf(pair, entry);
         boolean isForgotten = reply.receipt().kind() == Receipt.Kind.FORGOTTEN;
         EncodedOutcome outcome = isForgotten ? null : reply.receipt().outcome();
         if (outcome == null && !isForgotten) {
@@ -117,6 +117,9 @@ final class IncomingReply implements Delivery {
         }
         if (outcome == null) {
             leaveUnresolved(pair, entry, "the receiver has executed it, and has discarded its outcome");
+        } else if (entry.shelf().expectsHandler()) {
+            leaveUnresolved(
+                    pair, entry.withOutcome(outcome), "this version has no @OnReply handler for its method and group");
         } else if (outcome.code() != null && !input.isReplay()) {
             invoker.failures.logDroppedRejection(pair.peer, entry.item().method(), outcome);
         }

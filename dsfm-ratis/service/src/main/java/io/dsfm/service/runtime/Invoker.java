@@ -37,7 +37,7 @@ final class Invoker {
         this.system = new SystemTables(rows, definition.handlers().timers());
         this.founding = new Founding(definition, rows, system);
         this.pairs = new PairTable(rows, system, founding);
-        this.outbox = new Outbox(definition, rows, pairs);
+        this.outbox = new Outbox(definition, rows, founding, pairs);
         this.effects = new Effects(outputBytesMax);
         Sender sender = new Sender(definition, founding, outbox, effects);
         this.context = new CallContext(definition, rows, access, system, founding, effects, sender);

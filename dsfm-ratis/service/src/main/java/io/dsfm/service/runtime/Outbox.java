@@ -9,6 +9,7 @@ import io.dsfm.service.wire.Fields;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,16 +22,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * send --> PENDING --the handler returns, or there is none--> gone
- *          PENDING --the handler fails, or the outcome is forgotten--> UNRESOLVED --$Resolve--> gone
+ *          PENDING --the handler fails or is missing, or the outcome is forgotten--> UNRESOLVED --$Resolve--> gone
  * </pre>
  *
- * <p>Each type of request that has a reply handler has a table {@code $calls:outbox:TYPE}, whose row count tells a new version
- * whether it needs that handler. All other calls are in {@code $calls:outbox}.
+ * <p>Each rpc that has a reply handler has a table {@code $calls:outbox:TYPE:RPC}, whose row count tells a new version whether it
+ * needs that handler. If a request type's only handler names no rpc, its calls are in {@code $calls:outbox:TYPE}, as in version
+ * 1.0. Calls without a handler are in {@code $calls:outbox}. The rpc in a call's row chooses the handler, whatever the table.
  */
 final class Outbox {
 
-    /** The table of one reply handler, or of the calls that have none. */
-    record Shelf(TableSlot table, @Nullable ReplyHandler handler) {}
+    /** A table of calls. The type of their requests is null if they were sent without a reply handler. */
+    record Shelf(TableSlot table, @Nullable String type) {
+
+        boolean expectsHandler() {
+            return type != null;
+        }
+    }
 
     /** A stored call. Only an unresolved one can have an outcome. */
     record Entry(
@@ -55,32 +62,57 @@ final class Outbox {
     private static final byte UNRESOLVED = 1;
 
     private final Rows rows;
+    private final Founding founding;
     private final PairTable pairs;
+    private final ReplyHandlers handlers;
     private final int backlogMax;
     private final Shelf plain;
-    private final Map<String, Shelf> byType = new TreeMap<>();
+    private final IdentityHashMap<ReplyHandler, Shelf> byHandler = new IdentityHashMap<>();
     private final List<Shelf> shelves = new ArrayList<>();
     private @Nullable Rejection lastFull;
 
-    Outbox(Definition definition, Rows rows, PairTable pairs) {
+    Outbox(Definition definition, Rows rows, Founding founding, PairTable pairs) {
         this.rows = rows;
+        this.founding = founding;
         this.pairs = pairs;
+        this.handlers = definition.handlers().replies();
         this.backlogMax = definition.service().backlog();
         this.plain = new Shelf(rows.table(PLAIN_TABLE), null);
-        definition
-                .handlers()
-                .replies()
-                .forEach((type, handler) -> byType.put(type, new Shelf(rows.table(HANDLED_PREFIX + type), handler)));
-        shelves.addAll(byType.values());
+        Map<String, Shelf> byTable = new TreeMap<>();
+        typesByTable(handlers).forEach((table, type) -> byTable.put(table, new Shelf(rows.table(table), type)));
+        handlers.byType().forEach((type, ofType) -> {
+            for (ReplyHandler handler : ofType) {
+                boolean isByType =
+                        ofType.size() == 1 && handler.target().basis().isImplied();
+                byHandler.put(handler, byTable.get(isByType ? HANDLED_PREFIX + type : tableOf(type, handler)));
+            }
+        });
+        shelves.addAll(byTable.values());
         shelves.add(plain);
     }
 
-    /** Refuses a state with calls that expect a reply handler for a type that is not among {@code handledTypes}. */
-    static void requireHandlers(Map<String, Long> rowCounts, Set<String> handledTypes) throws IOException {
+    /** Returns the tables whose calls the handlers may serve, with the type of their requests. */
+    private static Map<String, String> typesByTable(ReplyHandlers handlers) {
+        Map<String, String> types = new TreeMap<>();
+        handlers.byType().forEach((type, ofType) -> {
+            types.put(HANDLED_PREFIX + type, type);
+            ofType.forEach(handler -> types.put(tableOf(type, handler), type));
+        });
+        return types;
+    }
+
+    private static String tableOf(String type, ReplyHandler handler) {
+        return HANDLED_PREFIX + type + ":" + handler.target().rpc();
+    }
+
+    /** Refuses a state with calls that expect a reply handler that is not among {@code handlers}. */
+    static void requireHandlers(Map<String, Long> rowCounts, ReplyHandlers handlers) throws IOException {
+        Set<String> handled = typesByTable(handlers).keySet();
         StringBuilder problems = new StringBuilder();
         rowCounts.forEach((table, count) -> {
-            if (table.startsWith(HANDLED_PREFIX) && !handledTypes.contains(table.substring(HANDLED_PREFIX.length()))) {
-                problems.append("request=" + table.substring(HANDLED_PREFIX.length()) + ", calls=" + count + "; ");
+            if (table.startsWith(HANDLED_PREFIX) && !handled.contains(table)) {
+                String request = table.substring(HANDLED_PREFIX.length()).replace(":", ", method=");
+                problems.append("request=" + request + ", calls=" + count + "; ");
             }
         });
         if (!problems.isEmpty()) {
@@ -114,9 +146,16 @@ final class Outbox {
         return rejection.equals(lastFull);
     }
 
-    /** Stores a call whose request has the given type, and its pair. */
-    void add(PairState pair, String type, String method, byte[] request, long nowNanos) {
-        append(pair, byType.getOrDefault(type, plain), method, request, nowNanos);
+    /** Returns this version's handler of a stored call, or null if it has none, or if the call expects none. */
+    @Nullable
+    ReplyHandler handlerOf(PairState pair, Entry entry) {
+        String type = entry.shelf().type();
+        return type == null ? null : handlers.find(type, entry.item().method(), pair.peer, founding.isOwn(pair.peer));
+    }
+
+    /** Stores a call and its pair. */
+    void add(PairState pair, @Nullable ReplyHandler handler, String method, byte[] request, long nowNanos) {
+        append(pair, byHandler.getOrDefault(handler, plain), method, request, nowNanos);
         pairs.put(pair);
     }
 

@@ -40,9 +40,15 @@ final class Resolution implements Delivery {
             throw new Rejection(Code.NOT_FOUND, "no such unresolved call: " + call);
         }
         pairs.put(pair);
-        ReplyHandler handler = entry.shelf().handler();
-        if (handler == null || request.number(5) != 0) {
+        if (!entry.shelf().expectsHandler() || request.number(5) != 0) {
             return report.describe(pair);
+        }
+        ReplyHandler handler = outbox.handlerOf(pair, entry);
+        if (handler == null) {
+            throw new Rejection(
+                    Code.FAILED_PRECONDITION,
+                    "this version has no @OnReply handler for the call: " + call + ", method="
+                            + Failures.shownName(entry.item().method()) + "; deploy one, or drop the call");
         }
         // The receiver's own word counts more than an operator's.
         EncodedOutcome outcome = entry.outcome() != null ? entry.outcome() : EncodedOutcome.readFrom(request, 4);

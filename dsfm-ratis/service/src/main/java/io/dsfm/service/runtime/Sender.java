@@ -5,14 +5,18 @@ import com.google.protobuf.Message;
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.wire.Canonical;
-import io.dsfm.statemachine.Digest64;
+import io.dsfm.service.wire.SentCall;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the calls that a handler sends, and adds them to the {@link Outbox}. */
 final class Sender {
+
+    private record Request(String method, ByteBuffer bytes) {}
 
     private static final Pattern METHOD = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,511}");
 
@@ -22,6 +26,9 @@ final class Sender {
     private final Effects effects;
     /** The response type of each rpc that has been called. */
     private final Map<String, String> responseTypes = new HashMap<>();
+
+    /** Where this transaction has sent the requests whose handler could not tell the outcomes of two groups apart. */
+    private final Map<Request, String> receivers = new HashMap<>();
 
     Sender(Definition definition, Founding founding, Outbox outbox, Effects effects) {
         this.definition = definition;
@@ -39,14 +46,15 @@ final class Sender {
                     + definition.schema().methodNames());
         }
         requireType("the request", method, type, typeOf(handler.request()));
-        ReplyHandler replyHandler = definition.handlers().replies().get(type);
+        byte[] bytes = encode(method, request);
+        String owner = founding.ownerOf(handler, bytes);
+        SentCall call = new SentCall(owner.isEmpty() ? founding.name() : owner, method, type, bytes);
+        ReplyHandler replyHandler = replyHandlerOf(call, true);
         if (replyHandler != null) {
             String declared = responseTypes.computeIfAbsent(method, this::responseTypeOf);
             requireType("the Outcome of the @OnReply handler", method, typeOf(replyHandler.response()), declared);
         }
-        byte[] bytes = encode(method, request);
-        String owner = founding.ownerOf(handler, bytes);
-        add(owner.isEmpty() ? founding.name() : owner, type, method, bytes, nowNanos, isBounded);
+        add(call, replyHandler, nowNanos, isBounded);
     }
 
     /** Calls a method of any group. */
@@ -57,17 +65,36 @@ final class Sender {
             throw new IllegalArgumentException(
                     "invalid method: name='" + method + "', accepted: the name of an rpc, such as Credit");
         }
-        add(group, typeOf(request), method, encode(method, request), nowNanos, isBounded);
+        SentCall call = new SentCall(group, method, typeOf(request), encode(method, request));
+        add(call, replyHandlerOf(call, founding.isOwn(group)), nowNanos, isBounded);
     }
 
-    private void add(String peer, String type, String method, byte[] request, long nowNanos, boolean isBounded) {
-        PairState pair = outbox.pairFor(peer, nowNanos);
-        if (isBounded) {
-            outbox.requireRoom(pair, request.length);
+    /** Returns null if the call's outcome is to be dropped, and throws if it is not clear which handler is meant. */
+    private @Nullable ReplyHandler replyHandlerOf(SentCall call, boolean isOwn) {
+        if (!effects.hasSent()) {
+            receivers.clear();
         }
-        long address = Digest64.append(peer.hashCode(), method.hashCode());
-        effects.sent(Digest64.append(address, request, 0, request.length));
-        outbox.add(pair, type, method, request, nowNanos);
+        ReplyHandlers handlers = definition.handlers().replies();
+        ReplyHandler handler = handlers.find(call.type(), call.method(), call.group(), isOwn);
+        if (handler == null) {
+            handlers.requireNoneMeantFor(call.type(), call.method(), call.group());
+        } else if (handler.target().basis() == ReplyHandler.Basis.IMPLIED_FOR_ANY_GROUP) {
+            String receiver = isOwn ? ReplyHandler.OWN_GROUPS : call.group();
+            String first = receivers.putIfAbsent(new Request(call.method(), ByteBuffer.wrap(call.request())), receiver);
+            if (first != null && !first.equals(receiver)) {
+                throw ReplyHandlers.ambiguous(handler, call.method(), call.group());
+            }
+        }
+        return handler;
+    }
+
+    private void add(SentCall call, @Nullable ReplyHandler handler, long nowNanos, boolean isBounded) {
+        PairState pair = outbox.pairFor(call.group(), nowNanos);
+        if (isBounded) {
+            outbox.requireRoom(pair, call.request().length);
+        }
+        effects.sent(call);
+        outbox.add(pair, handler, call.method(), call.request(), nowNanos);
     }
 
     private String responseTypeOf(String method) {

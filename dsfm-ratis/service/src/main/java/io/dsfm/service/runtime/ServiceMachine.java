@@ -390,7 +390,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
 
     private void requireHandlers(Map<String, Long> rowCounts) throws IOException {
         SystemTables.requireHandlers(rowCounts, definition.handlers().timers().keySet());
-        Outbox.requireHandlers(rowCounts, definition.handlers().replies().keySet());
+        Outbox.requireHandlers(rowCounts, definition.handlers().replies());
         definition.handlers().shardKeys().requireSameKeys(rowCounts);
     }
 

@@ -71,7 +71,8 @@ public final class ServiceProvider implements StateMachineProvider {
     /** Whether the service has shard keys or reply handlers, which suggest that it sends calls. */
     public boolean usesCalls() {
         Handlers handlers = definition.handlers();
-        return !handlers.shardKeys().routes().isEmpty() || !handlers.replies().isEmpty();
+        return !handlers.shardKeys().routes().isEmpty()
+                || !handlers.replies().byType().isEmpty();
     }
 
     public String engine() {

@@ -33,6 +33,7 @@ public final class Intents {
         Given after = difference.later();
         if (difference.isTimer()) {
             if (hasOwnTimers(earlier, later)
+                    && !SentCalls.hasAny(before)
                     && after.events().isEmpty()
                     && after.timers().isEmpty()) {
                 return Intent.INTENDED; // the later version has no handler, so it has also missed the writes
@@ -50,7 +51,8 @@ public final class Intents {
             SharedFields shared = new SharedFields(earlier, later);
             return (difference.isTimer() || haveEqualReplies(before, after, shared))
                             && haveEqualEvents(before, after, shared)
-                    ? ofTimers(before.timers(), after.timers(), earlier, later)
+                            && SentCalls.areEqual(before, after, shared)
+                    ? ofTimers(SentCalls.timersOf(before), SentCalls.timersOf(after), earlier, later)
                     : Intent.UNINTENDED;
         } catch (Rejection | IllegalArgumentException e) {
             return Intent.UNINTENDED; // not the output of a service

@@ -128,6 +128,11 @@ enum DeliveryStep {
         }
 
         @Override
+        public void describeSentCalls(byte[] description) {
+            outputs.describeSentCalls(description);
+        }
+
+        @Override
         public void markFailed(Throwable cause) {
             hasFailed = true;
             outputs.markFailed(cause);

@@ -20,6 +20,7 @@ import io.dsfm.service.wire.CallMessages;
 import io.dsfm.service.wire.Canonical;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
+import io.dsfm.service.wire.SentCall;
 import io.dsfm.statemachine.TextFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -181,6 +182,25 @@ public final class JsonText implements TextFormat {
     @Override
     public boolean standsForSentCalls(long timerId) {
         return CallMessages.isFingerprint(timerId);
+    }
+
+    @Override
+    public boolean describesSentCalls() {
+        return true;
+    }
+
+    @Override
+    public List<String> formatSentCalls(byte[] description) {
+        try {
+            return SentCall.read(description).stream().map(this::formatSentCall).toList();
+        } catch (Rejection malformed) {
+            return List.of();
+        }
+    }
+
+    private String formatSentCall(SentCall call) {
+        return call.method() + " to " + (call.group().isEmpty() ? "this group" : call.group()) + " "
+                + format(schema.message(call.type()), call.request());
     }
 
     @Override

@@ -81,7 +81,6 @@ final class DeliveryTest {
     @Test
     void everyKindOfFailureIsUndoneAndIsTheCallsOnlyOutcome() {
         a.send(b, "rejected", "thrown", "voted", "denied", "large");
-        a.command(context -> context.send("b", "Walk", note("unknown")));
         List<Calls.Call> calls = a.calls(b);
 
         assertThat(b.submit("$Call", calls.get(0), REJECT).failure).isNull();
@@ -97,8 +96,7 @@ final class DeliveryTest {
                         "thrown is INTERNAL at dsfm:b",
                         "voted is INTERNAL at dsfm:b",
                         "denied is PERMISSION_DENIED at dsfm:b",
-                        "large is RESOURCE_EXHAUSTED at dsfm:b",
-                        "unknown is UNIMPLEMENTED at dsfm:b");
+                        "large is RESOURCE_EXHAUSTED at dsfm:b");
     }
 
     @Test
@@ -179,7 +177,7 @@ final class DeliveryTest {
     void aReceiptFitsIntoTheSmallestOutput() {
         TellerGroup small = new TellerGroup("small", Teller.Small.class).found();
         a.send(small, "long rejection", "many events");
-        a.command(context -> context.send("small", "W".repeat(512), note("long name")));
+        a.command(context -> context.send("small", "W".repeat(512), alarm("long name")));
         List<Calls.Call> calls = a.calls(small);
 
         List<Driver.Output> outputs = List.of(

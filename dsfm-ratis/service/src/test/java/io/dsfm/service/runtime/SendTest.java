@@ -55,7 +55,8 @@ final class SendTest {
                 Teller.NOTHING,
                 context -> context.send("b", "Run", note("one")),
                 context -> context.send("c", "Run", note("one")),
-                context -> context.send("b", "Read", note("one")),
+                context -> context.send("b", "Read", alarm("three")),
+                context -> context.send("b", "Run", alarm("three")),
                 context -> context.send("b", "Run", note("two")),
                 context -> List.of("one", "two").forEach(text -> context.send("b", "Run", note(text))),
                 context -> List.of("two", "one").forEach(text -> context.send("b", "Run", note(text))));
@@ -108,7 +109,7 @@ final class SendTest {
                         "backlog=0, accepted: from 1",
                         "mistyped: public void noOutcome(Alarm, Context); expected: public void noOutcome(SomeRequest",
                         "mistyped: public void anyOutcome(Alarm, Outcome)",
-                        "request probe.Note has several reply handlers");
+                        "method Run has several reply handlers: again and onRun");
     }
 
     @Test

@@ -130,7 +130,7 @@ abstract class Teller {
             super(state);
         }
 
-        @OnReply
+        @OnReply(value = "Run", group = OnReply.ANY_GROUP)
         public void again(Note request, Outcome<Note> outcome) {}
 
         @OnReply

@@ -13,6 +13,7 @@ import io.dsfm.service.wire.CallMessages.Item;
 import io.dsfm.service.wire.CallMessages.Receipt;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
+import io.dsfm.service.wire.SentCall;
 import io.dsfm.statemachine.VersionDifference;
 import io.dsfm.statemachine.VersionDifference.Event;
 import io.dsfm.statemachine.VersionDifference.Given;
@@ -138,6 +139,46 @@ final class IntentsTest {
 
         assertThat(Intents.of(difference, TWO, ONE)).isEqualTo(INTENDED);
         assertThat(Intents.of(difference, ONE, TWO)).isEqualTo(UNINTENDED);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a new field        | b Put 0801            | b Put 08011005         | INTENDED_AND_CONTAINED
+            in an element      | b Put 2200            | b Put 22021005         | INTENDED_AND_CONTAINED
+            an old field too   | b Put 0801            | b Put 08021005         | UNINTENDED
+            a first call       | ''                    | b Put 0801             | UNINTENDED
+            a second call      | b Put 0801            | b Put 0801,b Put 0801  | UNINTENDED
+            another group      | b Put 0801            | c Put 0801             | UNINTENDED
+            another method     | b Put 0801            | b Added 0801           | UNINTENDED
+            another order      | b Put 0801,b Put 0802 | b Put 0802,b Put 0801  | UNINTENDED
+            """)
+    void sentCallsMayDifferOnlyInFieldsOfOneVersion(String what, String one, String two, Intent intent) {
+        Given earlier = sent(one);
+        Given undescribed = new Given(earlier.reply(), earlier.events(), earlier.timers());
+
+        assertThat(intent("Put", earlier, sent(two))).as(what).isEqualTo(intent);
+        assertThat(intent("Put", undescribed, sent(two))).as(what).isEqualTo(intent);
+    }
+
+    @Test
+    void aRemovedTimerTypeDoesNotExplainAMissingCall() {
+        VersionDifference difference = new VersionDifference(2, true, 7, new byte[0], sent("b Put 0801"), sent(""));
+
+        assertThat(Intents.of(difference, TWO, ONE)).isEqualTo(UNINTENDED);
+    }
+
+    /** Each call is a group, a method and hexadecimal bytes. */
+    private static Given sent(String text) {
+        if (text.isEmpty()) {
+            return replied("");
+        }
+        List<SentCall> calls = Stream.of(text.split(",", -1))
+                .map(call -> call.split(" ", -1))
+                .map(parts ->
+                        new SentCall(parts[0], parts[1], "R", HexFormat.of().parseHex(parts[2])))
+                .toList();
+        TimerChange fingerprint = new TimerChange(SentCall.fingerprint(calls), false, 0);
+        return new Given(replied("").reply(), List.of(), List.of(fingerprint), SentCall.describe(calls));
     }
 
     private static Intent intent(String method, Given one, Given two) {

@@ -13,6 +13,7 @@ import io.dsfm.service.OnReply;
 import io.dsfm.service.Outcome;
 import io.dsfm.service.Service;
 import io.dsfm.service.Services;
+import io.dsfm.service.ShardKey;
 import io.dsfm.service.State;
 import io.dsfm.service.Table;
 import io.dsfm.service.fixture.Branches;
@@ -21,6 +22,7 @@ import io.dsfm.service.fixture.BranchesProto.Account;
 import io.dsfm.service.fixture.BranchesProto.CreditRequest;
 import io.dsfm.service.fixture.BranchesProto.NoteReply;
 import io.dsfm.service.fixture.BranchesProto.NoteRequest;
+import io.dsfm.service.fixture.BranchesProto.Summary;
 import io.dsfm.statemachine.testkit.StateMachineTestKit;
 import io.dsfm.statemachine.testkit.TestKitFailure;
 import java.io.IOException;
@@ -94,6 +96,17 @@ final class LoopbackTest {
                 .hasMessageContaining("$DeliverReply");
     }
 
+    @Test
+    void showsTheCallsInWhichBuildsDiffer() {
+        ServiceTestKit kit = quick(Branches.class)
+                .example("Report", "{}")
+                .configure(each -> each.previousBuild(Services.variant(Silent.class, "heap")));
+
+        assertThatThrownBy(kit::run)
+                .hasMessageContainingAll("sent calls of", "sent call Note to audit {")
+                .hasMessageNotContaining("cancel timer");
+    }
+
     /** Writes a build that gets its own copy of the service library, from the places that its manifest names. */
     private static Path jar(Class<?> service, Path directory) throws IOException {
         String libraries = Stream.of(service, Service.class, Message.class, JsonFormat.class, Gson.class)
@@ -157,6 +170,19 @@ final class LoopbackTest {
         @OnReply
         public void onNote(NoteRequest note, Outcome<NoteReply> outcome, Context context) {
             context.emit(outcome.response());
+        }
+    }
+
+    @Service(application = "branches", version = 1, proto = BranchesProto.class, name = "Branches")
+    public static final class Silent extends Branches {
+        public Silent(State state) {
+            super(state);
+        }
+
+        @Override
+        @ShardKey(ShardKey.NONE)
+        public Summary report(NoteRequest request, Context context) {
+            return Summary.getDefaultInstance();
         }
     }
 }

@@ -40,6 +40,9 @@ public record OutputJson(TextFormat format) {
         if (!changes.sentCalls().isEmpty()) {
             node.put("sentCalls", changes.sentCalls());
         }
+        if (!changes.calls().isEmpty()) {
+            changes.calls().forEach(node.putArray("calls")::add);
+        }
         for (TimerChange timer : changes.timers()) {
             ObjectNode change = timers.addObject().put("timerId", timer.timerId());
             if (timer.isScheduled()) {

@@ -104,7 +104,7 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
         }
         node.put("digest", HEX.toHexDigits(side.digest()));
         if (side.output() != null) {
-            new OutputJson(format).putOutput(node, OutputParts.read(side.output()));
+            new OutputJson(format).putOutput(node, OutputParts.read(side.output(), side.sentCalls()));
         }
         return node;
     }

@@ -154,7 +154,7 @@ final class ReplayText implements ReplayListener {
             out.println("    nothing");
             return;
         }
-        Given output = OutputParts.read(side.output());
+        Given output = OutputParts.read(side.output(), side.sentCalls());
         out.println("    reply " + HEX.formatHex(output.reply()) + "  "
                 + format.formatReply(ByteBuffer.wrap(output.reply())));
         for (Event event : output.events()) {
@@ -162,9 +162,7 @@ final class ReplayText implements ReplayListener {
                     + format.formatEvent(event.type(), ByteBuffer.wrap(event.bytes())));
         }
         TimersAndCalls changes = TimersAndCalls.of(output, format);
-        if (!changes.sentCalls().isEmpty()) {
-            out.println("    sent calls " + changes.sentCalls());
-        }
+        changes.callLines().forEach(call -> out.println("    " + call));
         for (TimerChange timer : changes.timers()) {
             out.println("    timer " + timer.timerId()
                     + (timer.isScheduled() ? " at " + time(timer.deadlineNanos()) : " cancelled"));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dsfm.ratis.cli.EchoProvider;
+import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.history.LogSurvey;
 import io.dsfm.ratis.stored.replay.Difference;
@@ -38,8 +39,8 @@ final class ReplayReportTest {
                 8,
                 new ReplayedInput(9, 3, "hi".getBytes(UTF_8), ""),
                 Difference.Aspect.OUTPUT,
-                new Difference.Side("plain", output("yes"), 1, null),
-                new Difference.Side("other", output("no"), 2, null))));
+                new Difference.Side("plain", output("yes"), Output.NO_CALLS, 1, null),
+                new Difference.Side("other", output("no"), Output.NO_CALLS, 2, null))));
 
         assertThat(out.toString().lines())
                 .containsExactly(
@@ -67,8 +68,8 @@ final class ReplayReportTest {
                 8,
                 new ReplayedInput(0, 77, null, ""),
                 Difference.Aspect.FAILURE,
-                new Difference.Side("plain", null, 0, "java.lang.Error: x"),
-                new Difference.Side("other", output("no"), 2, null))));
+                new Difference.Side("plain", null, Output.NO_CALLS, 0, "java.lang.Error: x"),
+                new Difference.Side("other", output("no"), Output.NO_CALLS, 2, null))));
 
         assertThat(out.toString())
                 .contains("an exception", "  input: timer 77", "  plain threw java.lang.Error: x", "  other: state ");
@@ -148,8 +149,8 @@ final class ReplayReportTest {
                         8,
                         new ReplayedInput(9, 3, new byte[] {1, 2}, ""),
                         Difference.Aspect.STATE,
-                        new Difference.Side("plain", output("yes"), 1, null),
-                        new Difference.Side("other", null, 0, "boom")))));
+                        new Difference.Side("plain", output("yes"), Output.NO_CALLS, 1, null),
+                        new Difference.Side("other", null, Output.NO_CALLS, 0, "boom")))));
 
         JsonNode difference = new ObjectMapper()
                 .readTree(out.toString().lines().findFirst().orElseThrow())

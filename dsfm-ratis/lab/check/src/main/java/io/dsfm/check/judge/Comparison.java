@@ -104,7 +104,7 @@ record Comparison(String expectedLabel, String actualLabel, Culprits culprits) {
     }
 
     private String output(Transcript.Step step) {
-        return culprits.text().output(OutputParts.read(step.output()));
+        return culprits.text().output(OutputParts.read(step.output(), step.sentCalls()));
     }
 
     private String answer(Transcript.Answer answer) {

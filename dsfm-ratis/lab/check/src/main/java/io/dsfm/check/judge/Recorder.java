@@ -197,7 +197,12 @@ final class Recorder implements EntryListener {
             Response response = Objects.requireNonNull(outcome.response());
             Throwable fallbackCause = outcome.isFallback() ? replica.fallbackCause() : null;
             steps.add(new Transcript.Step(
-                    response.sequence(), subject, response.output(), replica.resultDigest(), fallbackCause));
+                    response.sequence(),
+                    subject,
+                    response.output(),
+                    replica.lastSentCalls(),
+                    replica.resultDigest(),
+                    fallbackCause));
             noteTimers(subject, response.output());
         }
         if (!isTimer) {

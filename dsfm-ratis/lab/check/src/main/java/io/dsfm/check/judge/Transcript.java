@@ -32,6 +32,7 @@ record Transcript(
             long sequence,
             Subject subject,
             byte[] output,
+            byte[] sentCalls,
             long digest,
             @Nullable Throwable fallbackCause) {}
 

@@ -195,12 +195,14 @@ final class Host {
         byte[] encoded = output.end();
         long digest = isDigestDue ? machine.digest() : 0;
         Throwable cause = output.failure();
+        byte[] sentCalls = cause == null ? output.sentCalls() : Output.NO_CALLS;
         answer.begin(MessageType.OUTPUT)
                 .putByte((isDigestDue ? MessageType.DIGEST_FLAG : 0)
                         | (cause == null ? 0 : MessageType.FALLBACK_FLAG)
+                        | (sentCalls.length == 0 ? 0 : MessageType.SENT_CALLS_FLAG)
                         | (recorder.hasMeasurement() ? MessageType.MEASURED_FLAG : 0))
                 .putLong(digest);
-        recorder.appendTo(answer).put(encoded, 0, encoded.length);
+        recorder.appendTo(answer).put(encoded, 0, encoded.length).put(sentCalls, 0, sentCalls.length);
         link.send(cause == null ? answer : answer.putText(stackTrace(cause)));
     }
 

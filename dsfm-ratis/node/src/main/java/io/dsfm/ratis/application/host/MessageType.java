@@ -77,6 +77,9 @@ enum MessageType {
     /** In the flags of {@link #OUTPUT}, like {@link #MEASURED_ANSWER}: the call's measurement follows the digest. */
     static final int MEASURED_FLAG = 32;
 
+    /** In the flags of an {@link #OUTPUT} that is no fallback: the description of a service's sent calls follows the output. */
+    static final int SENT_CALLS_FLAG = 64;
+
     private static final @Nullable MessageType[] BY_CODE = new @Nullable MessageType[Byte.MAX_VALUE];
 
     static {

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -244,6 +245,9 @@ class RemoteMachine implements PipelinedMachine {
         if (isFallback) {
             String cause = StandardCharsets.UTF_8.decode(reader.trailer()).toString();
             outputs.markFailed(new RemoteFailureException(cause.strip()));
+        } else if ((flags & MessageType.SENT_CALLS_FLAG) != 0) {
+            outputs.describeSentCalls(
+                    Arrays.copyOfRange(encoded, reader.trailer().position(), encoded.length));
         }
     }
 

@@ -15,6 +15,11 @@ public final class OutputParts {
     private OutputParts() {}
 
     public static Given read(byte[] output) {
+        return read(output, Output.NO_CALLS);
+    }
+
+    /** Also attaches the description of the calls that the input has sent. */
+    public static Given read(byte[] output, byte[] sentCalls) {
         OutputReader reader = new OutputReader(output);
         byte[] reply = bytes(reader.reply());
         List<Event> events = new ArrayList<>(reader.eventCount());
@@ -33,7 +38,7 @@ public final class OutputParts {
                 timers.add(new TimerChange(timerId, false, 0));
             }
         });
-        return new Given(reply, events, timers);
+        return new Given(reply, events, timers, sentCalls);
     }
 
     static byte[] bytes(ByteBuffer buffer) {

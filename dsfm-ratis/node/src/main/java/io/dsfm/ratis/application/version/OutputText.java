@@ -17,7 +17,7 @@ public final class OutputText {
 
     private static final int LENGTH_MAX = 1_000;
     private static final int PARTS_MAX = 32;
-    private static final String SENT_CALLS = "sent calls ";
+
     /** Keeps the joiners that Persian text and emoji need, and characters that are newer than the JDK. */
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}&&[^\\u200c\\u200d]]+");
 
@@ -50,8 +50,10 @@ public final class OutputText {
                             ? "schedule " + timer.timerId() + " at " + timer.deadlineNanos()
                             : "cancel " + timer.timerId());
         }
-        if (!changes.sentCalls().isEmpty()) {
-            output.addTimers(SENT_CALLS + changes.sentCalls());
+        List<String> calls = changes.callLines();
+        calls.stream().limit(PARTS_MAX).forEach(call -> output.addTimers(line(() -> call)));
+        if (calls.size() > PARTS_MAX) {
+            output.addTimers(TimersAndCalls.SENT_CALL + "s: " + (calls.size() - PARTS_MAX) + " more");
         }
         return output.build();
     }
@@ -60,8 +62,8 @@ public final class OutputText {
         return VersionOutput.newBuilder().setFailure(line(() -> failure)).build();
     }
 
-    public static String output(byte[] output, TextFormat format) {
-        return line(() -> output(OutputParts.read(output), format));
+    public static String output(byte[] output, byte[] sentCalls, TextFormat format) {
+        return line(() -> output(OutputParts.read(output, sentCalls), format));
     }
 
     /** Returns the reply, the events and the timer changes as one line. */
@@ -74,7 +76,8 @@ public final class OutputText {
         List<String> parts = new ArrayList<>(List.of(output.getFailure(), output.getReply()));
         parts.removeIf(String::isEmpty);
         output.getEventsList().forEach(event -> parts.add("event " + event));
-        output.getTimersList().forEach(timer -> parts.add(timer.startsWith(SENT_CALLS) ? timer : "timer " + timer));
+        output.getTimersList()
+                .forEach(timer -> parts.add(timer.startsWith(TimersAndCalls.SENT_CALL) ? timer : "timer " + timer));
         return parts.isEmpty() ? List.of("nothing") : parts;
     }
 

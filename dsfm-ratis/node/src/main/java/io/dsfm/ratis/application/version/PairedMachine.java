@@ -43,6 +43,7 @@ final class PairedMachine implements StateMachine {
             String caller,
             @Nullable ByteBuffer input,
             byte @Nullable [] output,
+            byte[] sentCalls,
             @Nullable Throwable thrown) {}
 
     PairedMachine(StateMachine first, int secondVersion, int outputBytesMax) {
@@ -136,9 +137,9 @@ final class PairedMachine implements StateMachine {
         output.begin(input != null);
         try {
             call.accept(second);
-            return new Execution(caller, input, output.end(), output.failure());
+            return new Execution(caller, input, output.end(), output.sentCalls(), output.failure());
         } catch (Throwable e) {
-            return new Execution(caller, input, null, e);
+            return new Execution(caller, input, null, Output.NO_CALLS, e);
         }
     }
 

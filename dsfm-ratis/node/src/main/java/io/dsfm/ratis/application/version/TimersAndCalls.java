@@ -11,8 +11,11 @@ import java.util.List;
  * An output's timer changes, without the one by which a service makes its sent calls part of the output.
  *
  * @param sentCalls the fingerprint of those calls in hexadecimal, or empty if there are none
+ * @param calls a line for each call; empty if only their fingerprint is known
  */
-public record TimersAndCalls(List<TimerChange> timers, String sentCalls) {
+public record TimersAndCalls(List<TimerChange> timers, String sentCalls, List<String> calls) {
+
+    static final String SENT_CALL = "sent call";
 
     public static TimersAndCalls of(Given output, TextFormat format) {
         List<TimerChange> timers = new ArrayList<>();
@@ -24,6 +27,15 @@ public record TimersAndCalls(List<TimerChange> timers, String sentCalls) {
                 timers.add(change);
             }
         }
-        return new TimersAndCalls(timers, sentCalls);
+        return new TimersAndCalls(
+                timers, sentCalls, sentCalls.isEmpty() ? List.of() : format.formatSentCalls(output.sentCalls()));
+    }
+
+    /** Returns the calls for a report. Each line starts with {@link #SENT_CALL}. */
+    public List<String> callLines() {
+        if (calls.isEmpty() && !sentCalls.isEmpty()) {
+            return List.of(SENT_CALL + "s " + sentCalls);
+        }
+        return calls.stream().map(call -> SENT_CALL + " " + call).toList();
     }
 }

@@ -44,6 +44,7 @@ public final class VersionPair implements AutoCloseable {
     private static final long RETRY_NANOS_MAX = 60_000_000_000L;
 
     private final ComparedVersions versions;
+    private final DeclaredIntents intents;
     private final PairedMachine machine;
     private final Replica replica;
     private final Supplier<StateMachine> later;
@@ -57,7 +58,6 @@ public final class VersionPair implements AutoCloseable {
     /** Records a lost host process. Deferred until a new one runs, since the node may just be shutting down. */
     private Runnable lastLoss = () -> {};
 
-    private byte @Nullable [] earlierSchema;
     private volatile boolean isRestoring;
     private boolean isStale = true;
     private long retryNanos;
@@ -81,6 +81,7 @@ public final class VersionPair implements AutoCloseable {
             BiConsumer<String, List<String>> newKinds,
             LongSupplier nanoClock) {
         this.versions = versions;
+        this.intents = new DeclaredIntents(versions);
         this.machine = new PairedMachine(
                 Builds.at(versions.earlierVersion(), versions.earlier(), earlier),
                 versions.laterVersion(),
@@ -216,7 +217,7 @@ public final class VersionPair implements AutoCloseable {
         recent.add(answer.index(), answer.timestampNanos(), outcome.clientId(), execution.caller(), execution.input());
         Compared compared = new Compared(
                 answer.sequence(), answer.timestampNanos(), outcome.clientId(), outcome.number(), execution.input());
-        Given earlier = OutputParts.read(answer.output());
+        Given earlier = OutputParts.read(answer.output(), replica.lastSentCalls());
         byte[] output = execution.output();
         if (output == null) {
             onThrown(compared, earlier, Objects.requireNonNull(execution.thrown()));
@@ -226,7 +227,7 @@ public final class VersionPair implements AutoCloseable {
         } else {
             boolean isFix = outcome.isFallback() && execution.thrown() == null;
             if (!Arrays.equals(output, answer.output())) {
-                onDifference(compared, earlier, OutputParts.read(output), isFix);
+                onDifference(compared, earlier, OutputParts.read(output, execution.sentCalls()), isFix);
                 return;
             }
             findings.onSame(compared, earlier);
@@ -260,8 +261,7 @@ public final class VersionPair implements AutoCloseable {
         Intent intent;
         String failure = "";
         try {
-            earlierSchema = earlierSchema == null ? versions.earlier().schema() : earlierSchema;
-            intent = isFix ? Intent.INTENDED : versions.later().intentOf(difference, earlierSchema);
+            intent = isFix ? Intent.INTENDED : intents.of(difference);
         } catch (RuntimeException | Error e) {
             intent = Intent.UNINTENDED;
             failure = "intentOf throws " + e;

@@ -70,6 +70,7 @@ public final class Instance implements Runnable {
     private final CallGate gate;
     final AbandonedThreads abandoned;
     public final StateSamples samples = new StateSamples();
+    final RecentCalls sentCalls = new RecentCalls();
     // Both set by start(), before the thread runs.
     private LeadLimit leadLimit;
     private InstanceListener listener;

@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.base.outcome.OutcomeListener;
 import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
 import io.dsfm.ratis.core.base.replica.Replica;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -36,6 +37,7 @@ final class OutcomeWriter {
         return new OutcomeListener() {
             @Override
             public void onResult(ResultRun start, long position) {
+                keepSentCalls(replica, start.outputDigestAt(position));
                 if (quarantine.isRebuilding()) {
                     return;
                 }
@@ -48,12 +50,22 @@ final class OutcomeWriter {
 
             @Override
             public void onOutcome(Outcome outcome) {
+                if (outcome.isNewResult()) {
+                    keepSentCalls(
+                            replica, Objects.requireNonNull(outcome.response()).outputDigest());
+                }
                 if (outcome.isFallback()) {
                     onFallback(outcome, replica, isReplay);
                 }
                 pass(outcome);
             }
         };
+    }
+
+    private void keepSentCalls(Replica replica, long outputDigest) {
+        if (replica.lastSentCalls().length > 0) {
+            instance.sentCalls.add(outputDigest, replica.lastSentCalls());
+        }
     }
 
     private void onFallback(Outcome fallback, Replica replica, boolean isReplay) {

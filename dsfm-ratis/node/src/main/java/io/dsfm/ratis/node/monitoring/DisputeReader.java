@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.core.fault.dispute.NodeStance;
 import io.dsfm.ratis.core.fault.dispute.Stance;
 import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.RecentCalls;
 import io.dsfm.ratis.node.monitoring.live.ResultLine;
 import io.dsfm.ratis.node.release.Dissent;
 import io.dsfm.ratis.node.release.Execution;
@@ -108,10 +109,11 @@ public record DisputeReader(Raft log, Execution execution, SnapshotStore snapsho
             described.putChainDigests(at, output.chainDigest());
             if (at == sequence && output.response() != null) {
                 TextFormat format = OutputText.format(instance.provider());
+                byte[] bytes = output.response().output();
                 described
                         .setInput(new LoggedInputs(log.reader())
                                 .text(output.logIndex(), output.clientId(), output.number(), format))
-                        .setOutput(OutputText.output(output.response().output(), format));
+                        .setOutput(OutputText.output(bytes, RecentCalls.find(List.of(instance), bytes), format));
             }
         }
         return described.build();

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.monitoring;
 
 import io.dsfm.ratis.application.version.OutputText;
 import io.dsfm.ratis.core.race.Divergence;
+import io.dsfm.ratis.node.instance.RecentCalls;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.statemachine.TextFormat;
@@ -43,10 +44,13 @@ final class DivergenceText {
         status.setLastDivergenceInput(known.input()).setLastDivergenceOutputs(known.outputs());
     }
 
-    private static String outputs(Divergence.@Nullable Outputs outputs, TextFormat format) {
+    private String outputs(Divergence.@Nullable Outputs outputs, TextFormat format) {
         return outputs == null
                 ? ""
-                : "first=" + OutputText.output(outputs.first(), format) + ", other="
-                        + OutputText.output(outputs.other(), format);
+                : "first=" + output(outputs.first(), format) + ", other=" + output(outputs.other(), format);
+    }
+
+    private String output(byte[] output, TextFormat format) {
+        return OutputText.output(output, RecentCalls.find(execution.instances(), output), format);
     }
 }

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.stored.impact;
 
 import io.dsfm.ratis.application.version.OutputParts;
+import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.ratis.stored.tables.RowKey;
 import io.dsfm.ratis.stored.tables.StoreTap.Change;
 import io.dsfm.ratis.stored.tables.StoreTap.Recording;
@@ -23,19 +24,24 @@ import org.jspecify.annotations.Nullable;
  * @param changes without those of indexes and counters
  * @param reads the rows that the call got by their keys
  */
-record Execution(byte @Nullable [] output, Map<RowKey, Change> changes, Map<RowKey, byte[]> reads, List<TakenIds> ids) {
-    static final Execution NONE = new Execution(null, Map.of(), Map.of(), TakenIds.NEITHER);
+record Execution(
+        byte @Nullable [] output,
+        byte[] sentCalls,
+        Map<RowKey, Change> changes,
+        Map<RowKey, byte[]> reads,
+        List<TakenIds> ids) {
+    static final Execution NONE = new Execution(null, Output.NO_CALLS, Map.of(), Map.of(), TakenIds.NEITHER);
 
     private static final Given NOTHING = new Given(new byte[0], List.of(), List.of());
 
-    static Execution of(byte @Nullable [] output, Recording recording, Predicate<String> isCompared) {
+    static Execution of(byte @Nullable [] output, byte[] sentCalls, Recording recording, Predicate<String> isCompared) {
         Map<RowKey, Change> changes = new HashMap<>(recording.changes());
         changes.keySet().removeIf(row -> !isCompared.test(row.table()));
-        return new Execution(output, changes, recording.reads(), recording.ids());
+        return new Execution(output, sentCalls, changes, recording.reads(), recording.ids());
     }
 
     Given parts() {
-        return output == null ? NOTHING : OutputParts.read(output);
+        return output == null ? NOTHING : OutputParts.read(output, sentCalls);
     }
 
     boolean hasOutputOf(Execution other) {

@@ -55,7 +55,7 @@ final class FixedMachine implements AutoCloseable {
 
     /** Executes a call of a low-level state machine. */
     Execution execute(Call call) {
-        return new Execution(run(call), Map.of(), Map.of(), TakenIds.NEITHER);
+        return new Execution(run(call), executor.sentCalls(), Map.of(), Map.of(), TakenIds.NEITHER);
     }
 
     /** Executes a call of a service, whose store is behind {@code tap}, and whose tables {@code rows} describes. */
@@ -69,7 +69,7 @@ final class FixedMachine implements AutoCloseable {
             undo();
             tap.start(plan.choices(call.lastExtraId()));
             byte[] encoded = run(call);
-            return Execution.of(encoded, tap.stop(), rows::isCompared);
+            return Execution.of(encoded, executor.sentCalls(), tap.stop(), rows::isCompared);
         };
         return new IdMatcher(call.original(), unused, attempt, rows::text, format).match(tap.sequences());
     }

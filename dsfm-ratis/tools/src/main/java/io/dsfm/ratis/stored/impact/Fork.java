@@ -4,6 +4,7 @@ import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.version.StateTransfer;
 import io.dsfm.ratis.core.base.machine.CopiedContext;
 import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.base.replica.SideExecutor;
 import io.dsfm.ratis.core.base.replica.TimerTable;
@@ -191,7 +192,8 @@ final class Fork implements AutoCloseable {
     private void fireOwnTimer(long id, long dueNanos) {
         boolean isOriginal = rows.isService() && id <= IdPlan.EXTRA_IDS_AFTER;
         List<TakenIds> ids = isOriginal ? originalIds().ofTimer(id) : TakenIds.NEITHER;
-        Call call = call(ReplayedInput.timer(id), new Execution(null, Map.of(), Map.of(), ids), dueNanos);
+        Call call =
+                call(ReplayedInput.timer(id), new Execution(null, Output.NO_CALLS, Map.of(), Map.of(), ids), dueNanos);
         compare(call, Recording.EMPTY, execute(call), true);
     }
 
@@ -213,7 +215,8 @@ final class Fork implements AutoCloseable {
         if (!outcome.isNewResult()) {
             return;
         }
-        Execution original = Execution.of(outcome.response().output(), recording, actualRows::isCompared);
+        Execution original =
+                Execution.of(outcome.response().output(), actual.lastSentCalls(), recording, actualRows::isCompared);
         Call call = call(input, original);
         Executed executed = own == null ? Executed.NONE : execute(call(own, original));
         compare(call, recording, executed, false);

@@ -27,7 +27,7 @@ public sealed interface Difference {
     record FromAgreedState(String variant, long sequence, long agreedDigest) implements Difference {}
 
     enum Aspect {
-        /** The reply, the events, or the timers scheduled and cancelled. */
+        /** The reply, the events, the sent calls, or the timers scheduled and cancelled. */
         OUTPUT,
         /** The state after the input, although the outputs are equal. */
         STATE,
@@ -39,12 +39,14 @@ public sealed interface Difference {
      * One variant's side of a difference.
      *
      * @param output the output, encoded for {@link io.dsfm.ratis.core.base.replica.OutputReader}; null if there was none
+     * @param sentCalls the description of the calls that the input has sent
      * @param digest the state digest after the input; 0 if the variant threw
      * @param thrown the exception as text, or null
      */
     record Side(
             String variant,
             byte @Nullable [] output,
+            byte[] sentCalls,
             long digest,
             @Nullable String thrown) {}
 }

@@ -7,6 +7,7 @@ import io.dsfm.ratis.core.base.machine.RestoreFailure;
 import io.dsfm.ratis.core.base.machine.VersionException;
 import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
+import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.raft.storage.SnapshotName;
@@ -75,6 +76,7 @@ final class VariantRun implements EntryListener, AutoCloseable {
     record Step(
             ReplayedInput input,
             Outcome outcome,
+            byte[] sentCalls,
             long digest,
             @Nullable Throwable cause) {
         byte @Nullable [] output() {
@@ -149,7 +151,12 @@ final class VariantRun implements EntryListener, AutoCloseable {
         boolean isWanted = outcome.isNewResult() && isDigestWanted.test(replica.sequence());
         Throwable cause = outcome.isFallback() ? replica.fallbackCause() : null;
         ReplayedInput input = ReplayedInput.of(outcome, requests);
-        steps.add(new Step(input, outcome, isWanted ? replica.resultDigest() : 0, cause));
+        steps.add(new Step(
+                input,
+                outcome,
+                outcome.isNewResult() ? replica.lastSentCalls() : Output.NO_CALLS,
+                isWanted ? replica.resultDigest() : 0,
+                cause));
     }
 
     @Override
@@ -211,9 +218,10 @@ final class VariantRun implements EntryListener, AutoCloseable {
     private Side side(int at) {
         if (at < steps.size()) {
             Step step = steps.get(at);
-            return new Side(variant(), step.output(), step.digest, Objects.toString(step.cause, null));
+            return new Side(variant(), step.output(), step.sentCalls, step.digest, Objects.toString(step.cause, null));
         }
-        return new Side(variant(), null, 0, failure == null ? null : String.valueOf(failure.getCause()));
+        return new Side(
+                variant(), null, Output.NO_CALLS, 0, failure == null ? null : String.valueOf(failure.getCause()));
     }
 
     @Override

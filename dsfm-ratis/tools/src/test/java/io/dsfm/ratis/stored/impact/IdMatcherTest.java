@@ -2,6 +2,7 @@ package io.dsfm.ratis.stored.impact;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.ratis.stored.tables.IdSequence;
 import io.dsfm.ratis.stored.tables.RowKey;
 import io.dsfm.ratis.stored.tables.StoreTap.Change;
@@ -47,8 +48,8 @@ final class IdMatcherTest {
 
     @Test
     void aNewlyAcceptedCallDoesNotGetTheIdThatTheGroupGaveToALaterOne() {
-        Execution rejected =
-                new Execution(null, Map.of(), Map.of(), List.of(new TakenIds(11, 11, 1, 0), TakenIds.NONE));
+        Execution rejected = new Execution(
+                null, Output.NO_CALLS, Map.of(), Map.of(), List.of(new TakenIds(11, 11, 1, 0), TakenIds.NONE));
 
         IdMatcher.Match match = match(rejected, call -> call.put("orders", call.nextId(), 70));
 
@@ -118,7 +119,7 @@ final class IdMatcherTest {
         Execution run(Consumer<Call> handler) {
             handler.accept(this);
             TakenIds taken = new TakenIds(ids.get(0), Collections.max(ids), ids.size(), ids.size());
-            return new Execution(null, changes, Map.of(), List.of(taken, TakenIds.NONE));
+            return new Execution(null, Output.NO_CALLS, changes, Map.of(), List.of(taken, TakenIds.NONE));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.dsfm.ratis.stored.impact;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.ratis.stored.tables.IdSequence;
 import io.dsfm.ratis.stored.tables.TakenIds;
 import io.dsfm.statemachine.internal.ShardHash;
@@ -96,7 +97,7 @@ final class IdPlanTest {
     }
 
     private static Execution execution(List<TakenIds> ids) {
-        return new Execution(null, Map.of(), Map.of(), ids);
+        return new Execution(null, Output.NO_CALLS, Map.of(), Map.of(), ids);
     }
 
     /** Fits the plan to a call that is most like the original if it gets these ids. */

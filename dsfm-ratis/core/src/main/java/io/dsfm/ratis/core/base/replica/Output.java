@@ -40,6 +40,9 @@ public final class Output implements Outputs {
         void cancel(long timerId);
     }
 
+    /** The description of no sent calls. */
+    public static final byte[] NO_CALLS = {};
+
     static final byte SCHEDULE = 1;
     private static final byte CANCEL = 2;
     private static final int NO_REPLY = -1;
@@ -55,6 +58,7 @@ public final class Output implements Outputs {
     private int replyLength;
     private int eventCount;
     private int timerCount;
+    private byte[] sentCalls = NO_CALLS;
     private boolean isReplyDue;
     /** Whether an input is being executed. */
     private boolean isOpen;
@@ -85,6 +89,7 @@ public final class Output implements Outputs {
         replyLength = NO_REPLY;
         eventCount = 0;
         timerCount = 0;
+        sentCalls = NO_CALLS;
         events.clear();
         timerOperations.clear();
     }
@@ -140,6 +145,17 @@ public final class Output implements Outputs {
         timerOperations = withRoom(timerOperations, 9);
         timerOperations.put(CANCEL).putLong(timerId);
         timerCount++;
+    }
+
+    @Override
+    public void describeSentCalls(byte[] description) {
+        requireOpen();
+        sentCalls = description;
+    }
+
+    /** Returns the description of the calls that the current or last input has sent. It is not part of the encoding. */
+    public byte[] sentCalls() {
+        return sentCalls;
     }
 
     @Override

@@ -328,6 +328,10 @@ public final class Replica implements AutoCloseable {
         return Objects.requireNonNull(output.failure());
     }
 
+    public byte[] lastSentCalls() {
+        return output.sentCalls();
+    }
+
     /** Whether that fallback follows the group's recorded decision, and so needs no other confirmation. */
     public boolean isFallbackRecorded() {
         return inputs.isFailureRecorded;

@@ -95,6 +95,11 @@ public final class SideExecutor {
         return output.failure();
     }
 
+    /** As {@link Output#sentCalls}. */
+    public byte[] sentCalls() {
+        return output.sentCalls();
+    }
+
     /** Makes the current timers the target of {@link #revertTimers}, in place of any earlier one. */
     public void markTimers() {
         undo.clear();

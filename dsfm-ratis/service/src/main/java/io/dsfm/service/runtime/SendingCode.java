@@ -1,0 +1,133 @@
+package io.dsfm.service.runtime;
+
+import io.dsfm.service.Context;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What the constant pools of a service's classes show about its calls. It covers the classes that use a {@link Context}, as far as
+ * they call each other.
+ *
+ * <p>It only serves reply handlers that name no rpc. Their rpc cannot be recorded in a row at the first call, because that would
+ * change the state digests of existing logs.
+ *
+ * <p>Source: The Java Virtual Machine Specification, §4.4.
+ */
+final class SendingCode {
+
+    /** An entry of a constant pool: a text, or the indexes of other entries. */
+    private record Constant(int tag, String text, int first, int second) {}
+
+    private static final String CONTEXT = internalName(Context.class);
+    private static final int HEADER_BYTES = 8;
+    private static final int UTF8 = 1;
+    private static final int LONG = 5;
+    private static final int DOUBLE = 6;
+    private static final int CLASS = 7;
+    private static final int STRING = 8;
+    private static final int METHOD = 10;
+    private static final int INTERFACE_METHOD = 11;
+    private static final int METHOD_HANDLE = 15;
+    private static final int METHOD_TYPE = 16;
+    private static final Constant IGNORED = new Constant(0, "", 0, 0);
+
+    private final Set<String> visited = new HashSet<>();
+    private final Set<String> strings = new HashSet<>();
+    private boolean sendsToOwner;
+    private boolean readsCaller;
+
+    SendingCode(List<Method> methods) {
+        for (Method method : methods) {
+            visit(method.getDeclaringClass(), internalName(method.getDeclaringClass()));
+        }
+    }
+
+    /** Whether the code has this string constant. */
+    boolean mentions(String text) {
+        return strings.contains(text);
+    }
+
+    /** Whether the code calls {@code send} without a group. */
+    boolean sendsToOwner() {
+        return sendsToOwner;
+    }
+
+    boolean readsCaller() {
+        return readsCaller;
+    }
+
+    private void visit(Class<?> origin, String name) {
+        if (name.startsWith("java/") || !visited.add(name)) {
+            return;
+        }
+        List<Constant> pool = poolOf(origin, name);
+        if (pool.stream().noneMatch(constant -> constant.text().contains(CONTEXT))) {
+            return;
+        }
+        for (Constant constant : pool) {
+            if (constant.tag() == STRING) {
+                strings.add(pool.get(constant.first()).text());
+            } else if (constant.tag() == METHOD || constant.tag() == INTERFACE_METHOD) {
+                String owner = pool.get(pool.get(constant.first()).first()).text();
+                Constant member = pool.get(constant.second());
+                if (owner.equals(CONTEXT)) {
+                    onContextCall(
+                            pool.get(member.first()).text(),
+                            pool.get(member.second()).text());
+                } else {
+                    visit(origin, owner);
+                }
+            }
+        }
+    }
+
+    private void onContextCall(String name, String descriptor) {
+        sendsToOwner |= name.equals("send") && !descriptor.startsWith("(Ljava/lang/String;Ljava/lang/String;");
+        readsCaller |= name.equals("caller") || name.equals("requireCaller");
+    }
+
+    /** Returns an empty pool if there is no class file, as for an array. */
+    private static List<Constant> poolOf(Class<?> origin, String name) {
+        try (InputStream file = origin.getResourceAsStream("/" + name + ".class")) {
+            if (file == null) {
+                return List.of();
+            }
+            DataInputStream in = new DataInputStream(new ByteArrayInputStream(file.readAllBytes()));
+            in.skipNBytes(HEADER_BYTES);
+            int count = in.readUnsignedShort();
+            List<Constant> pool = new ArrayList<>(List.of(IGNORED));
+            while (pool.size() < count) {
+                readConstant(in, pool);
+            }
+            return pool;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read a class of the service: class=" + name, e);
+        }
+    }
+
+    private static void readConstant(DataInputStream in, List<Constant> pool) throws IOException {
+        int tag = in.readUnsignedByte();
+        switch (tag) {
+            case UTF8 -> pool.add(new Constant(tag, in.readUTF(), 0, 0));
+            case CLASS, STRING, METHOD_TYPE -> pool.add(new Constant(tag, "", in.readUnsignedShort(), 0));
+            case METHOD_HANDLE -> pool.add(new Constant(tag, "", in.readUnsignedByte(), in.readUnsignedShort()));
+            case LONG, DOUBLE -> {
+                in.skipNBytes(Long.BYTES);
+                pool.addAll(List.of(IGNORED, IGNORED)); // it takes two indexes
+            }
+            default -> pool.add(new Constant(tag, "", in.readUnsignedShort(), in.readUnsignedShort()));
+        }
+    }
+
+    private static String internalName(Class<?> type) {
+        return type.getName().replace('.', '/');
+    }
+}
