@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the constant pools of a service's classes show about its calls. It covers the classes that use a {@link Context}, as far as
- * they call each other.
+ * What the constant pools of a service's classes show about its calls. It covers the service class, and every class that
+ * is passed a {@link Context} from there.
  *
  * <p>It only serves reply handlers that name no rpc. Their rpc cannot be recorded in a row at the first call, because that would
  * change the state digests of existing logs.
@@ -65,24 +65,21 @@ final class SendingCode {
     }
 
     private void visit(Class<?> origin, String name) {
-        if (name.startsWith("java/") || !visited.add(name)) {
+        if (!visited.add(name)) {
             return;
         }
         List<Constant> pool = poolOf(origin, name);
-        if (pool.stream().noneMatch(constant -> constant.text().contains(CONTEXT))) {
-            return;
-        }
+
         for (Constant constant : pool) {
             if (constant.tag() == STRING) {
                 strings.add(pool.get(constant.first()).text());
             } else if (constant.tag() == METHOD || constant.tag() == INTERFACE_METHOD) {
                 String owner = pool.get(pool.get(constant.first()).first()).text();
                 Constant member = pool.get(constant.second());
+                String descriptor = pool.get(member.second()).text();
                 if (owner.equals(CONTEXT)) {
-                    onContextCall(
-                            pool.get(member.first()).text(),
-                            pool.get(member.second()).text());
-                } else {
+                    onContextCall(pool.get(member.first()).text(), descriptor);
+                } else if (descriptor.contains(CONTEXT)) {
                     visit(origin, owner);
                 }
             }
@@ -94,7 +91,7 @@ final class SendingCode {
         readsCaller |= name.equals("caller") || name.equals("requireCaller");
     }
 
-    /** Returns an empty pool if there is no class file, as for an array. */
+    /** Returns an empty pool if there is no class file. */
     private static List<Constant> poolOf(Class<?> origin, String name) {
         try (InputStream file = origin.getResourceAsStream("/" + name + ".class")) {
             if (file == null) {

@@ -43,7 +43,7 @@ final class Purse {
         return note(words[2]);
     }
 
-    @OnReply
+    @OnReply(value = "Run", group = OnReply.ANY_GROUP)
     public void onCredit(Note request, Outcome<Note> outcome, Context context) {
         String id = outcome.isOk()
                 ? outcome.response().getText()
