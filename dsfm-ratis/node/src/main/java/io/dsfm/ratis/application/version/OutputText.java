@@ -17,6 +17,7 @@ public final class OutputText {
 
     private static final int LENGTH_MAX = 1_000;
     private static final int PARTS_MAX = 32;
+    private static final String NOTHING = "nothing";
 
     /** Keeps the joiners that Persian text and emoji need, and characters that are newer than the JDK. */
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}&&[^\\u200c\\u200d]]+");
@@ -71,6 +72,13 @@ public final class OutputText {
         return line(() -> String.join("; ", parts(of(given, format))));
     }
 
+    /** Appends the described calls to the text of a result. */
+    public static String withSentCalls(String result, byte[] sentCalls, TextFormat format) {
+        List<String> parts = new ArrayList<>(result.equals(NOTHING) ? List.of() : List.of(result));
+        format.formatSentCalls(sentCalls).forEach(call -> parts.add(TimersAndCalls.SENT_CALL + " " + call));
+        return sentCalls.length == 0 ? result : line(() -> String.join("; ", parts));
+    }
+
     /** Returns the failure, the reply, the events and the timer changes, or else the word "nothing". */
     public static List<String> parts(VersionOutput output) {
         List<String> parts = new ArrayList<>(List.of(output.getFailure(), output.getReply()));
@@ -78,7 +86,7 @@ public final class OutputText {
         output.getEventsList().forEach(event -> parts.add("event " + event));
         output.getTimersList()
                 .forEach(timer -> parts.add(timer.startsWith(TimersAndCalls.SENT_CALL) ? timer : "timer " + timer));
-        return parts.isEmpty() ? List.of("nothing") : parts;
+        return parts.isEmpty() ? List.of(NOTHING) : parts;
     }
 
     public static String input(ByteBuffer input, TextFormat format) {

@@ -37,7 +37,7 @@ final class OutcomeWriter {
         return new OutcomeListener() {
             @Override
             public void onResult(ResultRun start, long position) {
-                keepSentCalls(replica, start.outputDigestAt(position));
+                keepSentCalls(replica, start.outputDigestAt(position), start.chainDigestAt(position));
                 if (quarantine.isRebuilding()) {
                     return;
                 }
@@ -52,7 +52,7 @@ final class OutcomeWriter {
             public void onOutcome(Outcome outcome) {
                 if (outcome.isNewResult()) {
                     keepSentCalls(
-                            replica, Objects.requireNonNull(outcome.response()).outputDigest());
+                            replica, Objects.requireNonNull(outcome.response()).outputDigest(), outcome.chainDigest());
                 }
                 if (outcome.isFallback()) {
                     onFallback(outcome, replica, isReplay);
@@ -62,9 +62,9 @@ final class OutcomeWriter {
         };
     }
 
-    private void keepSentCalls(Replica replica, long outputDigest) {
+    private void keepSentCalls(Replica replica, long outputDigest, long chainDigest) {
         if (replica.lastSentCalls().length > 0) {
-            instance.sentCalls.add(outputDigest, replica.lastSentCalls());
+            instance.sentCalls.add(outputDigest, chainDigest, replica.lastSentCalls());
         }
     }
 

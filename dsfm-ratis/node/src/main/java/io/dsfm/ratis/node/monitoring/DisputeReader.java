@@ -68,9 +68,17 @@ public record DisputeReader(Raft log, Execution execution, SnapshotStore snapsho
                     .setChainDigest(result.chainDigest())
                     .setClientId(result.clientId())
                     .setInput(line.input())
-                    .setOutput(line.output()));
+                    .setOutput(withSentCalls(line.output(), result)));
         }
         return report.build();
+    }
+
+    private String withSentCalls(String output, StreamResult result) {
+        byte[] sentCalls = RecentCalls.findOfResult(execution.instances(), result.chainDigest());
+        return OutputText.withSentCalls(
+                output,
+                sentCalls,
+                OutputText.format(execution.instances().get(0).provider()));
     }
 
     private boolean canReplay(long sequence) {
