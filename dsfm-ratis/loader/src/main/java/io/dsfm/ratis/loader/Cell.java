@@ -7,17 +7,30 @@ record Cell(long line, String column, String text) {
 
     private static final int EXCERPT_LENGTH_MAX = 80;
 
-    /** Returns the exception that refuses the whole file because of this cell. */
-    IllegalArgumentException refusal(String why) {
-        return new IllegalArgumentException(describe(why));
+    /** Stops a load before its first row. Any other {@link IllegalArgumentException} rejects just one row. */
+    static final class Refusal extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        private Refusal(String message) {
+            super(message);
+        }
     }
 
-    String warning(String why) {
-        return "warning: " + describe(why);
+    Cell withText(String other) {
+        return new Cell(line, column, other);
     }
 
-    private String describe(String why) {
-        return "line " + line + (column.isEmpty() ? "" : ", column '" + column + "'") + " has " + quoted() + ": " + why;
+    Refusal refusal(String why) {
+        return new Refusal(describe() + ": " + why);
+    }
+
+    /** Each reading names the option that chooses it. */
+    Refusal ambiguity(String reading, String otherReading) {
+        return refusal("this may be " + reading + " or " + otherReading);
+    }
+
+    String describe() {
+        return "line " + line + (column.isEmpty() ? "" : ", column '" + column + "'") + " has " + quoted();
     }
 
     /** Returns the exception that rejects this cell's row. */

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a file into rows of cells, in one dialect. A cell without a value is null, and empty rows are skipped.
+ * Splits a file into rows of cells, in one dialect. A cell without a value is null or empty, and empty rows are skipped.
  *
  * <p>Failure: {@link IllegalArgumentException} if the file is not in that dialect.
  */
@@ -46,7 +46,7 @@ final class CellReader implements Closeable {
             protected void handleField(int index, char[] buffer, int offset, int length, boolean isQuoted) {
                 String cell = new String(buffer, offset, length);
                 quoted.set(index, isQuoted);
-                cells.add(isQuoted ? quoted(cell) : unquoted(cell));
+                cells.add(isQuoted || length > 0 ? cell : null);
             }
 
             @Override
@@ -90,15 +90,8 @@ final class CellReader implements Closeable {
 
     /** Spreadsheets add filler rows. PostgreSQL and DSFM do not, so their blank text is data. */
     private boolean hasData(Row row) {
-        if (dialect == Dialect.COPY) {
-            return true;
-        }
-        for (String cell : row.cells()) {
-            if (cell != null && (layout.isOwn() || !cell.isBlank())) {
-                return true;
-            }
-        }
-        return false;
+        return dialect == Dialect.COPY
+                || row.cells().stream().anyMatch(cell -> cell != null && (layout.isOwn() || !cell.isBlank()));
     }
 
     private @Nullable Row nextRecord() throws IOException {
@@ -119,19 +112,15 @@ final class CellReader implements Closeable {
     }
 
     private List<@Nullable String> split(String line) {
-        List<@Nullable String> cells = new ArrayList<>();
         if (dialect == Dialect.COPY) {
-            splitCopy(line, cells);
-        } else {
-            boolean isAligned = layout.isAligned() && !layout.isSingleColumn();
-            for (String cell : isAligned ? List.of(ALIGNED_BAR.split(line, -1)) : layout.split(line)) {
-                cells.add(unquoted(cell));
-            }
+            return splitCopy(line);
         }
-        return cells;
+        boolean isAligned = layout.isAligned() && !layout.isSingleColumn();
+        return isAligned ? List.of(ALIGNED_BAR.split(line, -1)) : layout.split(line);
     }
 
-    private void splitCopy(String line, List<@Nullable String> cells) {
+    private List<@Nullable String> splitCopy(String line) {
+        List<@Nullable String> cells = new ArrayList<>();
         char separator = layout.isSingleColumn() ? '\t' : layout.separator();
         int start = 0;
         for (int i = 0; i <= line.length(); i++) {
@@ -147,16 +136,7 @@ final class CellReader implements Closeable {
                 }
             }
         }
-    }
-
-    /** A file that quotes all cells cannot tell empty text from a missing value. */
-    private @Nullable String quoted(String cell) {
-        return cell.isEmpty() && layout.quotesAll() ? null : cell;
-    }
-
-    private @Nullable String unquoted(String cell) {
-        String text = layout.isPadded() ? cell.strip() : cell;
-        return text.isEmpty() ? null : text;
+        return cells;
     }
 
     @Override

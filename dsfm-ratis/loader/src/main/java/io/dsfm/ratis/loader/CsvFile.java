@@ -28,102 +28,67 @@ public final class CsvFile implements RowFile {
     private final CsvLayout layout;
     private final CsvHeader header;
     private final Dialect dialect;
-    private final NullMarkers nulls;
+    private final InputFile options;
+    /** Whether DSFM wrote the file. A spreadsheet's first column may be named "key" too, but is then loaded. */
+    private final boolean isOwn;
 
-    /** Null where a column sets no field. */
-    private final List<@Nullable Column> columns = new ArrayList<>();
-
+    private final Values values;
     private final CellReader records;
     private long total;
 
-    /** The first text that loses an apostrophe in a file that DSFM did not write. */
-    private @Nullable Cell firstUnescaped;
-
-    CsvFile(Source source, FileHead head, Descriptor type, InputFile options, Consumer<String> notices)
-            throws IOException {
+    CsvFile(InputFile options, FileHead head, Descriptor type, Consumer<String> notices) throws IOException {
+        this.options = options;
         layout = CsvLayout.of(head, options.columns.size());
         Dialect likely = Objects.requireNonNullElse(options.dialect, layout.isAligned() ? Dialect.PSQL : Dialect.CSV);
-        try (CellReader start = new CellReader(source.open(), layout, likely)) {
+        try (CellReader start = new CellReader(options.open(), layout, likely)) {
             header = new CsvHeader(layout.hasHeader() ? start.readHeader() : options.columns, type, options);
         }
-        for (String name : header.names()) {
-            List<FieldDescriptor> path = header.path(columns.size());
-            columns.add(
-                    path.isEmpty() ? null : new Column(name, path.get(path.size() - 1), options, /* isCsv= */ true));
-        }
-        dialect = options.dialect != null
-                ? options.dialect
-                : new DialectDetector(source, head, layout, columns.size(), this::admits).detect();
-        nulls = new NullMarkers(options.nullMarker);
-        try (CellReader all = new CellReader(source.open(), layout, dialect)) {
+        isOwn = layout.isOwn() && header.field(0) == null;
+        boolean isDialectKnown = options.dialect != null
+                || isOwn
+                || layout.isAligned()
+                || layout.quotesAll()
+                || layout.hasSeparatorLine();
+        DialectDetector detector = new DialectDetector(layout, header);
+        dialect = isDialectKnown ? likely : detector.detect(options);
+        Notations notations = new Notations();
+        values = new Values(options, origin(), notations);
+        try (CellReader all = new CellReader(options.open(), layout, dialect)) {
             all.readHeader();
             for (Row row = all.next(); row != null; row = all.next(), total++) {
-                observe(row);
+                if (!isDialectKnown && dialect == Dialect.CSV) {
+                    detector.requireOneReading(row);
+                }
+                if (header.misfit(row) == null) {
+                    header.requireNames(row, total, layout.quotesAll());
+                    requireOneReading(row);
+                }
             }
         }
-        decide(notices);
-        records = new CellReader(source.open(), layout, dialect);
+        notations.requireConfirmed();
+        if (header.names().get(0).isEmpty() && !header.isLeftOut("")) {
+            notices.accept("the first column has no name, so it is left out");
+        }
+        if (layout.isAligned()) {
+            notices.accept("warning: an aligned table does not show tabs or trailing spaces in text; psql --csv does");
+        }
+        records = new CellReader(options.open(), layout, dialect);
         records.readHeader();
     }
 
-    private boolean admits(List<String> cells) {
-        return IntStream.range(0, cells.size())
-                .allMatch(i -> columns.get(i) == null || columns.get(i).admits(cells.get(i)));
-    }
-
-    /** Gathers evidence of the formats from one row of the first reading. */
-    private void observe(Row row) {
-        if (header.isShort(row) || isOverlong(row)) {
-            return; // it will be rejected, and its cells may be in the wrong columns
+    private Origin origin() {
+        String first = header.names().get(0);
+        if (isFromDatabase()) {
+            return Origin.POSTGRES;
         }
-        header.observe(row);
-        for (int i = 0; i < Math.min(columns.size(), row.cells().size()); i++) {
-            Column column = columns.get(i);
-            String cell = row.cells().get(i);
-            if (column == null) {
-                continue;
-            }
-            boolean mayBeText = column.isText() || column.isFreeForm();
-            if (mayBeText && cell != null) {
-                observeText(
-                        new Cell(row.line(), header.names().get(i), cell),
-                        row.quoted().get(i));
-            }
-            try {
-                // Reading a value is what lets its column gather evidence. A string has none to give.
-                boolean isUnset = !column.isString() && value(row, i) == null;
-                if (isUnset && !mayBeText) {
-                    nulls.observeUnset(Objects.requireNonNullElse(cell, ""));
-                }
-            } catch (IllegalArgumentException e) {
-                // The row is rejected when its turn comes.
-            }
+        if (layout.separator() != ',') {
+            return layout.separator() == ';' ? Origin.SEMICOLONS : Origin.TABS;
         }
-    }
-
-    private void observeText(Cell cell, boolean isQuoted) {
-        nulls.observeText(cell, isQuoted);
-        boolean mayBeEscaped = cell.text().startsWith("'") && !layout.isOwn();
-        if (mayBeEscaped && firstUnescaped == null && !text(cell.text()).equals(cell.text())) {
-            firstUnescaped = cell;
+        if (isOwn && !NOTES.contains(first)) {
+            return Origin.DUMP;
         }
-    }
-
-    /** Ends the first reading, or refuses the file. */
-    private void decide(Consumer<String> notices) {
-        header.decide(layout.quotesAll(), notices);
-        if (!isFromDatabase() && !layout.isOwn()) {
-            nulls.decide(layout.quotesAll());
-        }
-        if (firstUnescaped != null) {
-            notices.accept(firstUnescaped.warning(
-                    "an apostrophe before a number or formula marks it as text, and is removed; double it to keep it"));
-        }
-        List<Column> loaded = columns.stream().filter(Objects::nonNull).toList();
-        // Locales with a decimal comma normally separate cells with semicolons.
-        boolean impliesPoint = (isFromDatabase() || layout.separator() == ',')
-                && loaded.stream().noneMatch(Column::showsDecimalComma);
-        loaded.forEach(column -> column.decide(impliesPoint));
+        int firstLoaded = NOTES.contains(first) ? NOTES.size() : 0;
+        return header.names().indexOf("") == firstLoaded ? Origin.PANDAS : Origin.COMMAS;
     }
 
     private boolean isFromDatabase() {
@@ -147,46 +112,28 @@ public final class CsvFile implements RowFile {
 
     @Override
     public ObjectNode request(Row row) {
-        List<@Nullable String> cells = row.cells();
-        require(layout.isOwn() || dialect == Dialect.COPY || !repeatsHeader(cells), "the row repeats the header");
-        require(
-                !isOverlong(row),
-                dialect == Dialect.PSQL
-                        ? "a value contains the separator; export with psql --csv"
-                        : "a cell has no header; quote cells that contain the separator");
-        if (header.isShort(row)) {
-            String missing = header.names().get(cells.size());
-            throw new IllegalArgumentException("too few cells: the row ends before column '" + missing + "'");
-        }
+        String misfit = header.misfit(row);
+        require(misfit == null, misfit);
+        int width = row.cells().size();
+        boolean repeatsHeader = IntStream.range(0, width)
+                .mapToObj(i -> header.cell(row, i))
+                .allMatch(cell -> cell.text().strip().equals(cell.column()));
+        require(isOwn || dialect == Dialect.COPY || !repeatsHeader, "the row repeats the header");
         ObjectNode request = JSON.createObjectNode();
-        for (int i = 0; i < Math.min(columns.size(), cells.size()); i++) {
+        for (int i = 0; i < width; i++) {
             String name = header.names().get(i);
-            if (columns.get(i) != null) {
-                set(request, header.path(i), value(row, i));
-            } else if (name.equals(CsvDump.UNKNOWN) && !header.isLeftOut(name) && cells.get(i) != null) {
-                request.put(name, text(cells.get(i)));
+            String cell = cell(row, i);
+            if (header.field(i) != null) {
+                requireOneText(row, i);
+                set(
+                        request,
+                        header.path(i),
+                        cell == null ? null : value(header.field(i), new Cell(row.line(), name, cell)));
+            } else if (name.equals(CsvDump.UNKNOWN) && !header.isLeftOut(name) && cell != null) {
+                request.put(name, text(cell));
             }
         }
         return request;
-    }
-
-    private boolean repeatsHeader(List<@Nullable String> cells) {
-        return cells.size() == columns.size()
-                && IntStream.range(0, cells.size())
-                        .allMatch(i -> header.names().get(i).equals(Objects.requireNonNullElse(cells.get(i), "")));
-    }
-
-    private boolean isOverlong(Row row) {
-        if (isFromDatabase()) { // only spreadsheets add empty cells
-            return row.cells().size() > columns.size();
-        }
-        for (int i = row.cells().size() - 1; !header.covers(i); i--) {
-            String cell = row.cells().get(i);
-            if (cell != null && !cell.isBlank()) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static void set(ObjectNode request, List<FieldDescriptor> path, @Nullable JsonNode value) {
@@ -200,32 +147,69 @@ public final class CsvFile implements RowFile {
         parent.set(path.get(path.size() - 1).getName(), value);
     }
 
-    /** Returns null if the cell leaves its field unset. */
-    private @Nullable JsonNode value(Row row, int index) {
-        String cell = cell(row, index);
-        if (cell == null) {
-            return null;
+    /** Refuses the file if a word, spaces or an apostrophe may or may not be part of a value, and no option says which. */
+    private void requireOneText(Row row, int index) {
+        if (isOwn || dialect == Dialect.COPY) {
+            return;
         }
-        Column column = columns.get(index);
-        if (column.isString() && isDamaged(cell)) {
-            throw new Cell(row.line(), header.names().get(index), cell)
-                    .rejection(
-                            "a spreadsheet has replaced the value; if this is the text, put an apostrophe before it");
+        FieldDescriptor field = header.field(index);
+        Cell written = header.cell(row, index);
+        String text = Objects.requireNonNullElse(cell(row, index), "");
+        boolean isQuoted = row.quoted().get(index);
+        boolean isText = Values.isText(field) || Values.isFreeForm(field);
+        if (options.nullMarker == null && dialect != Dialect.PSQL && !field.isRepeated()) {
+            if (!isQuoted && Values.isNullWord(text) && Values.mayBeValue(field, text)) {
+                throw Values.nullOrValue(written.withText(text));
+            }
+            if (isQuoted && text.isEmpty() && layout.quotesAll() && isText && field.hasPresence()) {
+                throw written.ambiguity(
+                        "a missing value (--null '')", "empty text (--null with another marker, such as NA)");
+            }
         }
-        String text = text(cell);
-        boolean isMarkedAsText = column.isFreeForm() && cell.startsWith("'");
-        return isMarkedAsText ? TextNode.valueOf(text) : column.readCell(text, row.line());
+        if (isText && layout.isPadded() && !isQuoted && options.spaces == null) {
+            String padded = layout.isAligned() ? written.text().stripTrailing() : written.text();
+            boolean isAfterSeparator = index > 0 || layout.isAligned();
+            if (!padded.equals(padded.strip()) && !(isAfterSeparator && padded.equals(" " + padded.strip()))) {
+                throw written.ambiguity("padded (--spaces remove)", "text with these spaces (--spaces keep)");
+            }
+        }
+        if (isText && options.apostrophes == null && !text(text).equals(text)) {
+            throw written.ambiguity(
+                    "protected from spreadsheets (--apostrophes remove)",
+                    "text with an apostrophe (--apostrophes keep)");
+        }
     }
 
+    /** Returns null if the cell leaves its field unset. */
+    private @Nullable JsonNode value(FieldDescriptor field, Cell cell) {
+        if (Values.isText(field) && isDamaged(cell.text())) {
+            throw cell.rejection(
+                    "a spreadsheet has replaced the value; if this is the text, put an apostrophe before it");
+        }
+        String text = text(cell.text());
+        boolean isMarkedAsText = Values.isFreeForm(field) && cell.text().startsWith("'");
+        return isMarkedAsText ? TextNode.valueOf(text) : values.readCell(field, cell.withText(text));
+    }
+
+    /** Returns a cell without its padding, or null if it stands for a missing value. */
     private @Nullable String cell(Row row, int index) {
         String cell = row.cells().get(index);
-        boolean isMarker = cell != null && !cell.isEmpty() && !row.quoted().get(index) && nulls.isMarker(cell);
-        return isMarker ? null : cell;
+        if (cell == null || row.quoted().get(index)) {
+            boolean isEmptyMissing = layout.quotesAll() && (options.nullMarker == null || options.nullMarker.isEmpty());
+            return isEmptyMissing && "".equals(cell) ? null : cell;
+        }
+        boolean isPadded = options.spaces == null
+                ? layout.isPadded() && dialect != Dialect.COPY
+                : options.spaces == InputFile.Treatment.REMOVE;
+        String text = isPadded && !isOwn ? cell.strip() : cell;
+        boolean isMissing = text.isEmpty() ? dialect != Dialect.COPY : text.equals(options.nullMarker);
+        return isMissing ? null : text;
     }
 
     /** Removes the apostrophes that protect text from spreadsheets. No spreadsheet writes the other dialects. */
     private String text(String cell) {
-        return dialect == Dialect.CSV ? CsvRows.unescape(cell, layout.isOwn(), layout.separator()) : cell;
+        boolean isProtected = isOwn || (dialect == Dialect.CSV && options.apostrophes != InputFile.Treatment.KEEP);
+        return isProtected ? CsvRows.unescape(cell, layout.isOwn(), layout.separator()) : cell;
     }
 
     private boolean isDamaged(String cell) {
@@ -246,7 +230,7 @@ public final class CsvFile implements RowFile {
         }
         List<@Nullable String> cells = new ArrayList<>(List.of(Long.toString(row.line()), escape(reason)));
         for (int i = 0; i < row.cells().size(); i++) {
-            if (i >= columns.size() || !NOTES.contains(header.names().get(i))) {
+            if (!NOTES.contains(header.cell(row, i).column())) {
                 cells.add(rejectedCell(row, i));
             }
         }
@@ -263,10 +247,10 @@ public final class CsvFile implements RowFile {
         if (isDamaged(cell)) {
             return cell;
         }
-        Column column = index < columns.size() ? columns.get(index) : null;
-        String text = column == null ? text(cell) : column.standalone(text(cell));
-        boolean isHarmless =
-                (column == null || !column.isText()) && HARMLESS.matcher(cell).matches();
+        FieldDescriptor field = header.field(index);
+        String text = text(cell);
+        boolean isHarmless = (field == null || !Values.isText(field))
+                && HARMLESS.matcher(cell).matches();
         return isHarmless ? CsvRows.escapeInside(text, rejectedSeparator()) : escape(text);
     }
 
@@ -274,8 +258,11 @@ public final class CsvFile implements RowFile {
         return CsvRows.escape(text, rejectedSeparator());
     }
 
-    /** Rejected rows are always quoted CSV. Commas keep a database's decimal point implied. */
+    /** Rejected rows are always quoted CSV. Their separator never suggests another decimal mark than they have. */
     private char rejectedSeparator() {
+        if (options.decimal != null) {
+            return options.decimal == Numbers.Decimal.COMMA ? ';' : ',';
+        }
         return isFromDatabase() ? ',' : layout.separator();
     }
 

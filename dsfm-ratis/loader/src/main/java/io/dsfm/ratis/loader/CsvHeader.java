@@ -7,10 +7,10 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.dsfm.ratis.loader.RowFile.Row;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Maps the columns of a CSV file to the fields of a request, and decides about those that have no name. */
+/** Maps the columns of a CSV file to the fields of a request. */
 final class CsvHeader {
     private final Descriptor type;
     private final List<String> ignored;
@@ -23,16 +23,6 @@ final class CsvHeader {
 
     /** The columns after this one have no names, and a value in them is a fault of its row. */
     private int lastNamed;
-
-    private long rows;
-    /** The cell to name in a refusal: the first in a column without a name, preferably one that is no row number. */
-    private @Nullable Cell firstUnnamed;
-
-    private int unnamedColumn;
-    /** Whether all cells without a column name are integers in the first column. */
-    private boolean isIndexOfIntegers = true;
-    /** Whether those cells count the rows from 0. */
-    private boolean isIndexFromZero = true;
 
     CsvHeader(List<@Nullable String> cells, Descriptor type, InputFile options) {
         this.type = type;
@@ -65,6 +55,20 @@ final class CsvHeader {
         return paths.get(column);
     }
 
+    /** Returns null if the column sets no field. */
+    @Nullable
+    FieldDescriptor field(int column) {
+        List<FieldDescriptor> path = column < paths.size() ? paths.get(column) : List.of();
+        return path.isEmpty() ? null : path.get(path.size() - 1);
+    }
+
+    Cell cell(Row row, int column) {
+        return new Cell(
+                row.line(),
+                column < names.size() ? names.get(column) : "",
+                Objects.requireNonNullElse(row.cells().get(column), ""));
+    }
+
     boolean isLeftOut(String name) {
         return RowFile.NOTES.contains(name) || ignored.contains(name);
     }
@@ -74,43 +78,39 @@ final class CsvHeader {
         return column <= lastNamed || (column < names.size() && isLeftOut(""));
     }
 
-    boolean isShort(Row row) {
-        return row.cells().size() <= lastNamed;
-    }
-
-    /** Takes note of a row that is not {@link #isShort short}. */
-    void observe(Row row) {
-        for (int i = 0; i < lastNamed; i++) {
-            String text = row.cells().get(i);
-            if (names.get(i).isEmpty() && text != null && !text.isBlank()) {
-                boolean isInteger = i == 0 && RequestEncoder.isPlainNumber(text, false);
-                if (firstUnnamed == null || (isIndexOfIntegers && !isInteger)) {
-                    firstUnnamed = new Cell(row.line(), "", text);
-                    unnamedColumn = i + 1;
-                }
-                isIndexOfIntegers &= isInteger;
-                isIndexFromZero &= text.equals(Long.toString(rows));
+    /** Returns why a row does not fit, or null. Even an empty extra cell counts, since a stray separator may have moved it there. */
+    @Nullable
+    String misfit(Row row) {
+        int size = row.cells().size();
+        if (size <= lastNamed) {
+            return "too few cells: the row ends before column '" + names.get(size) + "'";
+        }
+        for (int i = size - 1; !covers(i); i--) {
+            if (i >= names.size() || !cell(row, i).text().isBlank()) {
+                return "a cell has no header; quote cells that contain the separator, as psql --csv does";
             }
         }
-        rows++;
+        return null;
     }
 
     /**
-     * Leaves out the row numbers that pandas and R write first, and refuses the file if another column with values has no
-     * name. Integers may also be ids that have lost their header, unless the request's first field has its own column.
+     * Refuses the file if a column without a name has a value, other than the row numbers that pandas and R write first. Integers
+     * may also be ids that have lost their header, unless the request's first field has its own column.
      */
-    void decide(boolean isQuoted, Consumer<String> notices) {
-        if (firstUnnamed == null || isLeftOut("")) {
-            return;
+    void requireNames(Row row, long rowsBefore, boolean isQuoted) {
+        for (int i = 0; i < lastNamed && !isLeftOut(""); i++) {
+            Cell cell = cell(row, i);
+            if (!cell.column().isEmpty() || cell.text().isBlank()) {
+                continue;
+            }
+            // pandas counts from 0, and R quotes its header.
+            boolean mayBeIndex = isQuoted
+                    || cell.text().equals(Long.toString(rowsBefore))
+                    || paths.stream()
+                            .anyMatch(path -> !path.isEmpty() && path.get(0).getIndex() == 0);
+            if (i > 0 || !mayBeIndex || !RequestEncoder.isPlainNumber(cell.text(), false)) {
+                throw cell.refusal("column " + (i + 1) + " has no name; name it, or use --ignore '' to leave it out");
+            }
         }
-        boolean hasFirstField =
-                paths.stream().anyMatch(path -> !path.isEmpty() && path.get(0).getIndex() == 0);
-        // pandas counts from 0, and R quotes its header.
-        boolean holdsRowNumbers = isIndexOfIntegers && (isIndexFromZero || isQuoted || hasFirstField);
-        if (!holdsRowNumbers) {
-            throw firstUnnamed.refusal(
-                    "column " + unnamedColumn + " has no name; name it, or use --ignore '' to leave it out");
-        }
-        notices.accept("the first column has no name and holds row numbers, so it is left out");
     }
 }

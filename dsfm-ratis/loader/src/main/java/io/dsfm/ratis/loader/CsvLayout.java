@@ -1,6 +1,5 @@
 package io.dsfm.ratis.loader;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -9,7 +8,7 @@ import java.util.regex.Pattern;
  *
  * @param isSingleColumn whether the first line has no separator; {@code separator} is then a comma
  * @param isPadded whether spaces around unquoted cells are layout
- * @param quotesAll whether the header is quoted, so that {@code ""} is just an empty cell
+ * @param quotesAll whether the header is quoted, so that {@code ""} may be just an empty cell
  * @param isAligned whether the file is a table with psql's rule below its header
  * @param isOwn whether the file is a table dump or holds rejected rows, so that its dialect is known
  */
@@ -31,33 +30,20 @@ record CsvLayout(
         // Keeps only the separators outside quotes. A spreadsheet may have quoted its "sep=" line.
         String separators = first.replaceAll("\"(?!sep=)[^\"]*\"|[^,;\t|]", "");
         boolean hasSeparatorLine = first.matches("(?i)\"?sep=.*");
-        if (columns > 0 && !hasSeparatorLine) {
-            RowFile.require(!first.matches(" .* \\| .*"), "an aligned table without a header; export with psql --csv");
-            return withoutHeader(separatorOfRow(first, separators, columns), columns == 1);
-        }
-        boolean isOwn = head.hasByteOrderMark() && OWN_HEADER.matcher(first).matches();
-        char separator = separators.isEmpty() ? ',' : separators.charAt(0);
+        // A row shows nothing but its separator, since its spaces and quotes may belong to its values.
+        boolean isRow = columns > 0 && !hasSeparatorLine;
+        RowFile.require(
+                !isRow || !first.matches(" .* \\| .*"), "an aligned table without a header; export with psql --csv");
+        String header = isRow ? "" : first;
+        char separator = isRow ? separatorOfRow(first, separators, columns) : (separators + ",").charAt(0);
+        boolean isSingleColumn = isRow ? columns == 1 : separators.isEmpty();
+        boolean isOwn = head.hasByteOrderMark() && OWN_HEADER.matcher(header).matches();
         boolean isAligned =
-                first.startsWith(" ") && Lines.RULE.matcher(head.second()).matches();
-        boolean isSingleColumn = separators.isEmpty();
-        boolean hasHeader = columns == 0;
-        boolean isPadded = isAligned || first.contains(separator + " ");
-        boolean quotesAll = !isOwn && first.startsWith("\"") && first.endsWith("\"");
+                header.startsWith(" ") && Lines.RULE.matcher(head.second()).matches();
+        boolean isPadded = isAligned || header.contains(separator + " ");
+        boolean quotesAll = !isOwn && header.startsWith("\"") && header.endsWith("\"");
         return new CsvLayout(
-                separator, isSingleColumn, hasSeparatorLine, hasHeader, isPadded, quotesAll, isAligned, isOwn);
-    }
-
-    /** A row shows nothing but its separator, since its spaces and quotes may belong to its values. */
-    private static CsvLayout withoutHeader(char separator, boolean isSingleColumn) {
-        return new CsvLayout(
-                separator,
-                isSingleColumn,
-                /* hasSeparatorLine= */ false,
-                /* hasHeader= */ false,
-                /* isPadded= */ false,
-                /* quotesAll= */ false,
-                /* isAligned= */ false,
-                /* isOwn= */ false);
+                separator, isSingleColumn, hasSeparatorLine, columns == 0, isPadded, quotesAll, isAligned, isOwn);
     }
 
     /** Unlike a header, a row may have the other separators in its values. */
@@ -75,15 +61,6 @@ record CsvLayout(
 
     /** Splits a line at every separator, whatever its quotes and escapes. */
     List<String> split(String line) {
-        List<String> cells = new ArrayList<>();
-        int start = 0;
-        int end = isSingleColumn ? -1 : line.indexOf(separator);
-        while (end >= 0) {
-            cells.add(line.substring(start, end));
-            start = end + 1;
-            end = line.indexOf(separator, start);
-        }
-        cells.add(line.substring(start));
-        return cells;
+        return isSingleColumn ? List.of(line) : List.of(line.split("\\" + separator, -1));
     }
 }

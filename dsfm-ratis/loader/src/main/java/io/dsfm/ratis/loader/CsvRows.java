@@ -39,7 +39,7 @@ final class CsvRows {
 
         @Override
         public boolean quoteValue(int line, int column, String value) {
-            return NullMarkers.isCommon(value);
+            return Values.isNullWord(value);
         }
     };
 

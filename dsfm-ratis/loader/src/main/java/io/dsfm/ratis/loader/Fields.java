@@ -1,6 +1,8 @@
 package io.dsfm.ratis.loader;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Descriptors.GenericDescriptor;
@@ -21,11 +23,25 @@ final class Fields {
                 return each;
             }
         }
-        String bare = name.replaceAll("[-_\\h\\v]", "");
+        String bare = name.replaceAll("[_\\h\\v]|(?<=.)-(?=.)", "");
         List<T> similar = all.stream()
                 .filter(each -> each.getName().replace("_", "").equalsIgnoreCase(bare))
                 .toList();
         return similar.size() == 1 ? similar.get(0) : null;
+    }
+
+    /**
+     * Finds an enum value in any case, and with a space, a hyphen or nothing for an underscore. Other signs have a meaning, as in
+     * {@code A-} and {@code UTC-1}.
+     */
+    static @Nullable EnumValueDescriptor constant(EnumDescriptor type, String text) {
+        EnumValueDescriptor found = find(type.getValues(), text);
+        if (found == null || found.getName().equalsIgnoreCase(text)) {
+            return found;
+        }
+        String name = found.getName();
+        boolean hasSameWords = name.equalsIgnoreCase(text.replaceAll("\\h|-(?=\\pL)", "_"));
+        return hasSameWords || name.replaceAll("(?<!\\d)_|_(?!\\d)", "").equalsIgnoreCase(text) ? found : null;
     }
 
     /** Returns the fields from the request to a column such as {@code transfer.cents}. */

@@ -10,12 +10,12 @@ import java.util.List;
  *
  * @param lines the first lines that are not empty rows; the last one may be cut short
  */
-record FileHead(List<String> lines, boolean hasByteOrderMark, boolean hasCarriageReturns) {
+record FileHead(List<String> lines, boolean hasByteOrderMark) {
     private static final int CHARS_MAX = 1 << 16;
     /** A header, psql's rule, and a row. */
     private static final int LINES_MAX = 3;
 
-    static FileHead of(RowFile.Source source) throws IOException {
+    static FileHead of(InputFile source) throws IOException {
         CharBuffer head = CharBuffer.allocate(CHARS_MAX);
         try (BufferedReader in = source.open()) {
             int count = 0;
@@ -25,7 +25,7 @@ record FileHead(List<String> lines, boolean hasByteOrderMark, boolean hasCarriag
         }
         String text = head.flip().toString();
         var lines = text.lines().filter(line -> !line.matches("[\\s,;\"]*")).limit(LINES_MAX);
-        return new FileHead(lines.toList(), source.hasByteOrderMark(), text.contains("\r\n"));
+        return new FileHead(lines.toList(), source.hasByteOrderMark());
     }
 
     String first() {

@@ -17,6 +17,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The file of a load, with the options of {@code dsfm submit --file} that say how to read it. */
-public final class InputFile implements RowFile.Source {
+public final class InputFile {
     private static final Charset WESTERN = Charset.forName("windows-1252");
 
     /** The first four bytes, in hexadecimal, of ZIP (.xlsx, .ods), a compound file (.xls) and gzip. */
@@ -69,7 +70,7 @@ public final class InputFile implements RowFile.Source {
     String nullMarker;
 
     @Option(names = "--decimal", paramLabel = "MARK", description = "The decimal mark in CSV cells: point or comma.")
-    NumberColumn.@Nullable Decimal decimal;
+    Numbers.@Nullable Decimal decimal;
 
     @Option(names = "--time-zone", paramLabel = "ZONE", description = "The zone of times without an offset.")
     @Nullable
@@ -79,7 +80,28 @@ public final class InputFile implements RowFile.Source {
             names = "--time-unit",
             paramLabel = "UNIT",
             description = "The unit of times and durations that are numbers: seconds, millis, micros or nanos.")
-    TimeColumn.@Nullable Unit timeUnit;
+    Times.@Nullable Unit timeUnit;
+
+    @Option(names = "--bytes", paramLabel = "FORM", description = "How bytes are written: base64, hex or text.")
+    Bytes.@Nullable Form bytes;
+
+    @Option(names = "--spaces", paramLabel = "ACTION", description = "Spaces around unquoted text: keep or remove.")
+    @Nullable
+    Treatment spaces;
+
+    @Option(names = "--apostrophes", paramLabel = "ACTION", description = "The apostrophe in '007: keep or remove.")
+    @Nullable
+    Treatment apostrophes;
+
+    enum Treatment {
+        KEEP,
+        REMOVE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     /**
      * Returns the columns to leave out. {@code --ignore key} means the key of a table dump, even if that has another
@@ -112,7 +134,9 @@ public final class InputFile implements RowFile.Source {
                 + (columns.isEmpty() ? "" : ", columns=" + columns)
                 + (dialect == null ? "" : ", dialect=" + dialect)
                 + (nullMarker == null ? "" : ", null=" + nullMarker)
-                + (timeUnit == null ? "" : ", time-unit=" + timeUnit);
+                + (timeUnit == null ? "" : ", time-unit=" + timeUnit) + (bytes == null ? "" : ", bytes=" + bytes)
+                + (spaces == null ? "" : ", spaces=" + spaces)
+                + (apostrophes == null ? "" : ", apostrophes=" + apostrophes);
     }
 
     /** Reads the whole file, so that a wrong encoding or an ambiguous value stops a load before its first row. */
@@ -120,7 +144,7 @@ public final class InputFile implements RowFile.Source {
         try {
             boolean isPacked = firstBytes().matches(PACKED_MAGIC);
             require(!isPacked, "a workbook (.xlsx, .xls, .ods) or an archive; save it as CSV UTF-8");
-            return RowFile.open(this, type, this, notices);
+            return RowFile.open(this, type, notices);
         } catch (CharacterCodingException e) {
             switchToWestern(notices);
             return rows(type, notices);
@@ -135,20 +159,25 @@ public final class InputFile implements RowFile.Source {
                     in.lines().takeWhile(text -> !text.contains("\ufffd")).count();
             String problem = "line " + (validLines + 1) + " is not " + charset();
             require(
-                    encoding == null && western.lines().allMatch(SURELY_WESTERN.asMatchPredicate()),
+                    encoding == null && western.lines().allMatch(InputFile::isSurelyWestern),
                     problem + "; save the file as UTF-8, or name its encoding, as in --encoding windows-1252");
             notices.accept(problem + ", so the file is read as " + WESTERN);
         }
         encoding = WESTERN;
     }
 
-    @Override
-    public BufferedReader open() throws IOException {
+    /** A line that is also UTF-8 beyond ASCII may belong to a UTF-8 file with one damaged row. */
+    private static boolean isSurelyWestern(String line) {
+        String asUtf8 = new String(line.getBytes(WESTERN), UTF_8);
+        return SURELY_WESTERN.matcher(line).matches() && (asUtf8.equals(line) || asUtf8.contains("\ufffd"));
+    }
+
+    /** Returns the text after any byte order mark. */
+    BufferedReader open() throws IOException {
         return EncodedText.reader(Files.newInputStream(file), charset(), CodingErrorAction.REPORT);
     }
 
-    @Override
-    public boolean hasByteOrderMark() throws IOException {
+    boolean hasByteOrderMark() throws IOException {
         return firstBytes().startsWith(UTF_8_MARK);
     }
 

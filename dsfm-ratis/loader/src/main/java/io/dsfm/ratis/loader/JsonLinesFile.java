@@ -9,10 +9,10 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import java.io.IOException;
 import java.util.BitSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A file with one request per line, in Protobuf's JSON mapping or with the spellings that CSV cells may have. */
@@ -21,67 +21,101 @@ final class JsonLinesFile implements RowFile {
     /** The member that holds a line which is not a JSON object. */
     private static final String TEXT = "#text";
 
-    private final Source source;
+    /** Whether the {@code row} of a table dump's line is the whole request, or the request's field of that name. */
+    private enum RowMember {
+        REQUEST,
+        FIELD
+    }
+
     private final Descriptor type;
     private final InputFile options;
     private final List<String> ignoredInDump;
-    private final Map<FieldDescriptor, Column> columns = new LinkedHashMap<>();
+    private final Notations notations = new Notations();
+    private final Values values;
+    private final Values dumpValues;
 
     /** Whether a line with a column's name comes first, as from psql. */
     private final boolean hasTitle;
 
     private final Dialect dialect;
 
-    /** Whether a line that has just a key and a row is a line of a table dump, rather than a request with these fields. */
-    private final boolean unwrapsRows;
-
     private final Lines lines;
     private long total;
 
-    JsonLinesFile(Source source, boolean hasTitle, Descriptor type, InputFile options, Consumer<String> notices)
-            throws IOException {
-        this.source = source;
+    JsonLinesFile(InputFile options, boolean hasTitle, Descriptor type) throws IOException {
         this.hasTitle = hasTitle;
         this.type = type;
         this.options = options;
         ignoredInDump = options.ignored(type, true);
-        type.getFields()
-                .forEach(field -> columns.put(field, new Column(field.getName(), field, options, /* isCsv= */ false)));
-        dialect = options.dialect == null ? JsonDialectDetector.detect(source, notices) : options.dialect;
-        unwrapsRows = unwrapsRows();
+        values = new Values(options, Origin.JSON, notations);
+        dumpValues = new Values(options, Origin.DUMP, notations);
+        dialect = Objects.requireNonNullElse(options.dialect, Dialect.PLAIN);
         try (Lines all = open()) {
             for (Row row = next(all); row != null; row = next(all), total++) {
-                observe(row);
+                if (total == 0) {
+                    checkFirst(columns(members(row), row));
+                }
+                if (options.dialect == null) {
+                    checkBackslashes(row);
+                }
+                requireOneReading(row);
             }
         }
-        columns.values().forEach(column -> column.decide(/* impliesPoint= */ true));
+        notations.requireConfirmed();
         lines = open();
     }
 
     private Lines open() throws IOException {
-        Lines opened = new Lines(source.open(), hasTitle && dialect != Dialect.COPY ? Dialect.PSQL : dialect);
+        Lines opened = new Lines(options.open(), hasTitle && dialect != Dialect.COPY ? Dialect.PSQL : dialect);
         if (hasTitle) {
             opened.next();
         }
         return opened;
     }
 
-    /** If the request has a message field {@code row}, the members of the file's rows tell which type they are of. */
-    private boolean unwrapsRows() throws IOException {
+    /** PostgreSQL's {@code COPY} doubles every backslash, and the result may still be JSON. */
+    private void checkBackslashes(Row row) {
+        String line = row.cells().get(0);
+        if (!line.contains("\\") || isDumped(row) || line.startsWith("{\"#line\":")) {
+            return;
+        }
+        Cell cell = new Cell(row.line(), "", line.substring(Math.max(0, line.indexOf('\\') - Cell.CONTEXT_CHARS)));
+        Supplier<Cell.Refusal> readings = () -> cell.ambiguity(
+                "plain JSON (--dialect plain)",
+                "JSON whose backslashes PostgreSQL's COPY has doubled (--dialect copy)");
+        boolean fitsCopy = line.startsWith("{")
+                && !line.replace("\\\\", "").contains("\\")
+                && JsonTree.tryParse(line.replace("\\\\", "\\")) != null;
+        if (JsonTree.tryParse(line) != null) {
+            notations.record("", cell, Dialect.PLAIN, !fitsCopy, readings);
+        } else if (fitsCopy) {
+            throw readings.get();
+        }
+    }
+
+    private static boolean isDumped(Row row) {
+        String line = row.cells().get(0);
+        return line.startsWith("{\"key\": ") && line.contains(", \"row\": ");
+    }
+
+    /** If the request has a message field {@code row}, the members of a dump's row tell which type it is of. */
+    private boolean isWholeRequest(JsonNode members, Row row) {
         FieldDescriptor field = type.findFieldByName(ROW);
         if (field == null || field.getJavaType() != JavaType.MESSAGE) {
             return true;
         }
-        boolean fitsRequest = true;
-        boolean fitsField = true;
-        try (Lines all = open()) {
-            for (Row row = next(all); row != null && fitsRequest; row = next(all)) {
-                ObjectNode line = members(row);
-                fitsRequest = line.has(TEXT) || (isOfDump(line) && fits(line.get(ROW), type));
-                fitsField &= !Fields.wellKnown(field).isEmpty() || fits(line.path(ROW), field.getMessageType());
-            }
+        boolean fitsField = !Fields.wellKnown(field).isEmpty() || fits(members, field.getMessageType());
+        boolean isWhole = fits(members, type) && (!fitsField || ignoredInDump.contains(CsvDump.OTHER_KEY));
+        if (isWhole || fitsField) {
+            Cell cell = new Cell(row.line(), ROW, members.toString());
+            notations.record(
+                    ROW,
+                    cell,
+                    isWhole ? RowMember.REQUEST : RowMember.FIELD,
+                    /* isCertain= */ true,
+                    () -> cell.refusal("this may be the request or its field 'row'; load a CSV dump instead"));
         }
-        return fitsRequest && (!fitsField || ignoredInDump.contains(CsvDump.OTHER_KEY));
+        return isWhole;
     }
 
     private boolean fits(JsonNode object, Descriptor message) {
@@ -92,18 +126,6 @@ final class JsonLinesFile implements RowFile {
 
     private static boolean isKnown(Descriptor message, String name) {
         return name.equals(CsvDump.UNKNOWN) || RequestEncoder.field(message, name) != null;
-    }
-
-    private void observe(Row row) {
-        ObjectNode members = columns(members(row));
-        if (total == 0) {
-            checkFirst(members);
-        }
-        try {
-            convert(members, row.line());
-        } catch (IllegalArgumentException e) {
-            // The row is rejected when its turn comes.
-        }
     }
 
     private void checkFirst(ObjectNode members) {
@@ -149,14 +171,13 @@ final class JsonLinesFile implements RowFile {
 
     @Override
     public ObjectNode request(Row row) {
-        return convert(columns(parse(row)), row.line());
-    }
-
-    private ObjectNode convert(ObjectNode members, long line) {
+        ObjectNode members = columns(parse(row), row);
+        Values reader = isDumped(row) ? dumpValues : values;
         ObjectNode request = members.objectNode();
         for (var member : members.properties()) {
-            Column column = columns.get(RequestEncoder.field(type, member.getKey()));
-            JsonNode value = column == null ? member.getValue() : column.readMember(member.getValue(), line);
+            FieldDescriptor field = RequestEncoder.field(type, member.getKey());
+            Cell place = new Cell(row.line(), member.getKey(), "");
+            JsonNode value = field == null ? member.getValue() : reader.member(field, member.getValue(), place);
             if (value != null) {
                 request.set(member.getKey(), value);
             }
@@ -165,8 +186,8 @@ final class JsonLinesFile implements RowFile {
     }
 
     /** Gives a line of a table dump the columns that the dump has as CSV, and drops the ignored ones. */
-    private ObjectNode columns(ObjectNode line) {
-        if (!unwrapsRows || !isOfDump(line)) {
+    private ObjectNode columns(ObjectNode line, Row source) {
+        if (!isOfDump(line) || !isWholeRequest(line.get(ROW), source)) {
             return line.remove(options.ignored);
         }
         ObjectNode row = (ObjectNode) line.get(ROW);
@@ -183,16 +204,7 @@ final class JsonLinesFile implements RowFile {
     @Override
     public String rejected(Row row, String reason, boolean isFirst) {
         ObjectNode rejected = JSON.createObjectNode().put("#line", row.line()).put("#reason", reason);
-        for (var member : members(row).properties()) {
-            Column column = columns.get(RequestEncoder.field(type, member.getKey()));
-            if (column != null && member.getValue().isTextual() && column.isText()) {
-                rejected.put(
-                        member.getKey(), column.standalone(member.getValue().textValue()));
-            } else {
-                rejected.set(member.getKey(), member.getValue());
-            }
-        }
-        return rejected + "\n";
+        return rejected.setAll(members(row)) + "\n";
     }
 
     private static ObjectNode parse(Row row) {

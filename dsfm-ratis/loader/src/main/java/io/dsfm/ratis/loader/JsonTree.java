@@ -1,19 +1,18 @@
 package io.dsfm.ratis.loader;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.JsonNodeType;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.ValueNode;
+import com.fasterxml.jackson.databind.node.POJONode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
@@ -92,43 +91,21 @@ final class JsonTree {
         return array;
     }
 
-    private static final class NumberText extends ValueNode {
+    private static final class NumberText extends POJONode {
         private static final long serialVersionUID = 1;
 
-        private final String text;
-
         NumberText(String text) {
-            this.text = text;
+            super(new RawValue(text));
         }
 
         @Override
         public String asText() {
-            return text;
-        }
-
-        @Override
-        public JsonToken asToken() {
-            return JsonToken.VALUE_NUMBER_FLOAT;
+            return ((RawValue) getPojo()).rawValue().toString();
         }
 
         @Override
         public JsonNodeType getNodeType() {
             return JsonNodeType.NUMBER;
-        }
-
-        @Override
-        public void serialize(JsonGenerator out, SerializerProvider provider) throws IOException {
-            out.writeNumber(text);
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof NumberText number && number.text.equals(text);
-        }
-
-        @Override
-        public int hashCode() {
-            return text.hashCode();
         }
     }
 }

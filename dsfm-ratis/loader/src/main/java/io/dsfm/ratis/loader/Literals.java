@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 /**
  * Parses the lists and objects that exports put in a CSV cell in place of JSON: PostgreSQL's {@code {a,"b c"}}, Python's
  * {@code ['a']} and {@code {'a': None}}, and DuckDB's {@code [a, 'b,c']} and {@code {a=1}}. Scalars become text, because
- * only their fields tell their types.
+ * only their fields tell their types. An unquoted {@code None} or {@code nan} becomes a POJO node: it is a missing value to
+ * Python, and text to DuckDB.
  *
  * <p>Failure: {@link IllegalArgumentException}.
  */
@@ -26,31 +27,20 @@ final class Literals {
     private static final Pattern BARE_VALUE = Pattern.compile("[^,{}\\[\\]'\"]++");
     private static final Pattern BARE_KEY = Pattern.compile("[^,{}\\[\\]'\":=]++");
 
-    /** All that Python writes without quotes. */
-    private static final Pattern PYTHON_BARE =
-            Pattern.compile("None|True|False|NaT|<NA>|null|-?(nan|inf|[\\d.]+(e[-+]\\d+)?)");
+    /** An element of a Python set, whose apostrophes would be text in PostgreSQL's array. */
+    private static final Pattern PYTHON_ELEMENT = Pattern.compile("\\(?b?'[^']*+'");
 
     private final String text;
-    private final Style style;
+
     private int next;
 
-    /** What the cells of a column have shown. DuckDB does not quote text, so its {@code None} is a word and no null. */
-    static final class Style {
-        private boolean hasBareText;
-
-        boolean hasBareText() {
-            return hasBareText;
-        }
-    }
-
-    private Literals(String text, Style style) {
+    private Literals(String text) {
         this.text = text;
-        this.style = style;
     }
 
     /** Parses a literal. {@code isList} tells PostgreSQL's array from an object, since both have braces. */
-    static JsonNode parse(String text, boolean isList, Style style) {
-        Literals in = new Literals(text.strip(), style);
+    static JsonNode parse(String text, boolean isList) {
+        Literals in = new Literals(text.strip());
         JsonNode value = isList && in.skip('{') ? in.postgresArray() : in.value(0);
         require(in.next == in.text.length() && value.isContainerNode(), "not a list or an object");
         return value;
@@ -77,6 +67,9 @@ final class Literals {
     private JsonNode postgresArray() {
         ArrayNode array = NODES.arrayNode();
         while (hasMore(array, '}')) {
+            require(
+                    !PYTHON_ELEMENT.matcher(text).region(next, text.length()).lookingAt(),
+                    "the apostrophes may be Python's quotes or text");
             boolean isQuoted = text.startsWith("\"", next);
             String element = isQuoted ? quoted() : take(BARE_ELEMENT).strip();
             array.add(!isQuoted && element.equals("NULL") ? NODES.nullNode() : NODES.textNode(element));
@@ -106,13 +99,9 @@ final class Literals {
             return NODES.textNode(quoted());
         }
         String bare = take(BARE_VALUE).strip();
-        style.hasBareText |= !PYTHON_BARE.matcher(bare).matches();
-        if (style.hasBareText && !bare.equalsIgnoreCase("NULL")) {
-            return NODES.textNode(bare);
-        }
         return switch (bare) {
-            case "NULL", "None", "null" -> NODES.nullNode();
-            case "nan" -> JsonTree.NAN;
+            case "NULL", "null" -> NODES.nullNode();
+            case "None", "nan", "NaT", "<NA>" -> NODES.pojoNode(bare);
             default -> NODES.textNode(bare);
         };
     }

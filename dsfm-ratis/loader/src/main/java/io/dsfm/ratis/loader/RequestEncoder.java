@@ -94,10 +94,6 @@ public record RequestEncoder(MethodDescriptor method, TextFormat format) {
         return found;
     }
 
-    private static boolean isTimestamp(FieldDescriptor field) {
-        return field.getMessageType().getFullName().equals("google.protobuf.Timestamp");
-    }
-
     /** Whether the text has only digits, a leading minus and, if allowed, one point between digits. */
     static boolean isPlainNumber(String text, boolean allowsPoint) {
         int start = text.startsWith("-") ? 1 : 0;
@@ -158,7 +154,11 @@ public record RequestEncoder(MethodDescriptor method, TextFormat format) {
             case ENUM ->
                 out.writeEnum(number, field.getEnumType().findValueByName(text).getNumber());
             case MESSAGE ->
-                out.writeByteArray(number, isTimestamp(field) ? time(text) : message(field.getMessageType(), json));
+                out.writeByteArray(
+                        number,
+                        Fields.wellKnown(field).equals("Timestamp")
+                                ? time(text)
+                                : message(field.getMessageType(), json));
             default -> throw new IllegalArgumentException("an uncommon type");
         }
     }

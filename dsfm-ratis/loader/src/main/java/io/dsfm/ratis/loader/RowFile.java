@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.Descriptor;
-import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.BitSet;
@@ -15,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the rows of a CSV or JSON Lines file as requests in JSON, and formats rejected rows so that they load again.
  *
- * <p>{@link #open} reads the whole file, in constant memory, to decide its dialect and each column's format. The
- * decisions depend only on the file, the options and the request's type, so a resumed load makes the same ones.
+ * <p>{@link #open} reads the whole file, in constant memory, to find any value with two readings before a row is sent. A
+ * damaged row is rejected or stops the load, but never changes the values of another row.
  *
  * <p>Failure: an {@link IllegalArgumentException} from {@link #open} refuses the file, and one from {@link #request}
  * rejects the row.
@@ -26,14 +25,6 @@ public interface RowFile extends Closeable {
     List<String> NOTES = List.of("#line", "#reason");
 
     ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-
-    /** A file that can be read more than once. */
-    interface Source {
-        /** Returns the text after any byte order mark. */
-        BufferedReader open() throws IOException;
-
-        boolean hasByteOrderMark() throws IOException;
-    }
 
     /** A row, its first line, and which of its cells were quoted. A line of JSON is a single cell. */
     record Row(long line, List<@Nullable String> cells, BitSet quoted) {}
@@ -50,12 +41,22 @@ public interface RowFile extends Closeable {
 
     ObjectNode request(Row row);
 
+    /** Refuses the file if the row is ambiguous. */
+    default void requireOneReading(Row row) {
+        try {
+            request(row);
+        } catch (Cell.Refusal e) {
+            throw e;
+        } catch (IllegalArgumentException e) {
+            // The row is rejected when its turn comes.
+        }
+    }
+
     String rejected(Row row, String reason, boolean isFirst);
 
     /** Detects the format from the content. {@code notices} gets what the user should know about the decisions. */
-    static RowFile open(Source source, Descriptor type, InputFile options, Consumer<String> notices)
-            throws IOException {
-        FileHead head = FileHead.of(source);
+    static RowFile open(InputFile options, Descriptor type, Consumer<String> notices) throws IOException {
+        FileHead head = FileHead.of(options);
         String first = head.first().strip();
         boolean hasHeader = options.columns.isEmpty();
         require(
@@ -68,9 +69,9 @@ public interface RowFile extends Closeable {
                 && head.firstBelowHeader().strip().startsWith("{");
         boolean isJsonLines = first.isEmpty() || hasTitle || (hasHeader && first.startsWith("{"));
         if (isJsonLines) {
-            return new JsonLinesFile(source, hasTitle, type, options, notices);
+            return new JsonLinesFile(options, hasTitle, type);
         }
-        return new CsvFile(source, head, type, options, notices);
+        return new CsvFile(options, head, type, notices);
     }
 
     static void require(boolean holds, String otherwise) {

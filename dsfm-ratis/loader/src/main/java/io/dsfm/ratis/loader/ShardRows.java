@@ -23,22 +23,24 @@ import org.jspecify.annotations.Nullable;
 public final class ShardRows implements RowFile {
 
     /** A file with the shard of each row, so that no shard's load has to encode the rows of the others. */
-    public record Owners(Path file, List<Long> totals) {
+    public record Owners(Path file, List<Long> totals, boolean hasMalformedRows) {
 
         /** Reads all remaining rows. {@code ownerOf} returns the number of an input's shard. */
         public static Owners write(
                 Path file, RowFile rows, RequestEncoder encoder, int shards, ToIntFunction<byte[]> ownerOf)
                 throws IOException {
             long[] totals = new long[shards];
+            boolean hasMalformedRows = false;
             try (var out = new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
                 for (Row row = rows.next(); row != null; row = rows.next()) {
                     byte[] input = tryEncode(rows, row, encoder);
                     int owner = input == null ? 0 : ownerOf.applyAsInt(input);
                     out.writeShort(owner);
                     totals[owner]++;
+                    hasMalformedRows |= input == null;
                 }
             }
-            return new Owners(file, Arrays.stream(totals).boxed().toList());
+            return new Owners(file, Arrays.stream(totals).boxed().toList(), hasMalformedRows);
         }
 
         private static byte @Nullable [] tryEncode(RowFile rows, Row row, RequestEncoder encoder) throws IOException {

@@ -10,6 +10,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
+import java.time.zone.ZoneRules;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -60,11 +61,17 @@ public final class TimeText {
         }
         LocalDateTime local = LocalDate.of(number(parts, "year"), number(parts, "month"), number(parts, "day"))
                 .atTime(clock(parts));
-        List<ZoneOffset> offsets = zone(parts, defaultZone).getRules().getValidOffsets(local);
+        ZoneRules rules = zone(parts, defaultZone).getRules();
+        List<ZoneOffset> offsets = rules.getValidOffsets(local);
         if (offsets.size() != 1) {
             throw new DateTimeException("the clocks change at that time, so give an offset");
         }
-        return local.toInstant(offsets.get(0));
+        Instant time = local.toInstant(offsets.get(0));
+        String name = parts.group("zone");
+        if (name != null && name.matches("(?i)[CEMW]ET") && rules.isDaylightSavings(time)) {
+            throw new DateTimeException(name + " may mean standard or summer time, so give an offset");
+        }
+        return time;
     }
 
     /** Parses an interval such as {@code 1 day 02:03:04.5}, or ISO 8601's {@code P1DT2H}. Months have no fixed length. */
@@ -99,6 +106,10 @@ public final class TimeText {
     private static ZoneId zone(Matcher parts, @Nullable ZoneId defaultZone) {
         String offset = parts.group("offset");
         if (offset != null) {
+            if (parts.group("hour") == null) {
+                throw new DateTimeException(
+                        "'" + offset + "' may be a clock time or an offset, so write YYYY-MM-DD hh:mm:ss");
+            }
             boolean hasShortHour = offset.indexOf(':') == 2;
             return ZoneOffset.of(hasShortHour ? offset.charAt(0) + "0" + offset.substring(1) : offset);
         }

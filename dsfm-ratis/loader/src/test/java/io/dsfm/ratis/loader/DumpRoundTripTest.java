@@ -75,7 +75,8 @@ final class DumpRoundTripTest {
         JsonText text = new JsonText(schema);
         for (String file : List.of(csv.toString(), jsonLines.toString())) {
             ReadFile loaded = ReadFile.of(folder, put, text, file, "--ignore=key");
-            for (ReadFile each : List.of(loaded, ReadFile.of(folder, put, text, loaded.asRejected(), "--ignore=key"))) {
+            for (ReadFile each : List.of(
+                    loaded, ReadFile.of(folder, put, text, loaded.asRejected(), "--ignore=key", "--bytes=base64"))) {
                 assertThat(each.reasons()).as(file).isEmpty();
                 List<byte[]> requests = each.inputs().stream()
                         .map(input -> Canonical.request(

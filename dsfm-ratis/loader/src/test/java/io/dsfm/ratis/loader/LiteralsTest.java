@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LiteralsTest {
 
     private static String json(String text, boolean isList) {
-        return Literals.parse(text, isList, new Literals.Style()).toString();
+        return Literals.parse(text, isList).toString();
     }
 
     @Test
@@ -22,17 +22,9 @@ final class LiteralsTest {
 
     @Test
     void readsTheObjectsOfPythonAndDuckDb() {
-        assertThat(json("{'id': 1, 'tags': ['it\\'s', None]}", false))
+        assertThat(json("{'id': 1, 'tags': ['it\\'s', NULL]}", false))
                 .isEqualTo("{\"id\":\"1\",\"tags\":[\"it's\",null]}");
         assertThat(json("{a=1}", false)).isEqualTo("{\"a\":\"1\"}");
-    }
-
-    @Test
-    void noneIsAWordInAColumnWhoseTextHasNoQuotes() {
-        Literals.Style column = new Literals.Style();
-        Literals.parse("[red]", true, column);
-
-        assertThat(Literals.parse("[None, NULL]", true, column)).hasToString("[\"None\",null]");
     }
 
     @ParameterizedTest

@@ -27,7 +27,7 @@ record ReadFile(List<byte[]> inputs, List<String> reasons, String asRejected) {
         List<byte[]> inputs = new ArrayList<>();
         List<String> reasons = new ArrayList<>();
         StringBuilder asRejected = new StringBuilder();
-        try (RowFile rows = RowFile.open(load, method.getInputType(), load, notice -> {})) {
+        try (RowFile rows = load.rows(method.getInputType(), notice -> {})) {
             for (RowFile.Row row = rows.next(); row != null; row = rows.next()) {
                 asRejected.append(rows.rejected(row, "no", asRejected.isEmpty()));
                 try {

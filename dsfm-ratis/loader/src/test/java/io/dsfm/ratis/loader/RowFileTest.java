@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** The exports are excerpts from the output of PostgreSQL, DuckDB 1.5 and pandas 3.0. */
 final class RowFileTest {
@@ -34,7 +37,7 @@ final class RowFileTest {
         assertLoads(rows + "\\.\n", List.of("--columns=" + columns), FIRST, SECOND);
         assertLoads(
                 "id\tnote\n1\t\"Heroes\"\n2\t\\N\n3\t\n4\tLow\n",
-                List.of(),
+                List.of("--dialect=copy"),
                 note(1, "\\\"Heroes\\\""),
                 "{\"id\":2}",
                 note(3, ""),
@@ -60,7 +63,7 @@ final class RowFileTest {
                 """;
 
         assertLoads(rows, List.of(), FIRST, SECOND);
-        assertLoads(rows.replace("\\", "\\\\"), List.of(), FIRST, SECOND);
+        assertLoads(rows.replace("\\", "\\\\"), List.of("--dialect=copy"), FIRST, SECOND);
         assertLoads("  row_to_json  \n---------------\n" + rows.indent(1) + "(2 rows)\n\n", List.of(), FIRST, SECOND);
     }
 
@@ -106,11 +109,11 @@ final class RowFileTest {
                 {"id":2,"price":NaN,"sold":false,"note":null,"at":null,"tags":[],"names":[],"code":null,"wait":"-00:00:01","next":null}
                 """, List.of(), FIRST, SECOND);
         assertLoads(
-                "next,names\n{'note': None},[NaN]\n{'note': a},[b]\n",
-                List.of(),
-                "{\"next\":{\"note\":\"None\"},\"names\":[\"NaN\"]}",
+                "next,names\n{'note': None},[nan]\n{'note': a},[b]\n",
+                List.of("--null="),
+                "{\"next\":{\"note\":\"None\"},\"names\":[\"nan\"]}",
                 "{\"next\":{\"note\":\"a\"},\"names\":[\"b\"]}");
-        assertLoads("code\nabcd\n\\x00a\n", List.of(), "{\"code\":\"YWJjZA==\"}", "{\"code\":\"AGE=\"}");
+        assertLoads("code\nabcd\n\\x00a\n", List.of("--bytes=text"), "{\"code\":\"YWJjZA==\"}", "{\"code\":\"AGE=\"}");
     }
 
     @Test
@@ -132,7 +135,11 @@ final class RowFileTest {
     @Test
     void leavesOutAnUnnamedColumnOnlyIfItHoldsRowNumbers() throws Exception {
         assertLoads(",id\n7,1\n", List.of(), "{\"id\":1}");
-        assertLoads("\"\",\"id\",\"note\"\n\"1\",1,\"NA\"\n\"2\",2,NA\n", List.of(), note(1, "NA"), "{\"id\":2}");
+        assertLoads(
+                "\"\",\"id\",\"note\"\n\"1\",1,\"NA\"\n\"2\",2,NA\n",
+                List.of("--null=NA"),
+                note(1, "NA"),
+                "{\"id\":2}");
         assertRefused(",note\n7,a\n", "line 2", "'7'", "column 1", "--ignore ''");
         assertRefused("id,,note\n1,x,a\n", "column 2", "--ignore ''");
         assertLoads("id,,note\n1,x,a\n", List.of("--ignore", ""), note(1, "a"));
@@ -140,9 +147,9 @@ final class RowFileTest {
 
     @Test
     void givesAColumnOneDecimalMark() throws Exception {
-        assertLoads("price\n1.500\n\"12,50\"\n", List.of(), "{\"price\":1500}", "{\"price\":12.5}");
-        assertLoads("id;price\n;1.500\n;12.5\n", List.of(), "{\"price\":1.5}", "{\"price\":12.5}");
-        assertLoads("id\n1.500\n1.250.000\n", List.of(), "{\"id\":1500}", "{\"id\":1250000}");
+        assertLoads("price\n1.500\n\"12,50\"\n", List.of("--decimal=comma"), "{\"price\":1500}", "{\"price\":12.5}");
+        assertLoads("id;price\n;1,500\n;12,5\n", List.of(), "{\"price\":1.5}", "{\"price\":12.5}");
+        assertLoads("id\n1.500\n1.250.000\n", List.of("--decimal=comma"), "{\"id\":1500}", "{\"id\":1250000}");
         assertLoads("id,price\n,1.500\n", List.of(), "{\"price\":1.5}");
         for (String ambiguous : List.of(
                 "id;price\n;1.500\n",
@@ -155,13 +162,50 @@ final class RowFileTest {
     }
 
     @Test
-    void keepsTheReadingOfARejectedRowWithoutTheOtherRows() throws Exception {
-        List<String> rejected = read("price,code\n1.500,abcd\n\"12,50\",\\x00a\n")
-                .asRejected()
-                .lines()
-                .toList();
+    void aRejectedRowGetsNoOtherValueIfAnOptionIsForgotten() throws Exception {
+        assertRefused(read("price\n1.500\n", "--decimal=comma").asRejected(), "--decimal");
+        assertRefused(read("code\nabcd\n", "--bytes=hex").asRejected(), "--bytes");
+    }
 
-        assertLoads(rejected.get(0) + "\n" + rejected.get(1), List.of(), "{\"price\":1500,\"code\":\"YWJjZA==\"}");
+    @Test
+    void oneTypoNeverRescalesAColumn() throws Exception {
+        for (String separator : List.of(",", ";", "\t")) {
+            for (String cells : List.of("1,000 2,000 10,00", "1.799 1.801 1,75", "1,799 1,801 1.75")) {
+                String row = "\"\n1" + separator + "\"";
+                assertRefused(
+                        "id" + separator + "price" + row.substring(1) + cells.replace(" ", row) + "\"\n",
+                        "line 2",
+                        "--decimal");
+            }
+        }
+    }
+
+    @Test
+    void rejectsARowWhoseCellsAStraySeparatorHasMoved() throws Exception {
+        assertThat(read("id,price,note\n1,1,500,\n").reasons())
+                .singleElement()
+                .asString()
+                .contains("no header");
+    }
+
+    @Test
+    void asksAboutEmptyTextAndSpaces() throws Exception {
+        assertRefused("id\tnote\n1\t\n", "line 2", "--dialect copy", "--dialect csv");
+        assertRefused("\"id\",\"note\"\n1,\"\"\n", "line 2", "--null");
+        assertRefused("id, note\n1,  a \n", "line 2", "--spaces keep", "--spaces remove");
+        assertLoads("id, note\n1,  a \n", List.of("--spaces=keep"), note(1, "  a "));
+        assertLoads("id, note\n1,  a \n", List.of("--spaces=remove"), note(1, "a"));
+        assertLoads("id, note\n1, a\n", List.of(), note(1, "a"));
+    }
+
+    @Test
+    void oneDamagedByteDoesNotChangeTheEncoding() throws Exception {
+        Path file = Files.writeString(folder.resolve("mixed"), "note\nJūrmala\n");
+        Files.write(file, new byte[] {(byte) 0xe9}, StandardOpenOption.APPEND);
+        InputFile input = CommandLine.populateCommand(new InputFile(), "--file=" + file);
+        assertThatThrownBy(
+                        () -> input.rows(SeatRecorder.SCHEMA.method("AddSeat").getInputType(), notice -> {}))
+                .hasMessageContainingAll("line 3", "--encoding");
     }
 
     @Test
@@ -172,8 +216,7 @@ final class RowFileTest {
         assertLoads("id,note\n1,NULL\n2,\"NULL\"\n", List.of("--null=NULL"), "{\"id\":1}", note(2, "NULL"));
         assertLoads("id,note\n1,NULL\n", List.of("--null="), note(1, "NULL"));
         assertLoads("\ufeff\"#line\",id,\"note\"\n2,1,\"\"\n", List.of(), note(1, ""));
-        assertLoads("id,note\n1,NA\n", List.of(), note(1, "NA"));
-        assertLoads("id,price,note\n1,,NULL\n", List.of(), note(1, "NULL"));
+        assertRefused("id,price,note\n1,,NULL\n", "--null");
     }
 
     @Test
@@ -184,7 +227,10 @@ final class RowFileTest {
         assertLoads(text, List.of("--dialect=copy"), note(1, "C:\\new"));
         assertRefused(text + "2\t\"Issue #5\"\n", "line 2", "--dialect copy");
         assertRefused("id\tprice\tnote\n1\t\"123\"\ta\\nb\n", "line 2", "--dialect copy");
-        assertLoads(text + "2\tC:\\data\n", List.of(), note(1, "C:\\\\new"), note(2, "C:\\\\data"));
+        assertRefused(text.replace('\t', '|'), "line 2", "--dialect copy");
+        assertRefused(text + "2\t\\N\n3\tC:\\data\n", "line 4", "--dialect copy");
+        assertLoads(text.replace('\t', ','), List.of(), note(1, "C:\\\\new"));
+        assertLoads(text + "2\tC:\\data\n", List.of("--dialect=csv"), note(1, "C:\\\\new"), note(2, "C:\\\\data"));
     }
 
     @Test
@@ -196,8 +242,8 @@ final class RowFileTest {
             assertLoads(text, List.of("--dialect=plain"), note(1, "\\\"a"), note(2, "b"), note(3, "12\\\""));
         }
         assertLoads("id,note\n1,\"Hi\nBye, Ann\"\n", List.of(), note(1, "Hi\\nBye, Ann"));
-        assertLoads("id\tnote\n1\t\"a\n2\tb\n", List.of(), note(1, "\\\"a"), note(2, "b"));
-        assertLoads("id\tnote\n1\t\"a\"\n2\t\"b\"\n", List.of(), note(1, "a"), note(2, "b"));
+        assertLoads("id\tnote\n1\t\"a\n2\tb\n", List.of("--dialect=plain"), note(1, "\\\"a"), note(2, "b"));
+        assertLoads("id\tnote\n1\t\"a\"\n2\t\"b\"\n", List.of("--dialect=csv"), note(1, "a"), note(2, "b"));
         assertRefused("id\tnote\n1\t\"Heroes\"\n2\tLow\n", "line 2", "--dialect");
     }
 
@@ -245,8 +291,9 @@ final class RowFileTest {
     /** Also checks that the rows would load again from the file of rejected rows. */
     private void assertLoads(String text, List<String> options, String... requests) throws IOException {
         ReadFile file = read(text, options.toArray(String[]::new));
-        String[] forValues =
-                options.stream().filter(option -> option.startsWith("--time")).toArray(String[]::new);
+        String[] forValues = options.stream()
+                .filter(option -> option.matches("--(time|bytes|decimal|null).*"))
+                .toArray(String[]::new);
         for (ReadFile each : List.of(file, read(file.asRejected(), forValues))) {
             assertThat(each.reasons()).as(text).isEmpty();
             assertThat(each.inputs().stream().map(input -> SeatRecorder.TEXT.formatInput(ByteBuffer.wrap(input))))

@@ -91,7 +91,7 @@ public final class FileLoad {
         RequestEncoder encoder = RequestEncoder.of(at.schema, method);
         try (RowFile rows = input.rows(encoder.method().getInputType(), command::printError)) {
             at.total = rows.total();
-            at.requireSameReading(at.rows() == 0 || rows.hasUsualDialect());
+            at.requireSameReading(at.format > 1 || at.rows() == 0 || rows.hasUsualDialect());
             at.rejections = rejections(state, rows);
             if (at.rows() < at.total) {
                 new RowSender(rows, encoder, at, command::printError).run(group, groupId, window);

@@ -20,8 +20,11 @@ import java.util.Objects;
 final class LoadStore {
     private static final String CHECKPOINT = "checkpoint.json";
 
-    /** Format 1 has the same fields, but its writers rejected rows that now get a request number, and knew one dialect. */
-    static final int FORMAT = 2;
+    /**
+     * All formats have the same fields. The writers of format 1 rejected rows that now get a request number, and knew one dialect.
+     * Those of format 2 gave a request number to rows that are now malformed.
+     */
+    static final int FORMAT = 3;
 
     public int format = FORMAT;
     public Map<String, String> identity = Map.of();
@@ -75,6 +78,11 @@ final class LoadStore {
         require(
                 format == FORMAT || isSure,
                 "an older dsfm started this load, and may have read its rows differently; finish it with that version");
+    }
+
+    /** Whether a row that is well-formed now was so for the writer too. Format 2 did not apply --null inside a list. */
+    boolean knewWellFormedRows() {
+        return format > 1 && !identity.get("options").contains(", null=");
     }
 
     /** With nothing in flight, a new client id lets any caller resume, and without the result stream. */

@@ -162,10 +162,11 @@ final class RowSender {
     /** Records the rows up to and including the one that this result of an earlier process belongs to. */
     private void recover(StreamResult result) throws IOException, CommandException {
         requireHistory(result.number() > at.requestNumber);
-        at.requireSameReading(false);
+
         while (at.requestNumber < result.number()) {
             Call call = next();
             requireHistory(call != null);
+            at.requireSameReading(call.input != null && at.knewWellFormedRows());
             if (call.input == null) {
                 record(call, call.problem);
                 continue;

@@ -77,6 +77,8 @@ final class ShardedLoad {
                 source.reportAlreadyLoaded(whole, command);
             } else {
                 var owners = ShardRows.Owners.write(ownersFile, rows, encoder, shards.size(), map::ownerOf);
+                // An older version may have given a row that is now malformed to another shard.
+                whole.requireSameReading(!owners.hasMalformedRows() && whole.knewWellFormedRows());
                 load(whole, parts, owners, encoder);
             }
         } finally {

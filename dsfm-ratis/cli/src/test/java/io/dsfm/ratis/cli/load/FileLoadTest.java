@@ -184,14 +184,14 @@ class FileLoadTest {
                 "windows-1252");
         assertThat(load(2, "--encoding=UTF-8").err()).contains("line 3", "--encoding");
         assertThat(load(2).err()).contains("line 2", "'x'", "--ignore ''");
-        assertThat(load(2, "--ignore", "").err()).contains("line 3", "'1.234'", "--decimal");
-        assertThat(load(2, "--ignore", "", "--decimal=comma").err())
+        assertThat(load(2, "--ignore", "").err()).contains("line 2", "'1.000'", "--decimal");
+        assertThat(load(2, "--ignore", "", "--decimal=comma").err()).contains("line 3", "--apostrophes");
+        assertThat(load(2, "--ignore", "", "--decimal=comma", "--apostrophes=remove")
+                        .err())
                 .contains("line 4", "'2026-07-01 12:00'", "--time-zone");
         assertThat(EXECUTED).isEmpty();
 
-        CommandRun run = load(9, "--ignore", "", "--decimal=comma", "--time-zone=Europe/Berlin");
-
-        assertThat(run.err()).contains("warning: line 3, column 'note'");
+        load(9, "--ignore", "", "--decimal=comma", "--apostrophes=remove", "--time-zone=Europe/Berlin");
         assertThat(EXECUTED)
                 .containsExactly(
                         request("{\"next\":{\"id\":1000}}"),
@@ -209,12 +209,30 @@ class FileLoadTest {
         setFormat(1);
         assertThat(load(2).err()).contains("an older dsfm started this load");
 
-        setFormat(2);
+        setFormat(LoadStore.FORMAT);
         load(9);
         setFormat(1);
 
         assertThat(load(9).err()).contains("already loaded");
         assertThat(EXECUTED).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recoversTheRowsOfFormat2UnlessOneIsNowMalformed(boolean isMalformed) throws Exception {
+        write("kind,note\n" + (isMalformed ? "PLAIN-" : "PLAIN") + ",a\n,b\n", "UTF-8");
+        load(isMalformed ? 9 : 0);
+        // As if the process had crashed before it recorded a result.
+        ObjectNode crashed = (ObjectNode) checkpoint();
+        crashed.put("sequence", crashed.get("sequence").asLong() - EXECUTED.size());
+        List.of("accepted", "rejected", "rejectedBytes", "requestNumber").forEach(name -> crashed.put(name, 0));
+        Files.writeString(
+                state("checkpoint.json"),
+                crashed.put("format", 2).put("inFlight", true).toString());
+        EXECUTED.clear();
+
+        assertThat(load(isMalformed ? 2 : 0).err()).contains(isMalformed ? "an older dsfm" : "2 of 2 rows");
+        assertThat(EXECUTED).isEmpty();
     }
 
     @Test

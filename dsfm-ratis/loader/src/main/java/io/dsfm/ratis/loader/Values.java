@@ -13,113 +13,88 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the values of a CSV column, or of a member in JSON Lines, to Protobuf's JSON mapping.
- *
- * <p>Every value is read twice. Until {@link #decide}, reading only gathers evidence of the column's format, and its
- * results mean nothing. From then on, all values are read in that format.
+ * Converts CSV cells and the members of JSON Lines to Protobuf's JSON mapping, each without regard to the other rows.
  *
  * <p>Failure: {@link IllegalArgumentException}. A value that has no other spelling is passed on as it is, so that the
  * encoder's reason quotes the file.
  */
-final class Column {
+final class Values {
     /** The exponent is bounded, because converting 1e999999999 to an integer takes minutes. */
     private static final Pattern JSON_NUMBER = Pattern.compile("-?\\d{1,400}(\\.\\d{1,400})?([eE][-+]?\\d{1,3})?");
 
-    private final String name;
-    private final FieldDescriptor field;
-    private final boolean isCsv;
-    private final NumberColumn numbers;
-    private final TimeColumn times;
-    private final BytesColumn bytes = new BytesColumn();
-    private final Literals.Style literals = new Literals.Style();
-    private boolean isDecided;
+    private static final Set<String> NULL_WORDS =
+            Set.of("\\N", "NULL", "null", "None", "NA", "<NA>", "NaN", "nan", "NaT");
 
-    Column(String name, FieldDescriptor field, InputFile options, boolean isCsv) {
-        this.name = name;
-        this.field = field;
-        this.isCsv = isCsv;
-        numbers = new NumberColumn(options.decimal);
-        times = new TimeColumn(options.zone, options.timeUnit);
+    private final Origin origin;
+    private final @Nullable String nullMarker;
+    private final Numbers numbers;
+    private final Times times;
+    private final Bytes bytes;
+
+    Values(InputFile options, Origin origin, Notations notations) {
+        this.origin = origin;
+        nullMarker = options.nullMarker;
+        numbers = new Numbers(options.decimal, origin, notations);
+        times = new Times(options.zone, options.timeUnit, notations);
+        bytes = new Bytes(options.bytes, origin, notations);
+    }
+
+    /** Whether some program writes this word for a missing value. */
+    static boolean isNullWord(String text) {
+        return NULL_WORDS.contains(text);
+    }
+
+    static Cell.Refusal nullOrValue(Cell word) {
+        return word.ambiguity("a missing value (--null '" + word.text() + "')", "that word (--null '')");
     }
 
     /** Whether a cell is the value as it stands, so that a blank one is a value too. */
-    boolean isText() {
+    static boolean isText(FieldDescriptor field) {
         JavaType type = Fields.unwrapped(field).getJavaType();
-        return !field.isRepeated() && (type == JavaType.STRING || type == JavaType.BYTE_STRING || is("FieldMask"));
-    }
-
-    boolean isString() {
-        return !field.isRepeated() && Fields.unwrapped(field).getJavaType() == JavaType.STRING;
+        return !field.isRepeated()
+                && (type == JavaType.STRING || type == JavaType.BYTE_STRING || is(field, "FieldMask"));
     }
 
     /** Whether a cell may hold any JSON value, or else text. */
-    boolean isFreeForm() {
-        return is("Value");
+    static boolean isFreeForm(FieldDescriptor field) {
+        return is(field, "Value");
     }
 
-    /** Whether the text could be a cell of this column, judging only by numbers. */
-    boolean admits(String text) {
+    /** Whether the text could be a cell of the field, judging only by numbers. */
+    static boolean admits(FieldDescriptor field, String text) {
         boolean isNumeric = !field.isRepeated() && (isInteger(field) || isReal(field));
-        return !isNumeric || text.isBlank() || NullMarkers.isCommon(text) || NumberColumn.isNumber(text.strip());
-    }
-
-    boolean showsDecimalComma() {
-        return numbers.showsComma();
-    }
-
-    /** Ends the first reading, or refuses the file. {@code impliesPoint} is whether its kind has a decimal point. */
-    void decide(boolean impliesPoint) {
-        numbers.decide(impliesPoint);
-        times.decide();
-        bytes.decide();
-        isDecided = true;
-    }
-
-    /** Rewrites a value whose reading depends on the other rows, so that it means the same among the rejected ones. */
-    String standalone(String text) {
-        if (field.isRepeated()) {
-            return text;
-        }
-        return isText() ? bytes.standalone(text) : numbers.standalone(text);
+        return !isNumeric || text.isBlank() || isNullWord(text) || Numbers.isNumber(text.strip());
     }
 
     /** Reads a CSV cell. Returns null if it leaves the field unset. */
     @Nullable
-    JsonNode readCell(String text, long line) {
-        if (text.isBlank() && !isText()) {
+    JsonNode readCell(FieldDescriptor field, Cell cell) {
+        String text = cell.text();
+        if (text.isBlank() && !isText(field)) {
             return null;
         }
         FieldDescriptor leaf = field.isRepeated() ? field : Fields.unwrapped(field);
         if (!leaf.isRepeated() && leaf.getJavaType() != JavaType.MESSAGE) {
-            boolean isNull = is("NullValue") && text.equals("null");
-            return isNull ? NullNode.instance : scalar(leaf, TextNode.valueOf(text), line, /* isWholeCell= */ true);
+            boolean isNull = is(field, "NullValue") && text.equals("null");
+            return isNull ? NullNode.instance : scalar(leaf, TextNode.valueOf(text), cell, /* isWholeCell= */ true);
         }
-        boolean isStringForm = is("Timestamp") || is("Duration") || is("FieldMask");
+        boolean isStringForm = is(field, "Timestamp") || is(field, "Duration") || is(field, "FieldMask");
         if (isStringForm && !text.startsWith("{")) {
-            return value(field, TextNode.valueOf(text), line);
+            return value(field, TextNode.valueOf(text), cell);
         }
-        if (!isFreeForm() && NullMarkers.isCommon(text)) {
-            return null;
-        }
-        return member(field, structure(text, line), line);
-    }
-
-    /** Reads a member of a JSON object. Returns null if it leaves the field unset. */
-    @Nullable
-    JsonNode readMember(JsonNode json, long line) {
-        return member(field, json, line);
+        return !isFreeForm(field) && isNullWord(text) ? null : member(field, structure(field, cell), cell);
     }
 
     /** Parses the cell of a list, a map or a message: as JSON if possible, and otherwise as a {@linkplain Literals literal}. */
-    private JsonNode structure(String text, long line) {
+    private static JsonNode structure(FieldDescriptor field, Cell cell) {
+        String text = cell.text();
         boolean isList = field.isRepeated() && !field.isMapField();
         boolean isPostgresArray = isList && text.startsWith("{");
         JsonNode json = isPostgresArray ? null : JsonTree.tryParse(text);
         if (json != null) {
             return json;
         }
-        Cell cell = new Cell(line, name, text);
-        if (isFreeForm()) {
+        if (isFreeForm(field)) {
             if (text.startsWith("{'") || text.startsWith("['")) {
                 throw cell.rejection("this may be text or a Python literal; write it as JSON");
             }
@@ -130,25 +105,26 @@ final class Column {
             throw cell.rejection("not JSON"); // no field tells the types of a literal's scalars
         }
         try {
-            return Literals.parse(text, isList, literals);
+            return Literals.parse(text, isList);
         } catch (IllegalArgumentException e) {
             throw cell.rejection(e.getMessage() + ", accepted: JSON, such as " + (isList ? "[1, 2]" : "{\"id\": 1}"));
         }
     }
 
     /** Converts the value of a field, with all of its elements. Returns null if it leaves the field unset. */
-    private @Nullable JsonNode member(FieldDescriptor target, JsonNode json, long line) {
+    @Nullable
+    JsonNode member(FieldDescriptor target, JsonNode json, Cell place) {
         if (isMissing(target, json)) {
             return null;
         }
         if (target.isMapField() && json instanceof ObjectNode map) {
-            map.properties().forEach(entry -> entry.setValue(element(mapValue(target), entry.getValue(), line)));
+            map.properties().forEach(entry -> entry.setValue(element(mapValue(target), entry.getValue(), place)));
         } else if (target.isRepeated() && json instanceof ArrayNode list) {
             for (int i = 0; i < list.size(); i++) {
-                list.set(i, element(target, list.get(i), line));
+                list.set(i, element(target, list.get(i), place));
             }
         }
-        return target.isRepeated() ? json : value(target, json, line);
+        return target.isRepeated() ? json : value(target, json, place);
     }
 
     /** Null and pandas' NaN stand for a missing value, unless they are values of the field's type. */
@@ -156,31 +132,34 @@ final class Column {
         if (json.isNull()) {
             return target.isRepeated() || !Set.of("Value", "NullValue").contains(Fields.wellKnown(target));
         }
+        if (json.isPojo()) {
+            return target.isRepeated() || Fields.unwrapped(target).getJavaType() == JavaType.MESSAGE;
+        }
         return json.equals(JsonTree.NAN) && (target.isRepeated() || !isReal(target));
     }
 
-    /** An element cannot be unset, so a missing one stays for the encoder to reject. */
-    private JsonNode element(FieldDescriptor target, JsonNode json, long line) {
-        JsonNode value = value(target, json, line);
-        return value == null ? json : value;
+    /** An element cannot be unset, so a missing one becomes null for the encoder to reject. */
+    private JsonNode element(FieldDescriptor target, JsonNode json, Cell place) {
+        JsonNode value = value(target, json, place);
+        return value == null ? NullNode.instance : value;
     }
 
     /** Converts a single value. A well-known type that is written as an object is left to the encoder. */
-    private @Nullable JsonNode value(FieldDescriptor target, JsonNode json, long line) {
+    private @Nullable JsonNode value(FieldDescriptor target, JsonNode json, Cell place) {
         if (json instanceof ObjectNode object && target.getJavaType() == JavaType.MESSAGE) {
-            return Fields.wellKnown(target).isEmpty() ? message(target, object, line) : json;
+            return Fields.wellKnown(target).isEmpty() ? message(target, object, place) : json;
         }
         if (json.isContainerNode() || json.isNull()) {
             return json;
         }
-        return scalar(Fields.unwrapped(target), json, line, /* isWholeCell= */ false);
+        return scalar(Fields.unwrapped(target), json, place, /* isWholeCell= */ false);
     }
 
-    private JsonNode message(FieldDescriptor target, ObjectNode object, long line) {
+    private JsonNode message(FieldDescriptor target, ObjectNode object, Cell place) {
         ObjectNode message = object.objectNode();
         for (var entry : object.properties()) {
             FieldDescriptor inner = RequestEncoder.field(target.getMessageType(), entry.getKey());
-            JsonNode value = inner == null ? entry.getValue() : member(inner, entry.getValue(), line);
+            JsonNode value = inner == null ? entry.getValue() : member(inner, entry.getValue(), place);
             if (value != null) {
                 message.set(entry.getKey(), value);
             }
@@ -189,28 +168,28 @@ final class Column {
     }
 
     /** Returns null for a null marker. {@code isWholeCell} is false for a value inside JSON or a literal. */
-    private @Nullable JsonNode scalar(FieldDescriptor target, JsonNode json, long line, boolean isWholeCell) {
+    private @Nullable JsonNode scalar(FieldDescriptor target, JsonNode json, Cell place, boolean isWholeCell) {
         String text = json.asText();
-        String converted;
-        if (target.getJavaType() == JavaType.STRING) {
-            // DuckDB does not quote the strings in a list.
-            boolean isText = isCsv && !json.isTextual() && (literals.hasBareText() || !json.equals(JsonTree.NAN));
-            return isText ? TextNode.valueOf(text) : json;
-        } else if (target.getJavaType() == JavaType.BYTE_STRING) {
-            if (!json.isTextual()) {
-                return json;
+        if (json.isPojo() && mayBeValue(target, text)) {
+            if (nullMarker == null && origin != Origin.PANDAS) {
+                throw nullOrValue(place.withText(text));
             }
-            if (isDecided) {
-                converted = bytes.read(text);
-            } else {
-                bytes.observe(new Cell(line, name, text));
-                converted = text;
+            if (origin == Origin.PANDAS || text.equals(nullMarker)) {
+                return null;
             }
-        } else if (target.getJavaType() == JavaType.MESSAGE && !isTime(target)) {
-            return json;
-        } else {
-            converted = token(target, new Cell(line, name, text.strip()), isWholeCell);
         }
+        // DuckDB does not quote the strings in a list.
+        boolean isText = json.isTextual() || (origin != Origin.JSON && !json.equals(JsonTree.NAN));
+        if (target.getJavaType() == JavaType.STRING) {
+            return isText ? TextNode.valueOf(text) : json;
+        }
+        if (target.getJavaType() == JavaType.BYTE_STRING) {
+            return json.isTextual() || json.isPojo() ? TextNode.valueOf(bytes.read(place.withText(text))) : json;
+        }
+        if (target.getJavaType() == JavaType.MESSAGE && !isTime(target)) {
+            return json;
+        }
+        String converted = token(target, place.withText(text.strip()), isWholeCell);
         if (converted == null) {
             return null;
         }
@@ -218,27 +197,34 @@ final class Column {
         return converted.equals(text) && !isBareWord ? json : TextNode.valueOf(converted);
     }
 
+    /** Whether a {@linkplain #isNullWord word for a missing value} could also be a value that differs from an unset field. */
+    static boolean mayBeValue(FieldDescriptor field, String word) {
+        JavaType type = Fields.unwrapped(field).getJavaType();
+        if (type == JavaType.ENUM) {
+            var constant = Fields.constant(field.getEnumType(), word);
+            return constant != null && (constant.getNumber() != 0 || field.hasPresence());
+        }
+        return type == JavaType.STRING || type == JavaType.BYTE_STRING || is(field, "FieldMask") || isFreeForm(field);
+    }
+
     /** Reads a value that is not text. Returns null for a null marker. */
     private @Nullable String token(FieldDescriptor target, Cell cell, boolean isWholeCell) {
         String named = named(target, cell.text());
-        if (named != null || NullMarkers.isCommon(cell.text())) {
+        if (named != null || isNullWord(cell.text())) {
             return named;
         }
         if (isTime(target)) {
             boolean isDuration = Fields.wellKnown(target).equals("Duration");
-            if (!isDecided) {
-                times.observe(cell, isDuration);
-                return cell.text();
-            }
+
             return isDuration ? times.readDuration(cell) : times.readTime(cell);
         }
         return isInteger(target) || isReal(target) ? number(target, cell, isWholeCell) : cell.text();
     }
 
     /** Returns the JSON mapping's name for a boolean, an enum value, NaN or infinity, and otherwise null. */
-    private @Nullable String named(FieldDescriptor target, String text) {
+    private static @Nullable String named(FieldDescriptor target, String text) {
         if (target.getJavaType() == JavaType.ENUM) {
-            var constant = Fields.find(target.getEnumType().getValues(), text);
+            var constant = Fields.constant(target.getEnumType(), text);
             return constant == null ? null : constant.getName();
         }
         if (target.getJavaType() == JavaType.BOOLEAN) {
@@ -262,13 +248,8 @@ final class Column {
     /** Only a whole cell follows a locale. Inside JSON or a list, the decimal mark is a point. */
     private String number(FieldDescriptor target, Cell cell, boolean isWholeCell) {
         boolean isInteger = isInteger(target);
-        if (!isDecided) {
-            if (isWholeCell) {
-                numbers.observe(cell, isInteger);
-            }
-            return cell.text();
-        }
-        String number = isWholeCell ? numbers.read(cell) : cell.text();
+
+        String number = isWholeCell ? numbers.read(cell, isInteger) : cell.text();
         if (!isInteger) {
             return number;
         }
@@ -277,10 +258,10 @@ final class Column {
         }
         boolean isNumber = RequestEncoder.isPlainNumber(number, true)
                 || JSON_NUMBER.matcher(number).matches();
-        return isNumber ? NumberColumn.integer(target, number, cell) : number;
+        return isNumber ? Numbers.integer(number, cell) : number;
     }
 
-    private boolean is(String wellKnown) {
+    private static boolean is(FieldDescriptor field, String wellKnown) {
         return !field.isRepeated() && Fields.wellKnown(field).equals(wellKnown);
     }
 

@@ -8,14 +8,15 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the times and durations of one column. Numbers need a unit, unless they can only be the epoch milliseconds that
+ * Reads the times and durations in cells. Numbers need a unit, unless they can only be the epoch milliseconds that
  * pandas writes.
  */
-final class TimeColumn {
+final class Times {
     private static final Instant FIRST = Instant.parse("0001-01-01T00:00:00Z");
     private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
     private static final Pattern SECONDS = Pattern.compile("[-+]?[\\d.]+s");
@@ -51,80 +52,24 @@ final class TimeColumn {
     }
 
     private final @Nullable ZoneId zone;
-    private @Nullable Unit unit;
-    private @Nullable Cell firstWithoutZone;
-    private @Nullable Cell firstNumber;
-    private @Nullable Cell firstOfOtherUnit;
-    private boolean hasMillis;
+    private final @Nullable Unit chosen;
+    private final Notations notations;
 
-    TimeColumn(@Nullable ZoneId zone, @Nullable Unit unit) {
+    Times(@Nullable ZoneId zone, @Nullable Unit chosen, Notations notations) {
         this.zone = zone;
-        this.unit = unit;
-    }
-
-    void observe(Cell cell, boolean isDuration) {
-        if (isNumber(cell)) {
-            observeNumber(cell, isDuration);
-        } else if (!isDuration && zone == null) {
-            observeZone(cell);
-        }
-    }
-
-    private void observeZone(Cell cell) {
-        if (firstWithoutZone != null || surelyHasZone(cell.text())) {
-            return;
-        }
-        try {
-            TimeText.parse(cell.text(), null);
-        } catch (TimeText.NoZoneException e) {
-            firstWithoutZone = cell;
-        } catch (DateTimeException e) {
-            // The row is rejected when its turn comes.
-        }
-    }
-
-    /** Spares the parsing of most times. */
-    private static boolean surelyHasZone(String text) {
-        return text.endsWith("Z") || text.contains("+") || text.lastIndexOf('-') > "YYYY-MM-DD".length();
-    }
-
-    private void observeNumber(Cell cell, boolean isDuration) {
-        double size = Math.abs(Double.parseDouble(cell.text()));
-        boolean mayBeSeconds = size >= SECONDS_MIN && size < SECONDS_END;
-        boolean mayHaveOtherUnit = isDuration || mayBeSeconds || size >= MILLIS_END;
-        if (mayHaveOtherUnit && firstOfOtherUnit == null) {
-            firstOfOtherUnit = cell;
-        }
-        hasMillis |= size >= MILLIS_MIN && !COMPACT.matcher(cell.text()).matches();
-        firstNumber = firstNumber == null ? cell : firstNumber;
-    }
-
-    /** Chooses the unit, or refuses the file. */
-    void decide() {
-        if (firstWithoutZone != null) {
-            throw firstWithoutZone.refusal(
-                    "the time has no zone; add an offset, or use --time-zone, as in --time-zone UTC");
-        }
-        if (unit == null && firstNumber != null) {
-            if (firstOfOtherUnit != null || !hasMillis) {
-                Cell doubtful = firstOfOtherUnit == null ? firstNumber : firstOfOtherUnit;
-                throw doubtful.refusal("the number has no unit; if it is a duration or counts from 1970,"
-                        + " use --time-unit seconds, millis, micros or nanos");
-            }
-            if (zone != null && !zone.normalized().equals(ZoneOffset.UTC)) {
-                throw firstNumber.refusal(
-                        "a number counts from 1970 in UTC, so --time-zone does not apply; export local"
-                                + " times as text, as with pandas' date_format='iso', or confirm UTC with --time-unit millis");
-            }
-            unit = Unit.MILLIS;
-        }
+        this.chosen = chosen;
+        this.notations = notations;
     }
 
     /** Returns the time as Protobuf's JSON mapping has it. */
     String readTime(Cell cell) {
         Instant time;
         try {
-            time = isNumber(cell) ? Instant.EPOCH.plus(amount(cell)) : TimeText.parse(cell.text(), zone);
+            time = isNumber(cell)
+                    ? Instant.EPOCH.plus(amount(cell, unit(cell, /* isDuration= */ false)))
+                    : TimeText.parse(cell.text(), zone);
+        } catch (TimeText.NoZoneException e) {
+            throw cell.ambiguity("UTC (--time-zone UTC)", "a local time (such as --time-zone Europe/Berlin)");
         } catch (DateTimeParseException e) {
             throw cell.rejection("not a time as YYYY-MM-DD hh:mm:ss");
         } catch (DateTimeException | ArithmeticException e) {
@@ -142,7 +87,9 @@ final class TimeColumn {
             return cell.text();
         }
         try {
-            Duration duration = isNumber(cell) ? amount(cell) : TimeText.parseDuration(cell.text());
+            Duration duration = isNumber(cell)
+                    ? amount(cell, unit(cell, /* isDuration= */ true))
+                    : TimeText.parseDuration(cell.text());
             BigDecimal seconds = BigDecimal.valueOf(duration.getSeconds())
                     .add(BigDecimal.valueOf(duration.getNano(), Unit.NANOS.decimals));
             return seconds.toPlainString() + "s";
@@ -151,7 +98,28 @@ final class TimeColumn {
         }
     }
 
-    private Duration amount(Cell cell) {
+    private Unit unit(Cell cell, boolean isDuration) {
+        if (chosen != null) {
+            return chosen;
+        }
+        Supplier<Cell.Refusal> readings = () ->
+                cell.ambiguity("seconds (--time-unit seconds)", "a smaller unit (--time-unit millis, micros or nanos)");
+        double size = Math.abs(Double.parseDouble(cell.text()));
+        boolean isCertain = size >= MILLIS_MIN && !COMPACT.matcher(cell.text()).matches();
+        boolean mayBeSeconds = size >= SECONDS_MIN && size < SECONDS_END;
+        boolean mayBeNear1970 = !mayBeSeconds && size % 1000 == 0;
+        if (isDuration || size >= MILLIS_END || !(isCertain || mayBeNear1970)) {
+            throw readings.get();
+        }
+        if (zone != null && !zone.normalized().equals(ZoneOffset.UTC)) {
+            throw cell.refusal("a number counts from 1970 in UTC, so --time-zone does not apply; export local"
+                    + " times as text, as with pandas' date_format='iso', or confirm UTC with --time-unit millis");
+        }
+        notations.record(cell.column(), cell, Unit.MILLIS, isCertain, readings);
+        return Unit.MILLIS;
+    }
+
+    private static Duration amount(Cell cell, Unit unit) {
         BigDecimal seconds = new BigDecimal(cell.text()).movePointLeft(unit.decimals);
         BigDecimal fraction = seconds.remainder(BigDecimal.ONE);
         return Duration.ofSeconds(
