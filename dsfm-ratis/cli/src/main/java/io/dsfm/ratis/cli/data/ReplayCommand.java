@@ -13,6 +13,7 @@ import io.dsfm.ratis.cli.data.ReplayVariants.Named;
 import io.dsfm.ratis.cli.upgrade.DifferencesCommand;
 import io.dsfm.ratis.cli.upgrade.DifferencesText;
 import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.core.base.outcome.Outcome;
@@ -23,6 +24,7 @@ import io.dsfm.ratis.stored.history.StoredData;
 import io.dsfm.ratis.stored.replay.Replay;
 import io.dsfm.ratis.stored.replay.ReplayEnd;
 import io.dsfm.ratis.stored.replay.ReplayEngine;
+import io.dsfm.ratis.stored.replay.ReplayException;
 import io.dsfm.ratis.stored.replay.ReplayListener;
 import io.dsfm.ratis.stored.replay.ReplayRange;
 import io.dsfm.ratis.stored.replay.ReplayStart;
@@ -145,7 +147,7 @@ public final class ReplayCommand extends DsfmCommand {
                 ComparedVersions versions = versions(available, named, ReplayStart.version(data, range));
                 return compareVersions(data, versions, range, outputBytes, out).code();
             }
-            requireVersionOfData(available, named);
+            requireVersionOfData(available, named, data, range);
             List<StateMachineProvider> chosen = named.isEmpty()
                     ? choose(available)
                     : named.stream().map(Named::provider).toList();
@@ -156,6 +158,13 @@ public final class ReplayCommand extends DsfmCommand {
             ReplayEnd end = run(new Replay(data, chosen, others, range, outputBytes, report), target);
             report.onEnd(end);
             return (end.difference().isEmpty() ? ExitCode.OK : ExitCode.DIVERGENCE).code();
+        } catch (ReplayException e) {
+            boolean isComparing = variants != null && variants.compared != null;
+            if (isComparing && e.kind() == ReplayException.Kind.STATE_MACHINE) {
+                // A build that fails on the group's data is what a comparison is meant to find.
+                throw new CommandException(ExitCode.DIVERGENCE, String.valueOf(e.getMessage()), e);
+            }
+            throw e;
         } catch (UncheckedIOException e) {
             throw CommandException.failed(e.getMessage() + ": file=" + results, e);
         } catch (IOException e) {
@@ -229,14 +238,18 @@ public final class ReplayCommand extends DsfmCommand {
                 || Builds.executes(first, dataVersion) != Builds.executes(second, dataVersion);
     }
 
-    private static void requireVersionOfData(ReplayVariants available, List<Named> named) throws ConfigException {
+    /** Each variant must execute the data's version, or the version that was active where the replay starts. */
+    private static void requireVersionOfData(
+            ReplayVariants available, List<Named> named, StoredData data, ReplayRange range)
+            throws ConfigException, IOException, DamagedDataException {
         int version = available.data().specificationVersion();
         for (Named each : named) {
-            if (!Builds.executes(each.provider(), version)) {
+            if (!Builds.executes(each.provider(), version)
+                    && !Builds.executes(each.provider(), ReplayStart.version(data, range))) {
                 throw available.invalid(
                         implemented(available, each),
                         "version " + version
-                                + ", which wrote the data; or use --compare with a variant of that version");
+                                + ", which wrote the data; or use an earlier --from, or --compare with a variant of that version");
             }
         }
     }

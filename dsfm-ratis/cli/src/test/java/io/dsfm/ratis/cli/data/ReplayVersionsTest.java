@@ -34,6 +34,7 @@ final class ReplayVersionsTest {
     void theBaselineIsTheVersionAtTheStartAndMustReproduceTheResults() throws Exception {
         Path one = LedgerRelease.make(folder.resolve("one.jar"), "");
         Path wrong = LedgerRelease.make(folder.resolve("wrong.jar"), "wrong");
+        Path throwing = LedgerRelease.make(folder.resolve("throwing.jar"), "throws");
         Path two = LedgerRelease.make(folder.resolve("two.jar"), 2, "");
         List<Integer> ports = FreePorts.find(2);
         String address = "127.0.0.1:" + ports.get(1);
@@ -52,6 +53,7 @@ final class ReplayVersionsTest {
                 ClientOptions.builder(address).deadline(Duration.ofMinutes(2)).build();
         try (node;
                 GroupClient client = GroupClient.connect(options)) {
+            client.submit("throw".getBytes(UTF_8)).get();
             client.submit("odd".getBytes(UTF_8)).get();
             CommandRun run;
             do { // until an entry carries a checkpoint of that result
@@ -77,6 +79,14 @@ final class ReplayVersionsTest {
         assertThat(requireExit(0, compare(one, two)).out()).contains(title, "intended, ");
         assertThat(requireExit(0, compare(two, one)).out()).contains(title, "intended, ");
         assertThat(requireExit(5, compare(wrong, two)).err()).contains(wrong + " does not reproduce");
+        assertThat(requireExit(5, compare(throwing, two)).err()).contains("injected");
+
+        // Two builds of one version are compared where that version was active.
+        requireExit(5, compare(wrong, one));
+        assertThat(requireExit(0, compare(one, one)).err()).contains("not compared", "inputs=1");
+        CommandRun early =
+                CommandRun.of("replay", "--config=" + config, "--compare", two + "," + two, "--from=first", "--to=1");
+        assertThat(requireExit(1, early).err()).contains("nothing was compared");
     }
 
     private CommandRun compare(Path first, Path second) {

@@ -46,6 +46,12 @@ public final class Replay {
     private final HeldReports reports = new HeldReports();
     private Consumer<Outcome> results;
     private long checkpoints;
+
+    /** The number of inputs in range. */
+    private long inputs;
+
+    /** The number of inputs in range that another build executed in place of a variant. */
+    private long bridgedInputs;
     /** The last sequence at which the outputs matched a checkpoint. */
     private long agreedSequence;
 
@@ -107,6 +113,7 @@ public final class Replay {
         }
         if (difference == null) {
             ReplayException.requireConfirmed(limits, "--to");
+            requireCompared();
         } else {
             explain(difference);
         }
@@ -123,6 +130,19 @@ public final class Replay {
         long settled = Math.min(Math.max(start.settledSequence(), snapshotSequence), last.sequence());
         long executed = last.sequence() - start.sequence();
         return new ReplayEnd(start, executed, last, settled, checkpoints, Optional.ofNullable(difference));
+    }
+
+    /** A comparison says nothing about inputs of a version that its variants do not implement. */
+    private void requireCompared() {
+        if (runs.size() == 1 || bridgedInputs == 0) {
+            return;
+        }
+        if (bridgedInputs == inputs) {
+            throw new ReplayException(
+                    Kind.NOT_FOUND,
+                    "nothing was compared, because the variants do not implement the version that was active in this range; use another --from or --to");
+        }
+        listener.onNote("some inputs were not compared, because another version was active: inputs=" + bridgedInputs);
     }
 
     private void execute(ReplayStart start) throws IOException, DamagedDataException {
@@ -210,6 +230,7 @@ public final class Replay {
     }
 
     private void reportSteps() {
+        boolean isBridged = !runs.stream().allMatch(VariantRun::isActive);
         for (Step step : first.steps) {
             if (!step.outcome().isNewResult()) {
                 continue;
@@ -227,6 +248,8 @@ public final class Replay {
                 snapshotSequence = answer.sequence();
             }
             if (answer.sequence() >= range.from()) {
+                inputs++;
+                bridgedInputs += isBridged ? 1 : 0;
                 reports.add(answer.sequence(), () -> results.accept(step.outcome()));
             }
             if (range.isReported(answer.sequence())) {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.stored.replay;
 
+import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.version.ProviderVersions;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.machine.ExecutionException;
@@ -229,6 +230,11 @@ final class VariantRun implements EntryListener, AutoCloseable {
         if (replica != null) {
             replica.close();
         }
+    }
+
+    /** Whether the variant itself executes the active version, rather than one of the other builds. */
+    boolean isActive() {
+        return Builds.executes(provider, replica.version());
     }
 
     String variant() {

@@ -72,7 +72,7 @@ public final class VersionReplay {
             pair.onRestored(Math.max(0, range.from() - 1));
             long lastIndex = start.survey().lastIndex();
             messages.accept("starts after sequence " + start.sequence() + ", runs to index " + lastIndex);
-            compare(history, pair, range.to(), versions.earlierName(), messages);
+            compare(history, pair, range, versions.earlierName(), messages);
         }
         newKinds.entrySet().stream()
                 .limit(SEARCHES_MAX)
@@ -105,15 +105,24 @@ public final class VersionReplay {
     }
 
     /** Feeds the pair up to a sequence, or until the group changes its version. */
-    private static void compare(History history, VersionPair pair, long to, String name, Consumer<String> messages)
+    private static void compare(
+            History history, VersionPair pair, ReplayRange range, String name, Consumer<String> messages)
             throws IOException, DamagedDataException {
         try {
-            engine(history, to)
+            engine(history, range.to())
                     .add(pair.replica(), new PairListener(pair, name))
                     .run();
         } catch (ExecutionException e) {
             throw ReplayException.threw(name, e);
         } catch (VersionException e) {
+            if (pair.replica().sequence() < range.from()) {
+                throw new ReplayException(
+                        Kind.NOT_FOUND,
+                        "nothing was compared, because the group switched to version " + e.version()
+                                + " before the range; use an earlier --from: from=" + range.from() + ", switchedAfter="
+                                + pair.replica().sequence(),
+                        e);
+            }
             messages.accept("note: the comparison ends at index "
                     + pair.replica().lastIndex() + ", where the group switched to version " + e.version());
         }
