@@ -11,6 +11,8 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Release;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.replay.DigestPoint;
 import io.dsfm.ratis.stored.replay.ReplayRange;
@@ -18,6 +20,7 @@ import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.restore.Restore.Restored;
 import io.dsfm.ratis.stored.restore.RestoreException;
 import io.dsfm.ratis.stored.verify.DirectoryCheck;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +35,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** New groups made of backups. */
 @Tag("slow")
@@ -68,6 +72,45 @@ final class RestoreTest extends BackedUpGroup {
             again.start(node);
             assertThat(again.digestsAt(603)).containsOnly(goneOn);
         }
+    }
+
+    @Test
+    @Tag("extended")
+    @Timeout(120)
+    void aNodeOfAnEarlierRestoreStopsEvenIfItHasCompactedItsLog() throws Exception {
+        group.start();
+        submit(10, 5);
+        byte[] backup = backUp("n1");
+        stopAll();
+        again.with(new NodeConfig.Snapshots(1_000_000, 1 << 30, 1, 64 << 10));
+        restore(backup, "n1");
+        restore(backup, "n2");
+        again.startAllOf("n1", "n2");
+        again.awaitLeader();
+        try (GroupClient client = again.client(900)) {
+            for (int i = 0; i < 50; i++) {
+                client.submit(LedgerMachine.input(" ".repeat(4_000))).get(30, TimeUnit.SECONDS);
+            }
+        }
+        again.digestsAt(60);
+        try (NodeClient node =
+                NodeClient.connect(again.config("n1").self().clientAddress(), "again", TestGroup.TIMEOUT)) {
+            node.snapshot().get(30, TimeUnit.SECONDS);
+        }
+        long term = again.status("n1").getTerm();
+        List.of("n1", "n2").forEach(again::stop);
+        FileTree.delete(again.config("n2").dataDirectory());
+        for (String node : List.of("n2", "n3")) {
+            restore(backup, node);
+            Path segments = RaftDirectory.of(again.config(node).dataDirectory(), "again")
+                    .segments();
+            new StoredVote(term + 86_400, StoredVote.NO_VOTE).write(segments); // as if restored a day later
+        }
+        again.startAllOf("n2", "n3");
+        again.awaitLeader();
+
+        assertThatThrownBy(() -> again.start("n1").awaitTermination())
+                .hasStackTraceContaining("the leader's log would overwrite committed entries");
     }
 
     @Test

@@ -238,7 +238,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         boolean isAppended = false;
         try {
             RaftServer.Division own = division(request.getServerRequest());
-            requireCommittedKept(own, from, request.getLeaderTerm(), request.getEntriesList());
+            requireCommittedKept(own, from, request);
             if (isOffloaded) {
                 DivisionLock.stepDownFor(server, own, request.getServerRequest(), request.getLeaderTerm());
             }
@@ -265,17 +265,22 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         }
     }
 
-    private void requireCommittedKept(
-            RaftServer.Division own, String leader, long leaderTerm, List<LogEntryProto> entries) throws PeerException {
-        EntryId truncated = truncationGuard.findTruncated(entries, own.getRaftLog());
+    private void requireCommittedKept(RaftServer.Division own, String leader, AppendEntriesRequestProto request)
+            throws PeerException {
+        EntryId truncated = truncationGuard.findTruncated(request.getEntriesList(), own.getRaftLog());
+        if (truncated == null && request.hasPreviousLog()) {
+            truncated = TruncationGuard.findContradictedSnapshot(request.getPreviousLog(), own);
+        }
         // Conflicting entries from a deposed leader are harmless, because Ratis rejects them.
-        if (truncated != null && leaderTerm >= own.getInfo().getCurrentTerm()) {
+        if (truncated != null && request.getLeaderTerm() >= own.getInfo().getCurrentTerm()) {
+            TermIndex theirs = request.getEntriesCount() > 0
+                    ? TermIndex.valueOf(request.getEntries(0))
+                    : TermIndex.valueOf(request.getPreviousLog());
             String message =
                     "the leader's log would overwrite committed entries, so this node stops and leaves its data"
                             + " unchanged; other nodes have lost their data or were restored from an old copy: leader="
-                            + leader
-                            + ", entry=" + truncated + ", leader's entry="
-                            + entries.get(0).getTerm() + "/" + entries.get(0).getIndex();
+                            + leader + ", entry=" + truncated + ", leader's entry=" + theirs.getTerm() + "/"
+                            + theirs.getIndex();
             PeerException refused = new PeerException(message);
             listener.onFailed(message, refused);
             throw refused;

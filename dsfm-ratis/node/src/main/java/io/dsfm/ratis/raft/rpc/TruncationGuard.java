@@ -3,8 +3,11 @@ package io.dsfm.ratis.raft.rpc;
 import io.dsfm.ratis.core.base.log.EntryId;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,5 +54,23 @@ final class TruncationGuard {
             }
         }
         return null;
+    }
+
+    /**
+     * Returns the last entry of this node's snapshot if the leader has another history, or null. Ratis would only reject the
+     * appends, so a node from an earlier restore of the same backup would go on serving its own results.
+     *
+     * @param previous any entry of the leader's log
+     */
+    static @Nullable EntryId findContradictedSnapshot(TermIndexProto previous, RaftServer.Division own) {
+        if (previous.getIndex() > own.getRaftLog().getSnapshotIndex()) {
+            return null;
+        }
+        SnapshotInfo snapshot = own.getStateMachine().getLatestSnapshot();
+        // Terms never decrease along a log.
+        boolean isContradicted = snapshot != null
+                && previous.getIndex() <= snapshot.getIndex()
+                && previous.getTerm() > snapshot.getTerm();
+        return isContradicted ? new EntryId(snapshot.getTerm(), snapshot.getIndex()) : null;
     }
 }
