@@ -306,7 +306,8 @@ final class NodeParts {
                 () -> status.glance().join(),
                 execution::executedOfLog,
                 new FinalEntries(execution)::archivableThrough,
-                storage.archives());
+                storage.archives(),
+                storage.compactedTerms());
         return new BackupSender(
                 source,
                 this::backupOrigin,

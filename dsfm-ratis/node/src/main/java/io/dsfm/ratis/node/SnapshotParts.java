@@ -33,7 +33,7 @@ record SnapshotParts(SnapshotLoader loader, Snapshots snapshots, DataVersion dat
                 local,
                 execution,
                 dataVersion,
-                index -> log.purge(execution.feed().pins().purgeableThrough(storage.purgeableThrough(index))),
+                index -> storage.purge(index, execution.feed().pins()),
                 storage.snapshotProblems(),
                 () -> {});
         Runnable replaceDamaged = () -> {

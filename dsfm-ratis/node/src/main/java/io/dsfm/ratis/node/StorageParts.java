@@ -2,11 +2,13 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
+import io.dsfm.ratis.node.instance.feed.LogPins;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.ReplicationDelay;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.stored.backup.ArchiveHolds;
+import io.dsfm.ratis.stored.directory.CompactedTerms;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
@@ -24,6 +26,7 @@ final class StorageParts {
     private final RatisReplica log;
     private final SnapshotStore store;
     private final ArchiveHolds archives;
+    private final CompactedTerms compactedTerms;
     private final SnapshotTransfers transfers;
 
     /** Creates the components without opening anything. {@code version} is the version of the node's data. */
@@ -36,6 +39,7 @@ final class StorageParts {
         store = new SnapshotStore(
                 stored.raft(), new SnapshotFile.Identity(config.group(), config.application(), version));
         archives = new ArchiveHolds(stored.raft().segments());
+        compactedTerms = new CompactedTerms(stored.raft());
         transfers = new SnapshotTransfers(store, snapshotProblems);
     }
 
@@ -55,6 +59,10 @@ final class StorageParts {
         return archives;
     }
 
+    CompactedTerms compactedTerms() {
+        return compactedTerms;
+    }
+
     SnapshotTransfers transfers() {
         return transfers;
     }
@@ -63,9 +71,10 @@ final class StorageParts {
         return snapshotProblems;
     }
 
-    /** Lowers {@code index} so that a purge keeps the entries that an archiver or a snapshot's receiver still needs. */
-    long purgeableThrough(long index) {
-        return transfers.purgeableThrough(archives.purgeableThrough(index));
+    /** Purges the log through {@code index}, except for what an archiver, a snapshot's receiver or a pin still needs. */
+    void purge(long index, LogPins pins) {
+        compactedTerms.record(log.reader(), index);
+        log.purge(pins.purgeableThrough(transfers.purgeableThrough(archives.purgeableThrough(index))));
     }
 
     /** The highest index that is both committed and on this node's disk. */

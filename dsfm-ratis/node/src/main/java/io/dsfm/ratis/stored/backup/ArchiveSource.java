@@ -16,6 +16,7 @@ import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.stored.backup.format.BackupWriter;
+import io.dsfm.ratis.stored.directory.CompactedTerms;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -41,10 +42,26 @@ public record ArchiveSource(
         Supplier<Status> status,
         LongSupplier executedIndex,
         LongUnaryOperator finalThrough,
-        ArchiveHolds holds) {
+        ArchiveHolds holds,
+        CompactedTerms compacted) {
 
     /** A chunk ends with the entry that reaches this size. */
     public static final int CHUNK_BYTES = 4 << 20;
+
+    /** Returns the entry that a position names. */
+    public static EntryMark mark(ArchivePosition position) {
+        return new EntryMark(
+                position.getIndex(), position.getTerm(), position.getTimestampNanos(), position.getEntryDigest());
+    }
+
+    /** Returns the position of an entry. */
+    public static ArchivePosition.Builder position(EntryMark entry) {
+        return ArchivePosition.newBuilder()
+                .setIndex(entry.index())
+                .setTerm(entry.term())
+                .setTimestampNanos(entry.timestampNanos())
+                .setEntryDigest(entry.digest());
+    }
 
     ArchiveOffer offer(ArchivePosition position) {
         try {
@@ -65,8 +82,9 @@ public record ArchiveSource(
         if (purgedIndex == position.getIndex() && now.getAppliedIndex() > purgedIndex && !canCompare(position, now)) {
             purgedIndex++; // a gap of one entry, rather than an unchecked join
         }
-        return ArchiveOffer.newBuilder()
-                .setStatus(now.toBuilder().setCommitIndex(readyIndex(now))) // an archiver asks for no more
+        ArchiveOffer.Builder offer = ArchiveOffer.newBuilder();
+        compacted.at(position.getIndex()).ifPresent(span -> offer.setTermStart(position(span.first())));
+        return offer.setStatus(now.toBuilder().setCommitIndex(readyIndex(now))) // an archiver asks for no more
                 .setTimeMillis(nowMillis)
                 .setForeign(isForeign)
                 .setPurgedIndex(purgedIndex)
@@ -105,8 +123,13 @@ public record ArchiveSource(
             // A leader has every entry that was committed in its own term or earlier.
             return now.getLeaderReady() && now.getTerm() >= position.getTerm();
         }
-        boolean hasCommittedEntry = position.getIndex() <= now.getCommitIndex() && term != UncommittedTail.NO_TERM;
-        return hasCommittedEntry && term != position.getTerm();
+        if (term == UncommittedTail.NO_TERM) {
+            return compacted
+                    .at(position.getIndex())
+                    .filter(span -> span.contradicts(mark(position)))
+                    .isPresent();
+        }
+        return position.getIndex() <= now.getCommitIndex() && term != position.getTerm();
     }
 
     private long digestAt(long index) throws IOException {

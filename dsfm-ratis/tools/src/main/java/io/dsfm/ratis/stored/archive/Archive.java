@@ -214,11 +214,11 @@ public record Archive(ObjectStore store, UnaryOperator<InputStream> meter) {
             if (!last.isEmpty()) {
                 return end.after(
                         last.get(0), last.get(0).read(this, identity()).last().digest());
-            } else if (end.index() == 0 && !snapshots.isEmpty()) { // the head is lost, and the whole log has expired
-                EntryMark entry = snapshots
-                        .get(snapshots.size() - 1)
-                        .verify(this, identity())
-                        .last();
+            }
+            // The head is lost and the whole log has expired, or no chunk follows a gap yet.
+            ArchivedSnapshot newest = snapshots.isEmpty() ? null : snapshots.get(snapshots.size() - 1);
+            if (end.term() == 0 && newest != null && newest.index() >= end.index()) {
+                EntryMark entry = newest.verify(this, identity()).last();
                 return new ArchiveHead(entry.index(), entry, TimeUnit.NANOSECONDS.toMillis(entry.timestampNanos()), "");
             }
             return end;

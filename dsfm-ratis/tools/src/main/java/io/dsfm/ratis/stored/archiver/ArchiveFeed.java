@@ -55,6 +55,12 @@ final class ArchiveFeed implements AutoCloseable {
             return asked.getIndex() > 0;
         }
 
+        /** Whether the node has the entry at the position that it was asked about, or a record of that entry's term. */
+        boolean knowsPosition() {
+            boolean isInLog = offer.getPurgedIndex() < asked.getIndex() && asked.getIndex() <= readyIndex();
+            return isInLog || offer.hasTermStart();
+        }
+
         /** Whether the node has yet to reach the term of the archive's last entry. */
         boolean isInEarlierTerm() {
             return status().getTerm() > 0 && status().getTerm() < asked.getTerm();
@@ -133,6 +139,13 @@ final class ArchiveFeed implements AutoCloseable {
                 .count();
         boolean isGroupInEarlierTerm = leader.isInEarlierTerm() && 2 * earlier > voters.size();
         return leader.offer.getForeign() || isGroupInEarlierTerm;
+    }
+
+    /** Whether any node with this group id has another history than the archive. */
+    boolean hasForeignNode(String groupId) {
+        return sources.values().stream()
+                .anyMatch(source -> source.offer.getForeign()
+                        && source.status().getGroupIdentity().equals(groupId));
     }
 
     /** Explains why there is no leader. */

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.stored.archiver;
 
 import io.dsfm.ratis.core.base.log.EntryMark;
+import io.dsfm.ratis.core.base.log.Eras;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.proto.ArchivePosition;
 import io.dsfm.ratis.proto.Status;
@@ -14,6 +15,7 @@ import io.dsfm.ratis.stored.archiver.ArchiverLease.State;
 import io.dsfm.ratis.stored.backup.ArchiveSource;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.BackupReader;
+import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -66,14 +68,9 @@ final class LogArchiver {
 
     /** Describes the end of the archive for the nodes. Any thread may call it. */
     ArchivePosition.Builder position() {
-        EntryMark last = head.last();
-        return ArchivePosition.newBuilder()
+        return ArchiveSource.position(head.last())
                 .setLocation(archive.toString())
-                .setGroupIdentity(groupId)
-                .setIndex(last.index())
-                .setTerm(last.term())
-                .setTimestampNanos(last.timestampNanos())
-                .setEntryDigest(last.digest());
+                .setGroupIdentity(groupId);
     }
 
     /** Whether it knows the group, and the archive belongs to that group. */
@@ -168,7 +165,7 @@ final class LogArchiver {
         groupId = running;
     }
 
-    private boolean append(ArchiveFeed feed, long nowMillis) throws IOException {
+    private boolean append(ArchiveFeed feed, long nowMillis) throws IOException, ArchiverException {
         List<Source> sources = feed.sources();
         if (sources.isEmpty()) {
             throw feed.unavailable();
@@ -176,7 +173,7 @@ final class LogArchiver {
         Source source = continuing(sources).orElse(null);
         if (source == null) {
             source = afterGap(sources);
-            boolean hasSkipped = trySkipTo(source.offer().getPurgedIndex(), nowMillis);
+            boolean hasSkipped = trySkipTo(source, feed, nowMillis);
             if (!hasSkipped) {
                 return false;
             }
@@ -257,12 +254,14 @@ final class LogArchiver {
     }
 
     /** Moves the head past compacted entries, unless a node that has them may yet return. */
-    private boolean trySkipTo(long index, long nowMillis) {
+    private boolean trySkipTo(Source source, ArchiveFeed feed, long nowMillis) throws IOException, ArchiverException {
+        long index = source.offer().getPurgedIndex();
         boolean isNewArchive = head.throughMillis() == 0; // which starts wherever the nodes' logs do
         if (!isNewArchive) {
-            if (nowMillis - servedMillis < GAP_MILLIS) {
+            if (nowMillis - servedMillis < GAP_MILLIS || source.asked().getIndex() != head.index()) {
                 return false;
             }
+            requireSameHistory(source, feed);
             gaps.incrementAndGet();
             LOG.warn(
                     "the archive has a gap, because the nodes compacted their logs; starting again from a snapshot: after={}, missingEntries={}",
@@ -272,6 +271,46 @@ final class LogArchiver {
         head = new ArchiveHead(
                 Math.max(index, head.startIndex()), EntryMark.at(index), head.throughMillis(), ArchiverLease.FREE);
         return true;
+    }
+
+    /** Checks that the history after a gap includes the archive's last entry. */
+    private void requireSameHistory(Source source, ArchiveFeed feed) throws IOException, ArchiverException {
+        List<Source> witnesses = feed.sources().stream()
+                .filter(node -> node.asked().getIndex() == head.index() && node.knowsPosition())
+                .toList();
+        for (Source witness : witnesses) {
+            if (hasOtherTermStart(witness)) {
+                throw otherHistory(groupId, witness);
+            }
+        }
+        if (!witnesses.isEmpty()) {
+            return;
+        }
+        if (feed.hasForeignNode(groupId)) {
+            throw otherHistory(groupId, source);
+        }
+        // Until a restore or a forced recovery, the group id names one history.
+        long term = source.status().getTerm();
+        if (Eras.followsLostHistory(term) && term != head.term()) {
+            throw new ArchiverException(
+                    ArchiverException.Kind.OTHER_HISTORY,
+                    "the group was restored or recovered, and no reachable node can confirm that it continues the archived history; start any node that is down, or archive the group to a new location: archive="
+                            + archive + ", archivedIndex=" + head.index() + ", archivedTerm=" + head.term() + ", term="
+                            + term);
+        }
+        LOG.warn(
+                "no reachable node has a record of the archive's last entry, so only the group id was compared: index={}",
+                head.index());
+    }
+
+    /** Two copies of one disk may use the same term at the same time, but they begin it with different entries. */
+    private boolean hasOtherTermStart(Source node) throws IOException {
+        try {
+            return node.offer().hasTermStart()
+                    && archive.contradicts(ArchiveSource.mark(node.offer().getTermStart()));
+        } catch (DamagedBackupException e) {
+            return false; // the node has compared the term and the time
+        }
     }
 
     private static byte[] compress(byte[] content) throws IOException {
@@ -293,12 +332,15 @@ final class LogArchiver {
         }
     }
 
-    private ArchiverException otherHistory(String wantedId, Source leader) {
+    private ArchiverException otherHistory(String wantedId, Source node) {
+        String foundId = node.status().getGroupIdentity();
+        String ids = foundId.equals(wantedId)
+                ? "groupId=" + foundId + " in both"
+                : "expected groupId=" + wantedId + ", found groupId=" + foundId;
         return new ArchiverException(
                 ArchiverException.Kind.OTHER_HISTORY,
                 "the group's history differs from the archived one, as after a restore or a reverted disk; archive it to a new location: archive="
-                        + archive + ", expected groupId=" + wantedId + ", found groupId="
-                        + leader.status().getGroupIdentity() + ", archivedIndex="
-                        + leader.asked().getIndex());
+                        + archive + ", " + ids + ", archivedIndex="
+                        + node.asked().getIndex());
     }
 }
