@@ -82,21 +82,24 @@ final class RestoreTest extends BackedUpGroup {
         submit(10, 5);
         byte[] backup = backUp("n1");
         stopAll();
-        again.with(new NodeConfig.Snapshots(1_000_000, 1 << 30, 1, 64 << 10));
+        again.with(new NodeConfig.Snapshots(1_000_000, 1 << 30, 1, 64 << 10)).with(SMALL_ENTRIES);
         restore(backup, "n1");
         restore(backup, "n2");
         again.startAllOf("n1", "n2");
         again.awaitLeader();
         try (GroupClient client = again.client(900)) {
-            for (int i = 0; i < 50; i++) {
-                client.submit(LedgerMachine.input(" ".repeat(4_000))).get(30, TimeUnit.SECONDS);
+            for (int i = 0; i < 200; i++) {
+                client.submit(LedgerMachine.input(" ".repeat(900))).get(30, TimeUnit.SECONDS);
             }
         }
-        again.digestsAt(60);
+        again.digestsAt(210);
         try (NodeClient node =
                 NodeClient.connect(again.config("n1").self().clientAddress(), "again", TestGroup.TIMEOUT)) {
             node.snapshot().get(30, TimeUnit.SECONDS);
         }
+        TestGroup.eventually(
+                "the log is purged",
+                () -> again.raftFiles("n1", "current", "log_[0-9].*").size() <= 1);
         long term = again.status("n1").getTerm();
         List.of("n1", "n2").forEach(again::stop);
         FileTree.delete(again.config("n2").dataDirectory());

@@ -93,7 +93,7 @@ final class CompactedTermsTest {
 
         @Override
         public long lastIndex() {
-            return TERMS.length - 1;
+            return TERMS.length - 1L;
         }
 
         @Override
