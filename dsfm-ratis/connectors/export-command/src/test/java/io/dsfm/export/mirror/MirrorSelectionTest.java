@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class SelectionTest {
+final class MirrorSelectionTest {
 
     private static final List<List<String>> RENAMED = List.of(List.of("id"), List.of("new", "old"));
 
