@@ -182,7 +182,7 @@ groups:
           description: Queries still work. Raise the heap size or switch to the disk engine, with a rolling restart.
 
       - alert: DsfmSnapshotsFail
-        expr: increase(dsfm_snapshot_failures_total[15m]) > 0
+        expr: increase(dsfm_snapshot_failures_total[15m]) > 0 or dsfm_snapshot_failing > 0
         labels: {severity: warning}
         annotations:
           summary: Snapshots are failing on node {{ $labels.node }} of group {{ $labels.group }}

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.template;
 
 import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import io.dsfm.ratis.template.PomText.Element;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,9 +120,9 @@ public final class ProjectUpdate {
     }
 
     private boolean stageLibraries(ProjectRepository repository, FileChanges files) throws IOException {
-        Path scratch = Files.createTempDirectory("dsfm-update");
         boolean isChanged = false;
-        try {
+        try (TemporaryDirectory temporary = TemporaryDirectory.create("update")) {
+            Path scratch = temporary.path();
             repository.write(scratch.resolve("repository"));
             for (Path artifact : FileTree.list(scratch.resolve(LIBRARIES), "*")) {
                 artifacts.add(artifact.getFileName().toString());
@@ -129,8 +130,6 @@ public final class ProjectUpdate {
             for (Path file : FileTree.files(scratch)) {
                 isChanged |= files.stage(directory.resolve(scratch.relativize(file)), Files.readAllBytes(file));
             }
-        } finally {
-            FileTree.delete(scratch);
         }
         if (isChanged) {
             changes.add("repository/: added the libraries of " + repository.version());

@@ -134,9 +134,10 @@ final class LocalSnapshotIT {
             }
         }
         assertThat(digests).hasSize(1);
+        Path own = FileTree.list(disk.resolve("tables"), "dsfm-node-*").get(0);
         project.await(
                 "only one checkpoint is left",
-                () -> FileTree.list(disk.resolve("tables"), "dsfm-kept-*").size() == 1);
+                () -> FileTree.list(own, "dsfm-kept-*").size() == 1);
     }
 
     private void start(Path directory) throws Exception {

@@ -144,15 +144,14 @@ public final class DsfmNode implements AutoCloseable {
             throws ConfigException, DamagedDataException, NodeStartException {
         VariantCheck.Chosen chosen = VariantCheck.choose(config, "configuration", catalog.providers());
         NodeConfig full = config.withInstances(config.fullInstances());
-        InstalledBuilds builds = new InstalledBuilds(config, chosen, chosen.version(config));
+        int version = chosen.version(config);
         ProcessorCheck.check(config);
         ApiPorts.check(config);
         if (surroundings.clients().usesSockets()) {
             ExposureCheck.requireSafeDeploy(config);
             ListenCheck.check(config); // fail before creating anything that needs closing
         }
-        DataDirectory directory =
-                isJoining ? DataDirectory.join(config, builds.version()) : DataDirectory.open(config, builds.version());
+        DataDirectory directory = isJoining ? DataDirectory.join(config, version) : DataDirectory.open(config, version);
         NodeLifecycle lifecycle = new NodeLifecycle(config.node(), config.group());
         Fatal fatal = (what, cause) -> {
             // During shutdown, one component may fail just because another is already closed.
@@ -175,6 +174,7 @@ public final class DsfmNode implements AutoCloseable {
         Gateway gateway = null;
         try {
             PermissionCheck.require(config);
+            InstalledBuilds builds = new InstalledBuilds(config, chosen, version, directory.engines()::place);
             builds.stored().open();
             VersionArchive archive =
                     new VersionArchive(directory.path(), builds, RaftStarter.newestSnapshot(config, directory.path()));
@@ -182,7 +182,8 @@ public final class DsfmNode implements AutoCloseable {
             if (conflict != null) {
                 throw new NodeStartException(NodeStartException.Kind.DAMAGED, conflict);
             }
-            StoredState stored = StoredState.load(full, directory.path(), isJoining, surroundings.network());
+            StoredState stored = StoredState.load(full, directory.path(), isJoining, surroundings.network(), archive);
+            directory.engines().start();
             parts = new NodeParts(lifecycle, stored, builds, archive, surroundings, removed, fatal);
             gateway = parts.start();
             parts.startCalls(gateway);

@@ -118,7 +118,7 @@ final class NodeParts {
         ExecutionParts executing = ExecutionParts.create(stored, storage, builds, archive, metrics, fatal);
         execution = executing.execution();
         digests = executing.digests();
-        snapshotParts = SnapshotParts.create(stored, storage, execution, builds.version(), fatal);
+        snapshotParts = SnapshotParts.create(stored, storage, execution, builds, fatal);
         Snapshots snapshots = snapshotParts.snapshots();
         VersionChange change = new VersionChange(
                 execution,

@@ -6,6 +6,7 @@ import io.dsfm.ratis.node.snapshot.DataVersion;
 import io.dsfm.ratis.node.snapshot.LocalSnapshots;
 import io.dsfm.ratis.node.snapshot.SnapshotLoader;
 import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.support.thread.Fatal;
 
@@ -17,16 +18,16 @@ import io.dsfm.ratis.support.thread.Fatal;
  */
 record SnapshotParts(SnapshotLoader loader, Snapshots snapshots, DataVersion dataVersion) {
 
-    /** Creates the components without starting them. {@code version} is the version of the node's data. */
+    /** Creates the components without starting them. */
     static SnapshotParts create(
-            StoredState stored, StorageParts storage, Execution execution, int version, Fatal fatal) {
+            StoredState stored, StorageParts storage, Execution execution, InstalledBuilds builds, Fatal fatal) {
         NodeConfig config = stored.config();
         RatisReplica log = storage.log();
         // A lone voter would elect itself before it has its state, since no other node could reject it.
         Runnable onDeferred = config.members().size() == 1 ? log.elections()::deferFirstElection : () -> {};
         storage.store().revokeBy(execution.feed()::decisions);
-        LocalSnapshots local = new LocalSnapshots(execution, storage.store());
-        DataVersion dataVersion = new DataVersion(storage.store(), stored.directory(), version);
+        LocalSnapshots local = new LocalSnapshots(execution, storage.store(), builds::identityOf);
+        DataVersion dataVersion = new DataVersion(storage.store(), stored.directory(), builds.version());
         Snapshots snapshots = new Snapshots(
                 config.snapshots(),
                 storage.store(),

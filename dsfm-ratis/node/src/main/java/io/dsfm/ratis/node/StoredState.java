@@ -17,6 +17,7 @@ import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import io.dsfm.ratis.node.instance.LastCalls;
 import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.node.upgrade.VersionArchive;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
@@ -57,7 +58,8 @@ record StoredState(
      *
      * @param isJoining whether this is a new node for a running group
      */
-    static StoredState load(NodeConfig configured, Path directory, boolean isJoining, PeerNetwork network)
+    static StoredState load(
+            NodeConfig configured, Path directory, boolean isJoining, PeerNetwork network, VersionArchive versions)
             throws DamagedDataException, NodeStartException {
         try {
             Members members = new Members(configured.members(), MemberListFile.read(directory));
@@ -83,6 +85,7 @@ record StoredState(
             Skips skips = SkipFile.read(raft.path());
             EarlierVotes earlierVotes = EarlierVotes.read(raft.path());
             LastCalls lastCalls = LastCalls.open(directory, config.instances().size());
+            versions.recordBuilds();
             boolean isNonVoter = isJoining || joinState.admittedAt() != null;
             return new StoredState(
                     config,

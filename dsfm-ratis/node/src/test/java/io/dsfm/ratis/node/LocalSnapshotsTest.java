@@ -7,12 +7,14 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.statemachine.Freezable;
@@ -70,6 +72,7 @@ final class LocalSnapshotsTest {
 
     private final AtomicInteger viewsWritten = new AtomicInteger();
     private volatile boolean areRowsDamaged;
+    private volatile boolean isDiskFull;
 
     @AfterEach
     void stop() {
@@ -107,6 +110,36 @@ final class LocalSnapshotsTest {
             assertWhole();
             assertThat(executed.get("n1")).as(name).hasValue(ALL - BEFORE_PORTABLE);
         }
+    }
+
+    @Test
+    void aChangedBuildExecutesTheLogAfterThePortableSnapshot() throws Exception {
+        start("n1");
+        fill();
+        group.stop("n1");
+        executed.clear();
+
+        group.start(
+                "n1",
+                group.config("n1").withInstances(List.of(new InstanceProfile("n1", "", Map.of("fee", "2"), null))));
+
+        assertWhole();
+        assertThat(executed.get("n1")).hasValue(ALL - BEFORE_PORTABLE);
+    }
+
+    @Test
+    void aLocalSnapshotDoesNotHideThatPortableOnesFail() throws Exception {
+        start("n1");
+        fill();
+        SnapshotProblems problems = group.node("n1").parts().storage().snapshotProblems();
+        isDiskFull = true;
+        assertThatThrownBy(() -> snapshot("n1", false)).hasMessageContaining("No space");
+        assertThat(problems.isOwnFailing()).isTrue();
+        isDiskFull = false;
+
+        assertThat(snapshot("n1", true).getLocal()).isFalse();
+        assertThat(problems.isOwnFailing()).isFalse();
+        assertThat(snapshot("n1", true).getLocal()).isTrue();
     }
 
     @Test
@@ -407,6 +440,11 @@ final class LocalSnapshotsTest {
             public StateMachine create() {
                 return new Freezing(node);
             }
+
+            @Override
+            public StateMachine create(Map<String, String> settings) {
+                return create();
+            }
         };
     }
 
@@ -435,6 +473,9 @@ final class LocalSnapshotsTest {
                 throw new UncheckedIOException(e);
             }
             return out -> {
+                if (isDiskFull) {
+                    throw new IOException("No space left on device");
+                }
                 if (areRowsDamaged) {
                     throw new IOError(new IOException("digest mismatch"));
                 }

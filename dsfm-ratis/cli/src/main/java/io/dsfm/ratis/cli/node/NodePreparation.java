@@ -9,9 +9,9 @@ import io.dsfm.ratis.node.warmup.Headroom;
 import io.dsfm.ratis.node.warmup.RestartTraining;
 import io.dsfm.ratis.node.warmup.Training;
 import io.dsfm.ratis.node.warmup.WarmUp;
+import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import io.dsfm.ratis.tls.NodeTls;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,20 +112,20 @@ final class NodePreparation {
             return;
         }
         NodeTls tls = NodeTls.load(config, "configuration");
-        try (QuietLogs quiet = QuietLogs.except(WarmUp.class.getPackageName())) {
-            WarmUp.run(scratch(), WARM_UP, load, tls == null ? null : tls.amongItself(config));
+        try (QuietLogs quiet = QuietLogs.except(WarmUp.class.getPackageName());
+                TemporaryDirectory scratch = TemporaryDirectory.create("warm-up")) {
+            WarmUp.run(scratch.path(), WARM_UP, load, tls == null ? null : tls.amongItself(config));
+        } catch (IOException e) {
+            LOG.warn("the warm-up failed: {}", e.toString());
         }
     }
 
     /** Runs the warm-up as an archive training, under load for the given time. Returns whether it succeeded. */
     static boolean train(@Nullable NodeTls tls, Duration load) throws IOException, InterruptedException {
-        try (QuietLogs quiet = QuietLogs.except(WarmUp.class.getPackageName())) {
-            RestartTraining.run(scratch());
-            return WarmUp.train(scratch(), WARM_UP, load, tls) > 0;
+        try (QuietLogs quiet = QuietLogs.except(WarmUp.class.getPackageName());
+                TemporaryDirectory scratch = TemporaryDirectory.create("warm-up")) {
+            RestartTraining.run(scratch.path());
+            return WarmUp.train(scratch.path(), WARM_UP, load, tls) > 0;
         }
-    }
-
-    private static Path scratch() {
-        return WarmUp.scratchOf(ProcessHandle.current());
     }
 }

@@ -11,6 +11,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,20 @@ final class OutputFileTest {
             results.finish();
         }
         assertThat(file).hasContent("after");
+        assertThat(directory).isDirectoryNotContaining("glob:**.part");
+    }
+
+    @Test
+    void deletesWhatKilledCommandsLeftButNotTheFileOfARunningOne() throws Exception {
+        Path file = directory.resolve("results");
+        try (OutputFile running = OutputFile.open(OutputTarget.of(file))) {
+            Files.createFile(directory.resolve("results.dsfm-0000abcd.part"));
+            Files.setLastModifiedTime(
+                    Files.createFile(directory.resolve("earlier.dsfm-0000abcd.part")), FileTime.fromMillis(0));
+
+            OutputFile.write(file, "");
+            running.finish();
+        }
         assertThat(directory).isDirectoryNotContaining("glob:**.part");
     }
 

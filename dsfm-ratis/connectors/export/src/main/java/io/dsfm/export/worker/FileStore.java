@@ -7,11 +7,13 @@ import io.dsfm.export.SinkException;
 import io.dsfm.export.SinkException.Kind;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.stream.StreamResult;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -28,6 +30,9 @@ final class FileStore implements Sink {
 
     private static final Pattern FORMAT = Pattern.compile(
             "format=1 revision=(\\d+) groupId=(\\S*) sequence=(\\d+) chainDigest=(-?\\d+) owner=(.*)\n");
+
+    /** Much longer than a write takes. */
+    private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
 
     private final Path file;
     private final Path temporary;
@@ -59,7 +64,19 @@ final class FileStore implements Sink {
     @Override
     public Checkpoint fence() throws SinkException {
         last = Checkpoint.NONE; // the next write replaces any other
+        deleteAbandoned();
         return read();
+    }
+
+    /** Deletes the temporary files of workers that were killed during a write. */
+    private void deleteAbandoned() {
+        String names = Pattern.quote(file.getFileName() + ".") + "[0-9a-f-]{36}";
+        File[] found = file.toFile().getParentFile().listFiles((directory, name) -> name.matches(names));
+        for (File each : Objects.requireNonNullElse(found, new File[0])) {
+            if (System.currentTimeMillis() - each.lastModified() > ABANDONED_AFTER.toMillis()) {
+                boolean unused = each.delete(); // the next start retries
+            }
+        }
     }
 
     @Override

@@ -33,12 +33,23 @@ public final class Fingerprint {
     /** Returns the {@linkplain #ofContent fingerprint} of each location of a build, as it was at the first call. */
     public static Map<Path, Long> ofContents(StateMachineProvider build) {
         return LOADED.computeIfAbsent(
-                build,
-                key -> locations(key)
-                        .filter(url -> url.getProtocol().equals("file"))
-                        .map(url -> Path.of(URI.create(url.toString())))
-                        .distinct()
-                        .collect(Collectors.toMap(path -> path, Fingerprint::ofContent)));
+                build, key -> files(key).collect(Collectors.toMap(path -> path, Fingerprint::ofContent)));
+    }
+
+    /** Returns the jars and class directories of a build. */
+    static Stream<Path> files(StateMachineProvider build) {
+        return locations(build)
+                .filter(url -> url.getProtocol().equals("file"))
+                .map(Fingerprint::pathOf)
+                .distinct();
+    }
+
+    private static Path pathOf(URL location) {
+        try {
+            return Path.of(URI.create(location.toString()));
+        } catch (IllegalArgumentException e) {
+            return new File(location.getPath()).toPath(); // some class loaders do not escape their URLs
+        }
     }
 
     /**

@@ -180,6 +180,7 @@ public final class NodeMetrics extends MetricRegistry {
         add("disk.freeBytes", file::getUsableSpace);
         add("disk.bytes", file::getTotalSpace);
         add("snapshots.failures", problems::failures);
+        add("snapshots.failing", () -> problems.isOwnFailing() ? 1 : 0);
         add("snapshots.index", store::latestIndex);
         add("snapshots.bytes", () -> newest(store).map(File::length).orElse(0L));
         register("snapshots.writtenMillis", (Gauge<@Nullable Long>)

@@ -14,6 +14,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ final class LocalSnapshotJob {
     private final JobSteps steps;
     private final Instance instance;
     private final LocalSnapshotStore store;
+    private final IntToLongFunction buildOfVersion;
 
     /** {@code writtenBytes} excludes the files that the snapshot shares, and those of the state machine. */
     record Published(LocalSnapshotDirectory directory, long sequence, long writtenBytes) {}
@@ -38,10 +40,11 @@ final class LocalSnapshotJob {
             Freezable.@Nullable View bytes,
             Thread owner) {}
 
-    LocalSnapshotJob(JobSteps steps, Instance instance, LocalSnapshotStore store) {
+    LocalSnapshotJob(JobSteps steps, Instance instance, LocalSnapshotStore store, IntToLongFunction buildOfVersion) {
         this.steps = steps;
         this.instance = instance;
         this.store = store;
+        this.buildOfVersion = buildOfVersion;
     }
 
     /**
@@ -65,6 +68,7 @@ final class LocalSnapshotJob {
             try {
                 directory = store.create(origin.entry(), steps.control());
                 write(frozen, directory);
+                directory.recordBuild(buildOfVersion);
             } finally {
                 release(frozen);
             }

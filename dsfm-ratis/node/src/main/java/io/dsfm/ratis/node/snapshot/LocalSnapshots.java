@@ -15,6 +15,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,9 @@ import org.slf4j.event.Level;
  *
  * <p>A local snapshot is used only if it is no older than the newest portable one. So one is taken with every portable
  * snapshot, and a stale one is deleted. That also puts it under the {@link Eraser}'s schedule.
+ *
+ * <p>Only the build that wrote a local snapshot may use it. Any other must show that it reproduces the log after the portable
+ * snapshot, because backups and new members depend on that.
  *
  * <p>A node with several instances takes none, because they must all start at the same entry.
  *
@@ -40,6 +44,7 @@ public final class LocalSnapshots {
     private final Execution execution;
     private final SnapshotStore portable;
     private final LocalSnapshotStore store;
+    private final IntToLongFunction buildOfVersion;
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final AtomicBoolean isDiscarding = new AtomicBoolean();
     /** The index of the portable snapshot for which the last attempt was made in vain. */
@@ -49,7 +54,9 @@ public final class LocalSnapshots {
     /** Whether the instance's rows or keys have turned out to be damaged. Only a restart rebuilds them. */
     private volatile boolean isDamaged;
 
-    public LocalSnapshots(Execution execution, SnapshotStore portable) {
+    /** {@code buildOfVersion} identifies the build with which this node executes a version. */
+    public LocalSnapshots(Execution execution, SnapshotStore portable, IntToLongFunction buildOfVersion) {
+        this.buildOfVersion = buildOfVersion;
         this.execution = execution;
         this.portable = portable;
         this.store = new LocalSnapshotStore(portable.directory(), portable.identity());
@@ -93,8 +100,8 @@ public final class LocalSnapshots {
         LocalSnapshotJob.Published published = null;
         try {
             if (isSuitable(portableBytes)) {
-                published =
-                        new LocalSnapshotJob(steps, execution.mostAdvanced(), store).run(portableIndex, portableBytes);
+                published = new LocalSnapshotJob(steps, execution.mostAdvanced(), store, buildOfVersion)
+                        .run(portableIndex, portableBytes);
             }
         } catch (JobSteps.ObsoleteException e) {
             throw e;
@@ -176,6 +183,7 @@ public final class LocalSnapshots {
             return null;
         }
         try {
+            current.requireBuild(buildOfVersion);
             execution.loadLocal(replica -> {
                 restore(current, replica);
                 requireContinuity(replica, newest);

@@ -47,7 +47,6 @@ public final class Snapshots {
     public static final long NONE = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
-    private static final String OWN = "this node's own snapshot";
 
     private final NodeConfig.Snapshots policy;
     private final SnapshotStore store;
@@ -148,9 +147,14 @@ public final class Snapshots {
         return take(false);
     }
 
-    /** Like {@link #take()}. If {@code mayBeLocal}, a node that takes local snapshots writes no portable one. */
+    /**
+     * Like {@link #take()}. If {@code mayBeLocal}, a node that takes local snapshots writes no portable one, unless the last one
+     * has failed. Success would then hide that the log still cannot be compacted.
+     */
     public CompletableFuture<Taken> take(boolean mayBeLocal) {
-        return need(Math.max(execution.feed().committed().index(), execution.executedOfLog()), mayBeLocal);
+        return need(
+                Math.max(execution.feed().committed().index(), execution.executedOfLog()),
+                mayBeLocal && !problems.isOwnFailing());
     }
 
     private synchronized CompletableFuture<Taken> need(long index, boolean mayBeLocal) {
@@ -324,7 +328,7 @@ public final class Snapshots {
                 return;
             }
             Taken taken = publish(running, draft);
-            problems.onSucceeded(OWN);
+            problems.onSucceeded(SnapshotProblems.OWN);
             end(false, need -> indexOf(need) <= taken.stored().index())
                     .forEach(need -> need.taken().complete(taken));
         } catch (IOException | RuntimeException | Error e) { // a frozen view runs application code on this thread
@@ -339,7 +343,7 @@ public final class Snapshots {
 
     private void onFailed(Throwable failure) {
         if (!(failure instanceof JobSteps.NothingToTakeException)) {
-            problems.onFailed(OWN, failure.toString());
+            problems.onFailed(SnapshotProblems.OWN, failure.toString());
             warning.log(
                     LOG, Level.WARN, "not taken", "snapshot failed, keeping the log until the next one: " + failure);
         }

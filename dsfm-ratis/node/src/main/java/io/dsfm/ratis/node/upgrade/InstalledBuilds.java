@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.upgrade;
 
 import io.dsfm.ratis.application.jar.Build;
+import io.dsfm.ratis.application.jar.BuildIdentity;
 import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.jar.JarStore;
 import io.dsfm.ratis.application.jar.Variants;
@@ -18,7 +19,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -47,14 +51,19 @@ public final class InstalledBuilds {
     private final List<Build> full = new ArrayList<>();
     private final List<Build> shadows = new ArrayList<>();
     private final List<List<Build>> ofInstances = new ArrayList<>();
+    private final Map<Integer, Set<Long>> identities = new TreeMap<>();
     private final int version;
     private final JarStore stored;
     private volatile Supplier<DeployedJars> jars = () -> DeployedJars.NONE;
 
     /** Pairs the configured instances with their providers; {@code version} is the version of the node's data. */
     public InstalledBuilds(NodeConfig config, VariantCheck.Chosen chosen, int version) {
+        this(config, chosen, version, UnaryOperator.identity());
+    }
+
+    /** Like the other constructor. {@code placement} gives each build the directory for its files. */
+    public InstalledBuilds(NodeConfig config, VariantCheck.Chosen chosen, int version, UnaryOperator<Build> placement) {
         this.version = version;
-        this.stored = new JarStore(config);
         List<InstanceProfile> instances = config.fullInstances();
         for (int i = 0; i < instances.size(); i++) {
             full.add(new Build(instances.get(i), chosen.full().get(i)));
@@ -73,8 +82,34 @@ public final class InstalledBuilds {
             for (List<Build> builds : others.values()) {
                 all.add(successor(i, builds));
             }
-            ofInstances.add(List.copyOf(all));
+            all.forEach(build -> identify(build, config.dataDirectory()));
+            ofInstances.add(all.stream().map(placement).toList());
         }
+        // Last, because a successor depends on the settings as they were configured.
+        full.replaceAll(placement);
+        shadows.replaceAll(placement);
+        this.stored = new JarStore(
+                config.withInstances(full.stream().map(Build::profile).toList()));
+    }
+
+    private void identify(Build build, Path dataDirectory) {
+        long identity = BuildIdentity.of(build, dataDirectory);
+        IntStream.of(version, build.version())
+                .filter(each -> Builds.executes(build.provider(), each))
+                .forEach(each ->
+                        identities.computeIfAbsent(each, key -> new TreeSet<>()).add(identity));
+    }
+
+    /** The {@linkplain BuildIdentity identities} of the configured builds, by the version that they execute. */
+    Map<Integer, Set<Long>> identities() {
+        return identities;
+    }
+
+    /** Identifies the configured builds that execute a version. A deployed jar needs no identity, because the log names it. */
+    public long identityOf(int executed) {
+        return identities.getOrDefault(executed, Set.of()).stream()
+                .mapToLong(Long::longValue)
+                .sum();
     }
 
     public JarStore stored() {

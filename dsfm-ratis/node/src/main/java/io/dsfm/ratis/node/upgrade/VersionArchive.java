@@ -6,6 +6,7 @@ import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionSchema;
+import io.dsfm.ratis.stored.directory.BuildsFile;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.statemachine.SchemaChange;
@@ -149,6 +150,12 @@ public final class VersionArchive {
                             change -> LOG.warn("the changed jar of version {} may break clients: {}", version, change));
         }
         return null;
+    }
+
+    /** Records the configured builds. Call it before any of them executes an input. */
+    public void recordBuilds() throws IOException {
+        BuildsFile.update(
+                directory, builds.identities(), builds.version(), startSnapshotIndex, hasChanged(builds.version()));
     }
 
     static List<String> descriptions(List<SchemaChange> changes, Impact impact) {

@@ -5,7 +5,7 @@ import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.ratis.config.Directories;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.DurationText;
-import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import io.dsfm.ratis.support.thread.Nice;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -223,10 +223,12 @@ public final class ClassArchive {
             throws IOException, InterruptedException {
         Duration load = training.load().multipliedBy(WarmUp.TRAINING_TRIES);
         Duration timeout = load.plus(isBackground ? BACKGROUND_TIMEOUT : TIMEOUT);
-        Path output = Files.createTempFile("dsfm-class-archive-", ".log");
-        try {
+        try (TemporaryDirectory scratch = TemporaryDirectory.create("warm-up")) {
+            Path output = scratch.path().resolve("output");
             List<String> command = new ArrayList<>(isBackground ? Nice.prefix(NICENESS) : List.of());
             command.addAll(NodeCommandLine.ofTraining(fresh, HEAP_MEGABYTES, training.command()));
+            // The last option, so that it overrides an inherited one.
+            command.add(command.indexOf("-cp"), "-Djava.io.tmpdir=" + scratch.path());
             Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile())
@@ -239,7 +241,6 @@ public final class ClassArchive {
             } finally {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly().waitFor();
-                FileTree.delete(WarmUp.scratchOf(process.toHandle()));
             }
             if (process.exitValue() != 0 || !Files.isRegularFile(fresh)) {
                 String message = "the training JVM exited with status " + process.exitValue() + ": " + summary(output);
@@ -247,8 +248,6 @@ public final class ClassArchive {
                         ? new StarvedException(message)
                         : new IOException(message);
             }
-        } finally {
-            Files.deleteIfExists(output);
         }
     }
 

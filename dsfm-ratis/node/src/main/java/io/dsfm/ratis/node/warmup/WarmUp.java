@@ -110,11 +110,6 @@ public final class WarmUp {
         this.tls = tls;
     }
 
-    /** Returns the scratch directory of a local process that shares this process's {@code java.io.tmpdir}. */
-    public static Path scratchOf(ProcessHandle process) {
-        return Path.of(System.getProperty("java.io.tmpdir"), "dsfm-warm-up-" + process.pid());
-    }
-
     /**
      * Warms up this JVM.
      *

@@ -16,6 +16,7 @@ import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.stored.backup.format.BackupWriter;
+import io.dsfm.ratis.stored.directory.BuildsFile;
 import io.dsfm.ratis.stored.directory.CompactedTerms;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import java.io.IOException;
@@ -88,6 +89,7 @@ public record ArchiveSource(
                 .setTimeMillis(nowMillis)
                 .setForeign(isForeign)
                 .setPurgedIndex(purgedIndex)
+                .setReproducedAfterIndex(Math.min(BuildsFile.reproducedAfter(dataDirectory()), now.getSnapshotIndex()))
                 .addAllJars(StoredJar.in(dataDirectory()).stream()
                         .map(StoredJar::name)
                         .toList())

@@ -8,6 +8,7 @@ import io.dsfm.ratis.raft.segment.OpenSegments;
 import io.dsfm.ratis.raft.segment.SegmentFile.EntryReader;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.directory.BuildsFile;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.support.disk.StepwiseTruncation;
@@ -20,6 +21,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +59,7 @@ final class SnapshotAndLog implements Closeable {
     enum Extent {
         /** The newest snapshot and the log after it. The node may be running. */
         FROM_NEWEST,
-        /** The oldest available data. The node may be running. */
+        /** The oldest data from which the node's builds have executed the log. The node may be running. */
         FROM_OLDEST,
         /** The usable data of a stopped node: from the newest intact snapshot to the first gap in the log. */
         SALVAGE
@@ -89,11 +91,14 @@ final class SnapshotAndLog implements Closeable {
         // List the snapshots first, so that the log reaches back to at least one of them despite a purge.
         List<SnapshotName> snapshots = group.allSnapshots();
         if (extent == Extent.FROM_OLDEST) {
-            SnapshotAndLog all = open(group, null, extent);
+            long firstIndex = BuildsFile.reproducedAfter(group.storage().resolve(".."));
+            SnapshotAndLog all = firstIndex == 0 ? open(group, null, extent) : null;
             if (all != null) {
                 return all;
             }
             Collections.reverse(snapshots);
+            // The earlier ones come last, in case the others are damaged or revoked.
+            snapshots.sort(Comparator.comparing(each -> each.index() < firstIndex));
         }
         List<String> damaged = new ArrayList<>();
         for (SnapshotName stored : snapshots) {

@@ -58,9 +58,11 @@ public final class DataDirectory implements AutoCloseable {
 
     private final Path path;
     private final FileChannel lockChannel;
+    private final EngineDirectories engines;
 
-    private DataDirectory(Path path, FileChannel lockChannel) {
-        this.path = path;
+    private DataDirectory(NodeConfig config, FileChannel lockChannel) {
+        this.path = config.dataDirectory();
+        this.engines = new EngineDirectories(path, config.snapshots().erasure());
         this.lockChannel = lockChannel;
     }
 
@@ -71,7 +73,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory open(NodeConfig config, int specificationVersion)
             throws ConfigException, DamagedDataException {
-        return new DataDirectory(config.dataDirectory(), lock(config, () -> claim(config, specificationVersion)));
+        return new DataDirectory(config, lock(config, () -> claim(config, specificationVersion)));
     }
 
     /**
@@ -79,10 +81,15 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory join(NodeConfig config, int specificationVersion)
             throws ConfigException, DamagedDataException {
-        return new DataDirectory(config.dataDirectory(), lock(config, () -> {
+        return new DataDirectory(config, lock(config, () -> {
             claim(config, specificationVersion);
             DataIdentity.onMembersChanged(config.dataDirectory(), voters(config));
         }));
+    }
+
+    /** The directories elsewhere that belong to this one. */
+    public EngineDirectories engines() {
+        return engines;
     }
 
     /** Returns the application version of the stored data, or {@code own} if there is none. */
@@ -146,6 +153,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Releases the lock. */
     @Override
     public void close() {
+        engines.close();
         try {
             lockChannel.close();
         } catch (IOException e) {

@@ -19,9 +19,11 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * TERM_INDEX_ID/state         the sessions, the timers and the digest, and the description of every other file
  *               keys          a hard link to the replica's file of idempotency keys
  *               index-*       the parts of their index; those that are unchanged are links to the previous snapshot's
+ *               build         the identity of the build that wrote it
  *               kept-files    the path of the state machine's directory, if it keeps files
  * </pre>
  *
@@ -44,6 +47,7 @@ public final class LocalSnapshotDirectory implements KeyFiles {
     private static final String STATE = "state";
     private static final String UNPUBLISHED_STATE = STATE + DurableFile.TEMP_SUFFIX;
     private static final String KEYS = "keys";
+    private static final String BUILD = "build";
     private static final String PART_PREFIX = "index-";
     private static final String KEPT_FILES = "kept-files";
 
@@ -109,6 +113,26 @@ public final class LocalSnapshotDirectory implements KeyFiles {
     /** Makes the state machine's directory part of this snapshot, so that they are deleted together. */
     public void adopt(Path keptFiles) throws IOException {
         DurableFile.write(path, KEPT_FILES, keptFiles.toString().getBytes(UTF_8));
+    }
+
+    /** Records the build of the state that was written. */
+    public void recordBuild(IntToLongFunction buildOfVersion) throws IOException {
+        DurableFile.write(path, BUILD, buildOf(UNPUBLISHED_STATE, buildOfVersion));
+    }
+
+    /** Throws unless the node still runs the build that wrote this snapshot. */
+    public void requireBuild(IntToLongFunction buildOfVersion) throws IOException {
+        if (Files.notExists(path.resolve(BUILD))) {
+            throw new IOException("it does not record the jar that wrote it");
+        }
+        if (!Arrays.equals(Files.readAllBytes(path.resolve(BUILD)), buildOf(STATE, buildOfVersion))) {
+            throw new IOException("the jar, the variant or its settings have changed since it was written");
+        }
+    }
+
+    private byte[] buildOf(String state, IntToLongFunction buildOfVersion) throws IOException {
+        int version = SnapshotFile.versionOf(path.resolve(state));
+        return Long.toHexString(buildOfVersion.applyAsLong(version)).getBytes(UTF_8);
     }
 
     void publish() throws IOException {

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotProblems {
 
+    /** The operation of taking a portable snapshot. */
+    public static final String OWN = "this node's own snapshot";
+
     private final Map<String, String> reasons = new TreeMap<>();
     private long failures;
 
@@ -24,6 +27,11 @@ public final class SnapshotProblems {
     /** Clears an operation's failure after it succeeded. */
     public synchronized void onSucceeded(String which) {
         reasons.remove(which);
+    }
+
+    /** Whether the last attempt to take a portable snapshot has failed. */
+    public synchronized boolean isOwnFailing() {
+        return reasons.containsKey(OWN);
     }
 
     public synchronized long failures() {

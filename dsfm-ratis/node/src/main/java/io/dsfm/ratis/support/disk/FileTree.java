@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -42,6 +43,22 @@ public final class FileTree {
         try (Stream<Path> all = Files.exists(root) ? Files.walk(root, FileVisitOption.FOLLOW_LINKS) : Stream.empty()) {
             return all.filter(Files::isRegularFile).toList();
         }
+    }
+
+    /** Deletes a directory, and its marker file last, so that whoever looks for the marker resumes an interrupted deletion. */
+    public static void deleteMarked(Path directory, String marker) throws IOException {
+        for (Path entry : list(directory, "*")) {
+            if (!entry.endsWith(marker)) {
+                delete(entry);
+            }
+        }
+        delete(directory);
+    }
+
+    /** Whether a path is a user's directory. Another user could replace theirs with a link while it is being deleted. */
+    public static boolean isDirectoryOf(UserPrincipal user, Path path) throws IOException {
+        return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+                && Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(user);
     }
 
     /** Deletes a file or directory tree if it exists. Symbolic links are deleted, never followed. */

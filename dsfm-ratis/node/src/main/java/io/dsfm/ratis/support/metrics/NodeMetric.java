@@ -253,6 +253,10 @@ public enum NodeMetric {
             "snapshots.failures",
             "dsfm_snapshot_failures_total",
             "Snapshots that could not be taken, sent or received."),
+    SNAPSHOT_FAILING(
+            "snapshots.failing",
+            "dsfm_snapshot_failing",
+            "1 from a failed portable snapshot until the node has taken one."),
     DISK_FREE("disk.freeBytes", "dsfm_disk_free_bytes", "Free space on the data directory's file system."),
     DISK_SIZE("disk.bytes", "dsfm_disk_bytes", "Size of the data directory's file system."),
     HEAP_LIVE(

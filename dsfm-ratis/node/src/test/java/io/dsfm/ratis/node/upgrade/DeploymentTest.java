@@ -40,7 +40,7 @@ final class DeploymentTest extends JarFixture {
         snapshots = new Snapshots(
                 config.snapshots(),
                 keeper.snapshots,
-                new LocalSnapshots(running.execution, keeper.snapshots),
+                new LocalSnapshots(running.execution, keeper.snapshots, anyVersion -> 0),
                 running.execution,
                 version,
                 index -> {},

@@ -8,7 +8,7 @@ import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.stored.backup.format.BackupReader;
 import io.dsfm.ratis.stored.backup.format.BackupWriter;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
-import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -18,7 +18,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -142,10 +141,10 @@ public record ArchiveRange(
     public InputStream open() throws IOException {
         Pipe pipe = Pipe.open();
         ExecutorService threads = Executors.newSingleThreadExecutor(Daemons.shared("dsfm-archive"));
-        Path temporary = Files.createTempDirectory("dsfm-jars");
+        TemporaryDirectory temporary = TemporaryDirectory.create("jars");
         Future<Boolean> written = threads.submit(() -> {
             try (OutputStream out = new BufferedOutputStream(Channels.newOutputStream(pipe.sink()), 1 << 16)) {
-                write(out, temporary);
+                write(out, temporary.path());
                 return true;
             }
         });
@@ -164,7 +163,7 @@ public record ArchiveRange(
                     public void close() throws IOException {
                         threads.shutdownNow();
                         super.close();
-                        FileTree.delete(temporary);
+                        temporary.close();
                     }
                 },
                 1 << 16);
@@ -199,7 +198,7 @@ public record ArchiveRange(
     /** Leaves out a jar that is damaged or missing. The replay may not need it, or may have its own build. */
     private List<Path> fetchJars(Path temporary) throws IOException {
         List<Path> jars = new ArrayList<>();
-        for (String name : archive.jars().listed(snapshot.index(), throughIndex)) {
+        for (String name : archive.jars().toReplay(snapshot.index(), throughIndex)) {
             try {
                 jars.add(archive.jars().fetch(name, temporary).file());
             } catch (DamagedBackupException | NoSuchFileException e) {

@@ -3,7 +3,7 @@ package io.dsfm.ratis.stored.archive;
 import io.dsfm.ratis.application.jar.Fingerprint;
 import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
-import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -82,6 +82,39 @@ public record ArchivedJars(Archive archive) {
         return names;
     }
 
+    /**
+     * Like {@link #listed}, without a configured jar that another of its version replaced before the next snapshot. Only the
+     * replacement has executed the log both before and after the change.
+     */
+    Set<String> toReplay(long snapshotIndex, long throughIndex) throws IOException {
+        Set<String> names = listed(snapshotIndex, throughIndex);
+        if (names.stream().noneMatch(name -> hasOtherBuild(name, names))) {
+            return names;
+        }
+        long lastIndex = archive.snapshots().stream()
+                .mapToLong(next -> next.index() - 1)
+                .filter(index -> index >= snapshotIndex)
+                .reduce(throughIndex, Math::min);
+        Set<String> last = listed(lastIndex, lastIndex);
+        listed(snapshotIndex, lastIndex).stream()
+                .filter(name -> !last.contains(name) && hasOtherBuild(name, last))
+                .forEach(names::remove);
+        return names;
+    }
+
+    private static boolean hasOtherBuild(String name, Set<String> names) {
+        return isConfigured(name)
+                && names.stream()
+                        .anyMatch(other ->
+                                !other.equals(name) && isConfigured(other) && versionOf(other) == versionOf(name));
+    }
+
+    private static boolean isConfigured(String name) {
+        return StoredJar.named(Path.of(""), name)
+                .filter(jar -> !jar.isDeployed())
+                .isPresent();
+    }
+
     /** Returns the keys of the lists that apply to a range of the log. */
     public Set<String> lists(long fromIndex, long throughIndex) throws IOException {
         NavigableSet<String> lists = allLists();
@@ -112,11 +145,8 @@ public record ArchivedJars(Archive archive) {
 
     /** Reads a jar, and throws if it is damaged or missing. */
     public Intact verify(String name) throws IOException {
-        Path temporary = Files.createTempDirectory("dsfm-jars");
-        try {
-            return Intact.of(fetch(name, temporary));
-        } finally {
-            FileTree.delete(temporary);
+        try (TemporaryDirectory temporary = TemporaryDirectory.create("jars")) {
+            return Intact.of(fetch(name, temporary.path()));
         }
     }
 
@@ -146,15 +176,12 @@ public record ArchivedJars(Archive archive) {
 
     /** Stores a jar, unless its content does not match its name. */
     public Intact put(String name, InputStream content) throws IOException {
-        Path temporary = Files.createTempDirectory("dsfm-jars");
-        try {
-            StoredJar jar = copy(name, content, temporary);
+        try (TemporaryDirectory temporary = TemporaryDirectory.create("jars")) {
+            StoredJar jar = copy(name, content, temporary.path());
             try (InputStream in = Files.newInputStream(jar.file())) {
                 archive.store().put(key(name), in, Files.size(jar.file()));
             }
             return Intact.of(jar);
-        } finally {
-            FileTree.delete(temporary);
         }
     }
 

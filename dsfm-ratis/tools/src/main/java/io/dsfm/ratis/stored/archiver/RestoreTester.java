@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dsfm.ratis.application.host.JvmFlags;
 import io.dsfm.ratis.stored.archive.Archive;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
-import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -109,10 +109,10 @@ public final class RestoreTester {
     }
 
     private void test() throws IOException, ArchiverException, InterruptedException {
-        Path scratch = Files.createTempDirectory("dsfm-restore-test");
-        Path output = scratch.resolve("output");
+        TemporaryDirectory scratch = TemporaryDirectory.create("restore-test");
+        Path output = scratch.path().resolve("output");
         try {
-            Process process = new ProcessBuilder(command(scratch))
+            Process process = new ProcessBuilder(command(scratch.path()))
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile())
                     .start();
@@ -130,7 +130,7 @@ public final class RestoreTester {
             LOG.info("the test of a restore passed: archive={}", archive);
         } finally {
             stop();
-            FileTree.delete(scratch);
+            scratch.close();
         }
     }
 

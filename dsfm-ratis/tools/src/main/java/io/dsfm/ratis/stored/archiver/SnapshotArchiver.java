@@ -57,7 +57,7 @@ final class SnapshotArchiver {
     }
 
     private enum Choice {
-        /** The node's oldest snapshot, or the initial state if its log is complete. */
+        /** The oldest state from which the node's builds have executed its log. That may be the initial state. */
         OLDEST,
         /** The newest snapshot that the node already has. */
         NEWEST,
@@ -106,6 +106,7 @@ final class SnapshotArchiver {
                 return;
             }
         }
+        addAfterChangedBuild(feed);
         addIfDue(feed, source, head, nowMillis);
         Duration retain = policy.retain();
         if (retain != null) {
@@ -117,6 +118,18 @@ final class SnapshotArchiver {
     private boolean copyExisting(ArchiveFeed feed, Source source) throws IOException {
         boolean hasCopied = copy(feed, source, Choice.OLDEST);
         return hasCopied || copy(feed, source, Choice.NEWEST);
+    }
+
+    /** A build that has replaced another of its version may not reproduce the log after the archive's newest snapshot. */
+    private void addAfterChangedBuild(ArchiveFeed feed) throws IOException {
+        for (Source node : feed.sources()) {
+            for (Choice choice : List.of(Choice.OLDEST, Choice.NEW)) {
+                long newestIndex = snapshots.get(snapshots.size() - 1).index();
+                if (node.status().getReady() && node.offer().getReproducedAfterIndex() > newestIndex) {
+                    copy(feed, node, choice);
+                }
+            }
+        }
     }
 
     private void addIfDue(ArchiveFeed feed, Source source, ArchiveHead head, long nowMillis) throws IOException {

@@ -3,11 +3,11 @@ package io.dsfm.ratis.stored.history;
 import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.InputBatchCodec;
-import io.dsfm.ratis.stored.backup.TemporaryJars;
 import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.stored.backup.format.BackupReader;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -28,8 +28,8 @@ record BackupHistory(BackupReader backup, Path directory, Closeable resources) i
     static History open(InputStream stream) throws IOException {
         try {
             BackupReader backup = new BackupReader(new BufferedInputStream(stream));
-            TemporaryJars jars = unpackJars(backup);
-            return new BackupHistory(backup, jars.directory(), () -> {
+            TemporaryDirectory jars = unpackJars(backup);
+            return new BackupHistory(backup, jars.path(), () -> {
                 try (stream) {
                     jars.close();
                 }
@@ -40,10 +40,10 @@ record BackupHistory(BackupReader backup, Path directory, Closeable resources) i
         }
     }
 
-    private static TemporaryJars unpackJars(BackupReader backup) throws IOException {
-        TemporaryJars jars = TemporaryJars.create();
+    private static TemporaryDirectory unpackJars(BackupReader backup) throws IOException {
+        TemporaryDirectory jars = TemporaryDirectory.create("jars");
         try {
-            backup.jars(jars.directory().resolve(StoredJar.FOLDER));
+            backup.jars(jars.path().resolve(StoredJar.FOLDER));
             return jars;
         } catch (IOException | RuntimeException e) {
             jars.close();

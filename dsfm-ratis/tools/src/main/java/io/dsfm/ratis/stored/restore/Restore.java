@@ -17,7 +17,6 @@ import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.stored.backup.RestorePoint;
-import io.dsfm.ratis.stored.backup.TemporaryJars;
 import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.stored.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.stored.backup.format.BackupReader;
@@ -27,6 +26,7 @@ import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.stored.directory.RestoredDirectory;
 import io.dsfm.ratis.stored.replay.EntryListener;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -109,10 +109,10 @@ public final class Restore {
     private Restored restore(BackupReader backup, Path name)
             throws IOException, ConfigException, DamagedDataException, RestoreException {
         requireNewName(backup.header().origin());
-        try (TemporaryJars temporary = TemporaryJars.create();
+        try (TemporaryDirectory temporary = TemporaryDirectory.create("jars");
                 RestoredDirectory directory = RestoredDirectory.begin(config);
                 BackupReplay replay =
-                        replay(backup, config.network().deploy() ? config.dataDirectory() : temporary.directory())) {
+                        replay(backup, config.network().deploy() ? config.dataDirectory() : temporary.path())) {
             Replica replica;
             try (CallKeeper calls = new CallKeeper(directory.path())) {
                 replica = replay.run(calls);
@@ -150,8 +150,8 @@ public final class Restore {
             throws IOException, RestoreException {
         BackupReader backup = new BackupReader(stream);
         Origin origin = backup.header().origin();
-        try (TemporaryJars jars = TemporaryJars.create()) {
-            Path temporary = jars.directory();
+        try (TemporaryDirectory jars = TemporaryDirectory.create("jars")) {
+            Path temporary = jars.path();
             backup.jars(temporary.resolve(StoredJar.FOLDER));
             List<StateMachineProvider> builds = new ArrayList<>(onDiskIfLarge(backup.header(), temporary));
             builds.addAll(StoredJar.providers(temporary, origin.application(), ""));
