@@ -10,6 +10,7 @@ import io.dsfm.ratis.api.tracing.TracingSetup;
 import io.dsfm.ratis.api.v1.QueryRequest;
 import io.dsfm.ratis.api.v1.SubmitRequest;
 import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.embedded.EmbeddedNode;
 import io.dsfm.statemachine.InputContext;
@@ -23,10 +24,12 @@ import io.opentelemetry.proto.trace.v1.Status;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -225,6 +228,63 @@ final class TracingTest {
         String unknown = newTrace();
         stub.call("any.Text/AtAll", input(""), PARENT, sampled(unknown)).end();
         assertThat(only(unknown, "_OTHER").getStatus().getCode()).isEqualTo(Status.StatusCode.STATUS_CODE_ERROR);
+    }
+
+    @Test
+    void aCallThatFailsBeforeItRunsHasOneSpanOverEveryProtocol() throws Exception {
+        start(1, "committed");
+        String json = "Content-Type: application/json\r\n";
+        String post = "POST /" + SUBMIT;
+        assertFailed(sendHead("POST /any.Text/AtAll", json), "_OTHER", "UNIMPLEMENTED", true);
+        assertFailed(sendHead("GET /" + SUBMIT, ""), SUBMIT, "UNIMPLEMENTED", true);
+        assertFailed(sendHead(post + "?a=b", json), SUBMIT, "INVALID_ARGUMENT", false);
+        assertFailed(sendHead(post, json + "dsfm-release: soon\r\n"), SUBMIT, "INVALID_ARGUMENT", false);
+        assertFailed(sendHead(post, json + "Origin: null\r\n"), SUBMIT, "PERMISSION_DENIED", false);
+        assertFailed(sendHead(post, json + "Content-Length: 900000000\r\n"), SUBMIT, "RESOURCE_EXHAUSTED", false);
+        assertFailed(
+                sendHead(post, json + "Content-Length: 2\r\nconnect-timeout-ms: 1\r\n"),
+                SUBMIT,
+                "DEADLINE_EXCEEDED",
+                true);
+
+        Stub stub = stubs.get(0);
+        String large = newTrace();
+        stub.call(SUBMIT, new byte[9_000_000], Stub.TIMEOUT, PARENT, sampled(large))
+                .end();
+        assertFailed(large, SUBMIT, "RESOURCE_EXHAUSTED", false);
+
+        String empty = newTrace();
+        stub.open(SUBMIT, Stub.TIMEOUT, PARENT, sampled(empty)).grpc.halfClose();
+        assertFailed(empty, SUBMIT, "INTERNAL", true);
+
+        String abandoned = newTrace();
+        Call open = stub.open(SUBMIT, Stub.TIMEOUT, PARENT, sampled(abandoned));
+        stub.call(SUBMIT, input("a")).end(); // on the same connection, so the port has seen the open call
+        open.grpc.cancel("no longer needed", null);
+        assertFailed(abandoned, SUBMIT, "CANCELLED", false);
+
+        assertThat(collector.spans()).hasSize(traces);
+    }
+
+    /** Sends an HTTP/1.1 request without its body, waits for the response, and returns the id of its trace. */
+    private String sendHead(String requestLine, String headers) throws IOException {
+        String id = newTrace();
+        HostPort address = nodes.get(0).config().api().address();
+        try (Socket socket = new Socket(address.host(), address.port())) {
+            String head = requestLine + " HTTP/1.1\r\n" + headers + PARENT + ": " + sampled(id) + "\r\n\r\n";
+            socket.getOutputStream().write(head.getBytes(ISO_8859_1));
+            assertThat(socket.getInputStream().read()).isPositive();
+        }
+        return id;
+    }
+
+    private void assertFailed(String traceId, String name, String code, boolean isServerError)
+            throws InterruptedException {
+        Map<String, String> attributes = attributes(only(traceId, name));
+        assertThat(attributes)
+                .containsEntry("rpc.response.status_code", code)
+                .containsEntry("dsfm.outcome", "not-executed");
+        assertThat(attributes.get("error.type")).isEqualTo(isServerError ? code : null);
     }
 
     @Test

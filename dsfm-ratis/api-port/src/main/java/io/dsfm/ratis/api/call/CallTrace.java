@@ -3,7 +3,7 @@ package io.dsfm.ratis.api.call;
 import io.dsfm.ratis.proto.InputTiming;
 
 /**
- * Reports one call to its caller's trace. It holds no resources, so a call that is abandoned need not end it.
+ * Reports one call to its caller's trace. It holds no resources, so it need not be ended.
  *
  * <p>Threading: any thread, one at a time.
  */

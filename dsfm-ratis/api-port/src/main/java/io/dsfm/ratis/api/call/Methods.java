@@ -51,6 +51,6 @@ public interface Methods {
         return Tracing.OFF;
     }
 
-    /** Counts a finished call in the port's metrics. A protocol reports each call once, including those it refuses. */
+    /** Counts a finished call in the port's metrics. Only {@link CallReporter} calls this. */
     default void onAnswered(Answer answer, long elapsedNanos) {}
 }

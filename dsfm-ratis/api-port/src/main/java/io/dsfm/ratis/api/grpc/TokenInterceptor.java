@@ -44,7 +44,8 @@ public record TokenInterceptor(TokenAuthenticator tokens, Methods methods, Suppl
     private <Q, R> ServerCall.Listener<Q> start(
             Verdict verdict, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         if (verdict.refusal() != null) {
-            methods.onAnswered(verdict.refusal().answer(), 0);
+            UnaryHandler.reporter(methods, call, headers)
+                    .onAnswered(verdict.refusal().answer());
             Replies.fail(call, verdict.refusal().answer());
             return new ServerCall.Listener<>() {};
         }

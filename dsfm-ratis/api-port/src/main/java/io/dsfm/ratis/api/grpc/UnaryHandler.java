@@ -7,7 +7,7 @@ import com.google.common.collect.Maps;
 import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.CallOptions;
-import io.dsfm.ratis.api.call.CallTrace;
+import io.dsfm.ratis.api.call.CallReporter;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.Tracing;
@@ -52,13 +52,19 @@ record UnaryHandler(Methods methods, Admission admission) implements ServerCallH
         return Objects.requireNonNull(call.getAttributes().get(Listener.CALLER), "the connection has no caller");
     }
 
+    static CallReporter reporter(Methods methods, ServerCall<?, ?> call, Metadata headers) {
+        String name = call.getMethodDescriptor().getFullMethodName();
+        return new CallReporter(methods, Tracing.Protocol.GRPC, name, header -> values(headers, header));
+    }
+
     @Override
     public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> call, Metadata headers) {
-        long startNanos = System.nanoTime();
+        CallReporter reporter = reporter(methods, call, headers);
         call.request(2); // to notice a second message
         return new ServerCall.Listener<>() {
             private byte @Nullable [] request;
             private int messages;
+            private boolean isComplete;
 
             @Override
             public void onMessage(byte[] message) {
@@ -67,19 +73,26 @@ record UnaryHandler(Methods methods, Admission admission) implements ServerCallH
             }
 
             @Override
+            public void onCancel() {
+                if (!isComplete) {
+                    reporter.onAbandoned();
+                }
+            }
+
+            @Override
             public void onHalfClose() {
+                isComplete = true;
                 byte[] received = request;
                 request = null;
                 UnaryMethod method = methods.find(call.getMethodDescriptor().getFullMethodName());
                 Function<String, List<String>> values = header -> values(headers, header);
-                CallTrace trace = methods.tracing().start(Tracing.Protocol.GRPC, method, values);
                 try {
                     if (received == null || messages > 1) {
                         throw Refusal.invalid("a unary call needs exactly one request message");
                     }
-                    run(call, method, values, received, startNanos, trace);
+                    run(call, method, values, received, reporter);
                 } catch (Refusal refusal) {
-                    answer(call, refusal.answer(), startNanos, trace);
+                    answer(call, refusal.answer(), reporter);
                 }
             }
         };
@@ -90,8 +103,7 @@ record UnaryHandler(Methods methods, Admission admission) implements ServerCallH
             @Nullable UnaryMethod method,
             Function<String, List<String>> headers,
             byte[] request,
-            long startNanos,
-            @Nullable CallTrace trace)
+            CallReporter reporter)
             throws Refusal {
         String name = call.getMethodDescriptor().getFullMethodName();
         if (method == null && headers.apply(CallOptions.KEY_HEADER).isEmpty()) {
@@ -99,7 +111,7 @@ record UnaryHandler(Methods methods, Admission admission) implements ServerCallH
         }
         Deadline deadline = Context.current().getDeadline();
         CallOptions options =
-                CallOptions.parse(caller(call), headers, timeout(deadline)).withTrace(trace);
+                CallOptions.parse(caller(call), headers, timeout(deadline)).withTrace(reporter.trace());
         Admission.Permit permit = admission.admit(request.length);
         CompletableFuture<Answer> attempt = method == null
                 ? CompletableFuture.completedFuture(methods.unknown(name).answer())
@@ -110,17 +122,14 @@ record UnaryHandler(Methods methods, Admission admission) implements ServerCallH
         }
         attempt.thenAccept(answer -> {
             permit.close();
-            answer(call, answer, startNanos, trace);
+            answer(call, answer, reporter);
         });
     }
 
-    private void answer(ServerCall<byte[], byte[]> call, Answer answer, long startNanos, @Nullable CallTrace trace) {
-        methods.onAnswered(answer, System.nanoTime() - startNanos);
+    private static void answer(ServerCall<byte[], byte[]> call, Answer answer, CallReporter reporter) {
+        reporter.onAnswered(answer);
         if (!call.isCancelled()) {
             Replies.send(call, answer);
-        }
-        if (trace != null) {
-            trace.end(answer);
         }
     }
 

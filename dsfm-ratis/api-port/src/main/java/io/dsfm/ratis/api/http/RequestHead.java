@@ -13,6 +13,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record RequestHead(String method, String target, Function<String, List<String>> headers) {
 
+    /** Returns the path without its leading slash, which is {@code package.Service/Method} in a valid call. */
+    public String rpcName() {
+        int query = target.indexOf('?');
+        String url = query < 0 ? target : target.substring(0, query);
+        int scheme = url.startsWith("/") ? -1 : url.indexOf("://"); // a request to a proxy has the whole URL
+        return url.substring(url.indexOf('/', scheme < 0 ? 0 : scheme + "://".length()) + 1);
+    }
+
     /** Returns a header's values, joined with commas as HTTP defines, or null if the header is absent. */
     public @Nullable String header(String name) {
         List<String> values = headers.apply(name);

@@ -3,9 +3,9 @@ package io.dsfm.ratis.api.json;
 import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.CallOptions;
+import io.dsfm.ratis.api.call.CallReporter;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.call.Refusal;
-import io.dsfm.ratis.api.call.Tracing;
 import io.dsfm.ratis.api.call.UnaryMethod;
 import io.dsfm.ratis.api.http.RequestHead;
 import io.dsfm.ratis.api.http.RequestSize;
@@ -38,7 +38,7 @@ public record JsonApi(
     private static final Pattern TIMEOUT = Pattern.compile("[0-9]{1,10}");
 
     /** Starts a call whose head has arrived. */
-    public JsonCall begin(RequestHead head, Caller caller) throws Refusal {
+    public JsonCall begin(RequestHead head, Caller caller, CallReporter reporter) throws Refusal {
         head.requireNoWebPage();
         String name = methodName(head);
         CompletableFuture<Verdict> verdict = tokens == null
@@ -62,16 +62,16 @@ public record JsonApi(
         }
         boolean isGzip = isGzip(head.header("content-encoding"));
         CallOptions options = CallOptions.parse(caller, head.headers(), timeout(head.header("connect-timeout-ms")))
-                .withTrace(methods.tracing().start(Tracing.Protocol.CONNECT, method, head.headers()));
-        JsonCall call = new JsonCall(this, name, method, type, isGzip, options, verdict);
+                .withTrace(reporter.trace());
+        JsonCall call = new JsonCall(this, name, method, type, isGzip, options, verdict, reporter);
         call.size().require(head.contentLength());
         return call;
     }
 
-    /** Counts a request that is refused, and returns its response. */
-    public Response refuse(Refusal refusal) {
+    /** Reports a request that is refused, and returns its response. */
+    public Response refuse(Refusal refusal, CallReporter reporter) {
         Answer answer = refusal.answer();
-        methods.onAnswered(answer, 0);
+        reporter.onAnswered(answer);
         return Response.error(answer, refusal.httpStatus() == 0 ? Response.statusOf(answer) : refusal.httpStatus());
     }
 
@@ -89,8 +89,7 @@ public record JsonApi(
             throw Refusal.invalid(
                     "unexpected query string: " + Refusal.quote(target) + "; send the fields in the body");
         }
-        int scheme = target.startsWith("/") ? -1 : target.indexOf("://"); // a request to a proxy has the whole URL
-        return target.substring(target.indexOf('/', scheme < 0 ? 0 : scheme + "://".length()) + 1);
+        return head.rpcName();
     }
 
     private static boolean isGzip(@Nullable String encoding) throws Refusal {

@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.CallOptions;
+import io.dsfm.ratis.api.call.CallReporter;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.UnaryMethod;
 import io.dsfm.ratis.api.http.RequestSize;
@@ -45,6 +46,7 @@ public final class JsonCall {
     /** Replaces the caller in {@link #options} before the call runs; null if the port takes no tokens. */
     private final @Nullable CompletableFuture<Verdict> verdict;
 
+    private final CallReporter reporter;
     private CallOptions options;
     private final long startNanos = System.nanoTime();
     /** The method of the latest attempt. */
@@ -57,8 +59,10 @@ public final class JsonCall {
             ContentType type,
             boolean isGzip,
             CallOptions options,
-            @Nullable CompletableFuture<Verdict> verdict) {
+            @Nullable CompletableFuture<Verdict> verdict,
+            CallReporter reporter) {
         this.verdict = verdict;
+        this.reporter = reporter;
         this.api = api;
         this.name = name;
         this.method = method;
@@ -99,16 +103,12 @@ public final class JsonCall {
         try {
             new Admitted(admission.admit(body.length), eventLoop, respond).authenticate(body);
         } catch (Refusal e) {
-            respond.accept(api.refuse(e));
-            endTrace(e.answer());
+            respond.accept(api.refuse(e, reporter));
         }
     }
 
-    private void endTrace(Answer answer) {
-        if (options.trace() != null) {
-            options.trace().end(answer);
-        }
-    }
+    /** A response, and the answer that it tells the caller. */
+    private record Encoded(Answer answer, Response response) {}
 
     /** The steps that run under a permit. The permit is kept until the answer, even if the caller has gone. */
     private final class Admitted {
@@ -175,11 +175,11 @@ public final class JsonCall {
             boolean isReserved = isSlowToEncode && permit.tryReserve(sizeBytes);
             if (isReserved) {
                 api.worker().execute(() -> {
-                    Response response = encode(answer);
-                    onEventLoop(() -> finish(answer, response));
+                    Encoded encoded = encode(answer);
+                    onEventLoop(() -> finish(encoded));
                 });
             } else { // an executed call cannot be refused, so one without a reservation slows down its connection
-                onEventLoop(() -> finish(answer, encode(answer)));
+                onEventLoop(() -> finish(encode(answer)));
             }
         }
 
@@ -191,11 +191,10 @@ public final class JsonCall {
             }
         }
 
-        private void finish(Answer answer, Response response) {
+        private void finish(Encoded encoded) {
             permit.close();
-            api.methods().onAnswered(answer, System.nanoTime() - startNanos);
-            respond.accept(response);
-            endTrace(answer);
+            reporter.onAnswered(encoded.answer());
+            respond.accept(encoded.response());
         }
     }
 
@@ -216,24 +215,25 @@ public final class JsonCall {
         }
     }
 
-    private Response encode(Answer answer) {
+    private Encoded encode(Answer answer) {
         if (!answer.isOk()) {
-            return Response.error(answer, Response.statusOfCall(answer));
+            return new Encoded(answer, Response.error(answer, Response.statusOfCall(answer)));
         }
         if (!type.isJson()) {
-            return Response.success(answer, ContentType.PROTO, answer.response());
+            return new Encoded(answer, Response.success(answer, ContentType.PROTO, answer.response()));
         }
         try {
             UnaryMethod source = sourceOf(answer);
             String json = source.json().format(source.descriptor().getOutputType(), answer.response());
-            return Response.success(answer, ContentType.JSON, (json + "\n").getBytes(UTF_8));
+            return new Encoded(answer, Response.success(answer, ContentType.JSON, (json + "\n").getBytes(UTF_8)));
         } catch (InvalidProtocolBufferException | RuntimeException e) {
-            return Response.error(Answer.rejected(
+            Answer failure = Answer.rejected(
                             Status.Code.INTERNAL,
                             "the call succeeded, but its response cannot be shown as JSON, only in binary Protobuf: "
                                     + e.getMessage(),
                             answer.sequence())
-                    .withShard(answer.shard()));
+                    .withShard(answer.shard());
+            return new Encoded(failure, Response.error(failure));
         }
     }
 

@@ -87,6 +87,7 @@ final class CallSpans implements CallTrace {
         }
         if (ERRORS.contains(answer.code())) {
             span.setStatus(StatusCode.ERROR);
+            span.setAttribute("error.type", answer.code().name());
         }
         if (timing != null && timing.getDuplicate()) {
             span.setAttribute("dsfm.duplicate", true);

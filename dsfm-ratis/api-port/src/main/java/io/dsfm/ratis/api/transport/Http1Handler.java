@@ -2,7 +2,9 @@ package io.dsfm.ratis.api.transport;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.dsfm.ratis.api.call.CallReporter;
 import io.dsfm.ratis.api.call.Refusal;
+import io.dsfm.ratis.api.call.Tracing;
 import io.dsfm.ratis.api.http.RequestHead;
 import io.dsfm.ratis.api.json.JsonApi;
 import io.dsfm.ratis.api.json.JsonCall;
@@ -119,6 +121,9 @@ final class Http1Handler extends ChannelDuplexHandler {
     public void channelInactive(ChannelHandlerContext context) {
         if (exchange != null) {
             exchange.body.close();
+            if (exchange.call != null) {
+                exchange.reporter.onAbandoned();
+            }
         }
     }
 
@@ -169,6 +174,7 @@ final class Http1Handler extends ChannelDuplexHandler {
         private final ChannelHandlerContext context;
         private final HttpRequest request;
         private final RequestHead head;
+        private final CallReporter reporter;
         private final IncomingBody body = connection.newBody();
 
         /** The call whose body is arriving; null before it is accepted, and once it is refused or runs. */
@@ -183,6 +189,7 @@ final class Http1Handler extends ChannelDuplexHandler {
             this.context = context;
             this.request = request;
             this.head = new RequestHead(request.method().name(), request.uri(), request.headers()::getAll);
+            this.reporter = new CallReporter(json.methods(), Tracing.Protocol.CONNECT, head.rpcName(), head.headers());
             this.isLast = !HttpUtil.isKeepAlive(request);
         }
 
@@ -203,13 +210,13 @@ final class Http1Handler extends ChannelDuplexHandler {
         private void onHead() throws Refusal {
             connection.requireSlot();
             try {
-                call = json.begin(head, caller);
+                call = json.begin(head, caller, reporter);
             } catch (Refusal e) {
                 boolean isSkippable = head.contentLength() <= SKIPPED_BYTES_MAX
                         && !HttpUtil.isTransferEncodingChunked(request)
                         && !HttpUtil.is100ContinueExpected(request);
                 isLast |= !isSkippable;
-                respond(json.refuse(e));
+                respond(json.refuse(e, reporter));
                 return;
             }
             if (HttpUtil.is100ContinueExpected(request)) {
@@ -273,7 +280,7 @@ final class Http1Handler extends ChannelDuplexHandler {
         /** Answers without reading the rest of the request, so the connection cannot be used again. */
         private void refuse(Refusal refusal) {
             isLast = true;
-            respond(json.refuse(refusal));
+            respond(json.refuse(refusal, reporter));
         }
 
         private void respond(Response response) {

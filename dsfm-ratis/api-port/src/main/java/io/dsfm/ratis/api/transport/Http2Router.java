@@ -1,6 +1,8 @@
 package io.dsfm.ratis.api.transport;
 
+import io.dsfm.ratis.api.call.CallReporter;
 import io.dsfm.ratis.api.call.Refusal;
+import io.dsfm.ratis.api.call.Tracing;
 import io.dsfm.ratis.api.http.RequestHead;
 import io.dsfm.ratis.api.json.JsonApi;
 import io.dsfm.ratis.api.json.JsonCall;
@@ -90,6 +92,9 @@ final class Http2Router extends Http2FrameListenerDecorator {
         http2.connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
+                if (streams.get(stream.id()) instanceof CallStream call && !call.isHandedOn) {
+                    call.reporter.onAbandoned();
+                }
                 forget(stream.id());
             }
         });
@@ -261,21 +266,34 @@ final class Http2Router extends Http2FrameListenerDecorator {
         }
     }
 
-    /** A stream that grpc-java will answer. */
-    private abstract class ForGrpc extends Incoming {
+    /** A stream whose call has not been answered. */
+    private abstract class CallStream extends Incoming {
 
         final RequestHead head;
+        final CallReporter reporter;
+        /** Whether grpc-java or the JSON API has the call, and reports its end. */
+        boolean isHandedOn;
+
+        CallStream(int id, RequestHead head, Tracing.Protocol protocol) {
+            super(id);
+            this.head = head;
+            this.reporter = new CallReporter(json.methods(), protocol, head.rpcName(), head.headers());
+        }
+    }
+
+    /** A stream that grpc-java will answer. */
+    private abstract class ForGrpc extends CallStream {
+
         final Http2Headers headers;
 
         ForGrpc(int id, RequestHead head, Http2Headers headers) {
-            super(id);
-            this.head = head;
+            super(id, head, Tracing.Protocol.GRPC);
             this.headers = headers;
         }
 
         @Override
         void refuse(Refusal refusal) {
-            json.methods().onAnswered(refusal.answer(), System.nanoTime() - startNanos);
+            reporter.onAnswered(refusal.answer());
             ChannelFuture written = http2.encoder()
                     .writeHeaders(context, id, GrpcRequests.trailers(refusal), 0, true, context.newPromise());
             connection.countUnsent(STREAM_OVERHEAD_BYTES, written);
@@ -283,6 +301,7 @@ final class Http2Router extends Http2FrameListenerDecorator {
         }
 
         final void replayHeaders() throws Http2Exception {
+            isHandedOn = true;
             listener.onHeadersRead(context, id, headers, 0, Http2CodecUtil.DEFAULT_PRIORITY_WEIGHT, false, 0, false);
         }
     }
@@ -336,7 +355,6 @@ final class Http2Router extends Http2FrameListenerDecorator {
 
     private final class ReflectionStream extends ForGrpc {
 
-        private boolean isStarted;
         private int sizeBytes;
 
         ReflectionStream(int id, RequestHead head, Http2Headers headers) {
@@ -346,7 +364,6 @@ final class Http2Router extends Http2FrameListenerDecorator {
         @Override
         void onHead() throws Refusal, Http2Exception {
             head.requireNoWebPage();
-            isStarted = true;
             replayHeaders();
         }
 
@@ -371,7 +388,7 @@ final class Http2Router extends Http2FrameListenerDecorator {
         /** Once grpc-java owns the response, a reset is the only way to end it. Clients then open another stream. */
         @Override
         void refuse(Refusal refusal) {
-            if (!isStarted) {
+            if (!isHandedOn) {
                 super.refuse(refusal);
                 return;
             }
@@ -385,19 +402,17 @@ final class Http2Router extends Http2FrameListenerDecorator {
         }
     }
 
-    private final class JsonStream extends Incoming {
+    private final class JsonStream extends CallStream {
 
-        private final RequestHead head;
         private @Nullable JsonCall call;
 
         JsonStream(int id, RequestHead head) {
-            super(id);
-            this.head = head;
+            super(id, head, Tracing.Protocol.CONNECT);
         }
 
         @Override
         void onHead() throws Refusal {
-            call = json.begin(head, caller);
+            call = json.begin(head, caller, reporter);
             if ("100-continue".equalsIgnoreCase(head.header("expect"))) {
                 Http2Headers proceed = new DefaultHttp2Headers().status("100");
                 http2.encoder().writeHeaders(context, id, proceed, 0, false, context.newPromise());
@@ -410,6 +425,7 @@ final class Http2Router extends Http2FrameListenerDecorator {
             accepted.size().require((long) body.length() + data.readableBytes());
             body.append(data, isEnd);
             if (isEnd) {
+                isHandedOn = true;
                 accepted.run(body.take(), context.executor(), response -> {
                     respond(response);
                     context.channel().flush();
@@ -425,7 +441,7 @@ final class Http2Router extends Http2FrameListenerDecorator {
 
         @Override
         void refuse(Refusal refusal) {
-            discardRest(respond(json.refuse(refusal)));
+            discardRest(respond(json.refuse(refusal, reporter)));
         }
 
         private ChannelFuture respond(Response response) {
