@@ -21,10 +21,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -254,6 +257,41 @@ final class ClientCommandsTest {
         assertThat(run("transfer", "n2").out())
                 .isEqualTo("n2 is now the leader, replacing n1" + System.lineSeparator());
         assertThat(run("transfer", "n1").out()).isEqualTo("n1 is already the leader" + System.lineSeparator());
+    }
+
+    @Test
+    void transferStartsOnlyOnceTheTargetHasCaughtUp() {
+        AtomicLong applied = new AtomicLong();
+        List<Long> appliedAtTransfer = new CopyOnWriteArrayList<>();
+        first.appliedIndex = () -> 5;
+        second.appliedIndex = applied::incrementAndGet;
+        first.duringTransfer(() -> appliedAtTransfer.add(applied.get()));
+
+        assertThat(run("transfer", "--deadline", "60s", "n2").exitCode()).isZero();
+        assertThat(appliedAtTransfer).containsExactly(5L);
+    }
+
+    @Test
+    void transferWaitsWhileTheLeaderFindsTheTargetUnready() {
+        Iterator<String> refusals = List.of("cannot transfer leadership to n2: it is still restoring its state", "")
+                .iterator();
+        first.duringTransfer(() -> first.failTransfers(refusals.next()));
+
+        assertThat(run("transfer", "--deadline", "60s", "n2").exitCode()).isZero();
+    }
+
+    @Test
+    void transferDoesNotWaitForANodeWithoutAVoteOrOneThatIsDown() {
+        AtomicLong attempts = new AtomicLong();
+        first.duringTransfer(attempts::incrementAndGet);
+
+        first.failTransfers("cannot transfer leadership to n2: it is not a voter");
+        assertThat(run("transfer", "n2").exitCode()).isEqualTo(1);
+        second.close();
+        first.failTransfers("cannot transfer leadership to n2: it is not connected");
+        assertThat(run("transfer", "n2").exitCode()).isEqualTo(1);
+
+        assertThat(attempts).hasValue(2);
     }
 
     @Test

@@ -7,16 +7,20 @@ import io.dsfm.ratis.cli.connect.GroupOptions;
 import io.dsfm.ratis.cli.connect.NodeAddress;
 import io.dsfm.ratis.cli.connect.NodeAnswer;
 import io.dsfm.ratis.cli.connect.NodeRequests;
+import io.dsfm.ratis.cli.connect.TransferAttempt;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,16 +195,23 @@ final class MemberSteps {
         NodeAddress address = GroupLeader.await(group).address();
         String reason = "there is no other voter";
         ExitCode exitCode = ExitCode.FAILED;
-        for (MemberStatus member : leader.getMembersList()) {
-            if (!member.getVotes() || member.getNode().equals(leader.getNode())) {
-                continue;
-            }
-            NodeAnswer<Void> answer = NodeRequests.ask(address, group, client -> client.transfer(member.getNode()));
+        Deque<NodeAddress> targets = leader.getMembersList().stream()
+                .filter(member -> member.getVotes() && !member.getNode().equals(leader.getNode()))
+                .map(NodeAddress::of)
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        while (!targets.isEmpty()) {
+            NodeAddress target = targets.remove();
+            TransferAttempt attempt = TransferAttempt.make(group, address, target);
+            NodeAnswer<Void> answer = attempt.answer();
             if (answer.isOk()) {
                 return;
             }
             reason = answer.reason();
             exitCode = answer.exitCode();
+            if (attempt.isTooEarly() && !GroupLeader.isOver(group)) {
+                targets.add(target);
+                Thread.sleep(GroupLeader.PAUSE_MILLIS);
+            }
         }
         if (!GroupLeader.status(group).getNode().equals(leader.getNode())) {
             return; // an election intervened, or the transfer succeeded after its timeout

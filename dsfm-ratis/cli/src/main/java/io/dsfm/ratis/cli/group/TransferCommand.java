@@ -4,9 +4,11 @@ import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.connect.GroupCommand;
 import io.dsfm.ratis.cli.connect.GroupLeader;
+import io.dsfm.ratis.cli.connect.GroupWait;
 import io.dsfm.ratis.cli.connect.NodeAddress;
 import io.dsfm.ratis.cli.connect.NodeAnswer;
 import io.dsfm.ratis.cli.connect.NodeRequests;
+import io.dsfm.ratis.cli.connect.TransferAttempt;
 import io.dsfm.ratis.proto.Status;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -27,8 +29,16 @@ public final class TransferCommand extends GroupCommand {
             print(node + " is already the leader");
             return ExitCode.OK.code();
         }
+        GroupWait wait = new GroupWait(group, err());
         while (true) {
-            NodeAnswer<Void> answer = NodeRequests.ask(leader, group, client -> client.transfer(node));
+            TransferAttempt attempt = TransferAttempt.make(group, leader, target);
+            NodeAnswer<Void> answer = attempt.answer();
+            if (attempt.isTooEarly()) {
+                if (wait.pause(answer.reason())) {
+                    continue;
+                }
+                throw failure(leader, target, answer, "; to wait longer for it, raise --deadline");
+            }
             if (!answer.isOk()) {
                 states = NodeRequests.glanceAtAll(group);
             }
@@ -37,10 +47,7 @@ public final class TransferCommand extends GroupCommand {
                 return ExitCode.OK.code();
             }
             if (GroupLeader.isOver(group) || isLeading(leader, states)) {
-                throw new CommandException(
-                        answer.exitCode(),
-                        "leadership transfer failed: from=" + leader + ", to=" + target + ", reason=" + answer.reason()
-                                + unreachableHint(target, states));
+                throw failure(leader, target, answer, unreachableHint(target, states));
             }
             // Another election intervened.
             leader = awaitLeader(states);
@@ -49,6 +56,13 @@ public final class TransferCommand extends GroupCommand {
                 return ExitCode.OK.code();
             }
         }
+    }
+
+    private static CommandException failure(
+            NodeAddress leader, NodeAddress target, NodeAnswer<Void> answer, String hint) {
+        return new CommandException(
+                answer.exitCode(),
+                "leadership transfer failed: from=" + leader + ", to=" + target + ", reason=" + answer.reason() + hint);
     }
 
     private static boolean isLeading(NodeAddress leader, List<NodeAnswer<Status>> states) {

@@ -52,6 +52,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +102,9 @@ public final class FakeNode implements NodeService, AutoCloseable {
     private volatile Map<String, HostPort> tunnels = Map.of();
     private volatile String transferFailure = "";
     private volatile Runnable duringTransfer = () -> {};
+    /** Asked once for each status. */
+    public volatile LongSupplier appliedIndex = () -> 0;
+
     public final AtomicInteger subscriptions = new AtomicInteger();
     public final AtomicLong creditBytes = new AtomicLong();
     /** Connections that were closed with subscriptions open. */
@@ -340,11 +344,14 @@ public final class FakeNode implements NodeService, AutoCloseable {
 
     @Override
     public CompletableFuture<Status> status() {
+        long index = appliedIndex.getAsLong();
         return CompletableFuture.completedFuture(Status.newBuilder()
                 .setGroup(FakeGroup.NAME)
                 .setNode(name)
                 .setApplication("counter")
                 .setGroupIdentity(groupId.get())
+                .setAppliedIndex(index)
+                .setReleasedIndex(index)
                 .setRole(leads() ? "LEADER" : "FOLLOWER")
                 .addAllMembers(group.nodes().stream()
                         .filter(node -> group.voters.contains(node.name))

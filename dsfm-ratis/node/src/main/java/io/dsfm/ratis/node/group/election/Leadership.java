@@ -155,7 +155,7 @@ public record Leadership(
         }
         String whyNot = followers.whyNot(node);
         if (whyNot != null) {
-            // This node would step down, and the target could not win the election.
+            // This node would step down, and the target could not win the election. The CLI matches this message.
             return CompletableFuture.failedFuture(new RefusedException(
                     RefusalReason.FAILED, "cannot transfer leadership to " + node + ": " + whyNot));
         }

@@ -110,7 +110,7 @@ public final class FollowerTracker {
         nextTick = (nextTick + 1) % TICKS_BEHIND_MAX;
     }
 
-    /** Returns why a node could not win an election, or null if no reason is known. */
+    /** Returns why a node could not win an election, or null if no reason is known. The CLI matches these texts. */
     public synchronized @Nullable String whyNot(String node) {
         if (!votes(node)) {
             return "it is not a voter";

@@ -1,0 +1,71 @@
+package io.dsfm.ratis.cli.connect;
+
+import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.proto.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to transfer leadership. The leader accepts no inputs from the start of a transfer until the target has
+ * caught up, so a transfer is requested only for a target that keeps up.
+ *
+ * @param isTooEarly whether the target is still catching up. No client was held up, so the attempt can be repeated.
+ */
+public record TransferAttempt(NodeAnswer<Void> answer, boolean isTooEarly) {
+
+    /** How far the target may lag. Under load, a follower is never exactly as far as its leader. */
+    private static final long LAG_MILLIS_MAX = 250;
+
+    /** The leader alone judges a target that does not answer within this fraction of the deadline. */
+    private static final int STATUS_TIMEOUT_DIVISOR = 4;
+
+    // Parts of the leader's refusals to start a transfer.
+    private static final String NOT_STARTED = "cannot transfer leadership to ";
+    private static final String NOT_A_VOTER = "it is not a voter";
+    private static final String NOT_CONNECTED = "it is not connected";
+
+    public static TransferAttempt make(GroupOptions group, NodeAddress leader, NodeAddress target)
+            throws ConfigException, InterruptedException {
+        long index = requiredIndex(status(group, leader), target.node());
+        Status reached = status(group, target);
+        if (isBehind(reached, index)) {
+            Thread.sleep(LAG_MILLIS_MAX);
+            reached = status(group, target);
+        }
+        if (isBehind(reached, index)) {
+            String reason = target.node() + " is lagging behind the released results: appliedIndex="
+                    + reached.getAppliedIndex() + ", releasedIndex=" + index;
+            return new TransferAttempt(new NodeAnswer<>(leader, null, reason, ExitCode.FAILED), true);
+        }
+
+        NodeAnswer<Void> answer = NodeRequests.ask(leader, group, client -> client.transfer(target.node()));
+        String reason = answer.reason();
+        boolean isDown = reached == null && reason.contains(NOT_CONNECTED);
+        return new TransferAttempt(answer, reason.contains(NOT_STARTED) && !reason.contains(NOT_A_VOTER) && !isDown);
+    }
+
+    private static @Nullable Status status(GroupOptions group, NodeAddress node) throws ConfigException {
+        return NodeRequests.ask(node, group, group.deadline().dividedBy(STATUS_TIMEOUT_DIVISOR), NodeClient::glance)
+                .value();
+    }
+
+    /** Returns the index that the target must have executed, or 0 if waiting would not help. */
+    private static long requiredIndex(@Nullable Status leader, String target) {
+        if (leader == null) {
+            return 0;
+        }
+        boolean lacksVote = leader.getMembersList().stream()
+                .anyMatch(member -> member.getNode().equals(target) && !member.getVotes());
+        return lacksVote ? 0 : Math.min(leader.getReleasedIndex(), leader.getAppliedIndex());
+    }
+
+    private static boolean isBehind(@Nullable Status target, long index) {
+        if (target == null) {
+            return false;
+        }
+        // The applied index skips entries without inputs.
+        long executedIndex = Math.max(target.getAppliedIndex(), target.getExecutedAll() ? target.getLastLogIndex() : 0);
+        return executedIndex < index;
+    }
+}
