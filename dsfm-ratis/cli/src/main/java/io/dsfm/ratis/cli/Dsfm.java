@@ -100,7 +100,7 @@ public final class Dsfm implements Runnable {
         CommandLine commandLine = new CommandLine(dsfm);
         if (ProvidedCommands.hasApplicationCommands() || !BuiltInCommands.tryAddTo(commandLine, arguments)) {
             BuiltInCommands.addAllTo(commandLine);
-            ProvidedCommands.addTo(commandLine);
+            ProvidedCommands.addTo(commandLine, ApplicationClassPath.ofProcess());
         }
         describeExitCodes(commandLine);
         return commandLine

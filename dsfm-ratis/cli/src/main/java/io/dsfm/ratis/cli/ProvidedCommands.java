@@ -32,31 +32,48 @@ final class ProvidedCommands {
         }
     }
 
-    /** Called after the built-in commands were added. */
-    static void addTo(CommandLine program) {
+    /** Called after the built-in commands were added. A provider that fails is reported, and loses only its own command. */
+    static void addTo(CommandLine program, ApplicationClassPath classPath) {
         Set<String> provided = new HashSet<>();
-        try {
-            // The application's providers come first.
-            for (CommandProvider provider : ApplicationClassPath.ofProcess().services(CommandProvider.class)) {
+        // The application's providers come first.
+        for (CommandProvider provider : classPath.services(CommandProvider.class, e -> report(program, "", e))) {
+            try {
                 Object created = provider.command();
                 CommandLine command =
                         created instanceof CommandLine parser ? parser : new CommandLine(created, program.getFactory());
                 Set<String> names = command.getCommandSpec().names();
                 if (Collections.disjoint(provided, names)) {
+                    add(program, command, names);
                     provided.addAll(names);
-                    names.stream()
-                            .filter(program.getSubcommands()::containsKey)
-                            .forEach(program.getCommandSpec()::removeSubcommand);
-                    addHelpIfMissing(command.getCommandSpec());
-                    program.addSubcommand(command);
                 }
+            } catch (Exception | Error e) { // whatever the application throws
+                report(program, "provider=" + provider.getClass().getName() + ", ", e);
             }
-        } catch (ServiceConfigurationError | LinkageError e) {
-            // Not fatal: the built-in commands still work, and any other command is reported as unknown.
-            program.getErr()
-                    .println("dsfm: cannot load the commands of a jar: "
-                            + NewerClass.describe(e).orElse(e.toString()));
         }
+    }
+
+    private static void add(CommandLine program, CommandLine command, Set<String> names) {
+        addHelpIfMissing(command.getCommandSpec());
+        remove(program, names);
+        try {
+            program.addSubcommand(command);
+        } catch (CommandLine.InitializationException e) {
+            remove(program, names); // picocli finds a clash with an inherited option after it has added the command
+            throw e;
+        }
+    }
+
+    private static void remove(CommandLine program, Set<String> names) {
+        names.stream()
+                .filter(program.getSubcommands()::containsKey)
+                .forEach(program.getCommandSpec()::removeSubcommand);
+    }
+
+    private static void report(CommandLine program, String subject, Throwable failure) {
+        String cause = failure.getCause() == null ? "" : " (" + failure.getCause() + ")";
+        program.getErr()
+                .println("dsfm: cannot load a command in DSFM_CLASSPATH, skipping it: " + subject
+                        + NewerClass.describe(failure).orElse(failure + cause));
     }
 
     /** Every usage error refers to the command's {@code --help}. */

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
-import java.util.ServiceConfigurationError;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -130,14 +129,19 @@ final class JdbcOptions implements Destination {
     }
 
     private static Driver driver(String address) throws CommandException {
+        List<Throwable> failures = new ArrayList<>(); // they matter only if no other driver accepts the URL
         try {
-            for (Driver driver : ApplicationClassPath.ofProcess().services(Driver.class)) {
+            for (Driver driver : ApplicationClassPath.ofProcess().services(Driver.class, failures::add)) {
                 if (driver.acceptsURL(address)) {
                     return driver;
                 }
             }
-        } catch (SQLException | ServiceConfigurationError | LinkageError e) {
-            throw new CommandException(ExitCode.USAGE, "--jdbc: a JDBC driver cannot be loaded: " + e, e);
+        } catch (SQLException | LinkageError e) {
+            failures.add(e);
+        }
+        if (!failures.isEmpty()) {
+            Throwable first = failures.get(0);
+            throw new CommandException(ExitCode.USAGE, "--jdbc: a JDBC driver cannot be loaded: " + first, first);
         }
         boolean isOtherDatabase = address.matches("jdbc:\\w{1,32}:.*") && !address.startsWith("jdbc:postgres");
         throw new CommandException(

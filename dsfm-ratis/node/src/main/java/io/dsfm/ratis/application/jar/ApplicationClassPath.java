@@ -6,11 +6,14 @@ import java.net.MalformedURLException;
 import java.net.URL;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,9 @@ public final class ApplicationClassPath {
 
     /** The system property, in the syntax of {@code java -cp}. */
     public static final String PROPERTY = "dsfm.classpath";
+
+    /** A service loader does not promise to get past a failure. */
+    private static final int FAILURES_MAX = 100;
 
     private static final ApplicationClassPath OF_PROCESS = new ApplicationClassPath(System.getProperty(PROPERTY, ""));
 
@@ -92,14 +98,36 @@ public final class ApplicationClassPath {
      * class, the application's wins.
      */
     public <T> List<T> services(Class<T> service) {
+        return services(service, failure -> {
+            throw failure;
+        });
+    }
+
+    /** Like {@link #services(Class)}, but reports each provider that cannot be loaded, and continues with the next. */
+    public <T> List<T> services(Class<T> service, Consumer<Error> onFailure) {
         Map<String, T> found = new LinkedHashMap<>();
-        loader().ifPresent(own -> new ContextLoader(own).run(() -> addProviders(service, found)));
-        addProviders(service, found);
+        try {
+            loader().ifPresent(own -> new ContextLoader(own).run(() -> addProviders(service, found, onFailure)));
+        } catch (ServiceConfigurationError | LinkageError e) {
+            onFailure.accept(e);
+        }
+        addProviders(service, found, onFailure);
         return new ArrayList<>(found.values());
     }
 
-    private static <T> void addProviders(Class<T> service, Map<String, T> found) {
-        ServiceLoader.load(service).stream()
-                .forEach(provider -> found.computeIfAbsent(provider.type().getName(), name -> provider.get()));
+    private static <T> void addProviders(Class<T> service, Map<String, T> found, Consumer<Error> onFailure) {
+        Iterator<ServiceLoader.Provider<T>> providers =
+                ServiceLoader.load(service).stream().iterator();
+        for (int failures = 0; failures < FAILURES_MAX; failures++) {
+            try {
+                while (providers.hasNext()) {
+                    ServiceLoader.Provider<T> provider = providers.next();
+                    found.computeIfAbsent(provider.type().getName(), name -> provider.get());
+                }
+                return;
+            } catch (ServiceConfigurationError | LinkageError e) {
+                onFailure.accept(e);
+            }
+        }
     }
 }
