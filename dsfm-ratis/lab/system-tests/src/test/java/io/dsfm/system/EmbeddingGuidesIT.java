@@ -55,13 +55,9 @@ final class EmbeddingGuidesIT {
             }
         }
         Path template = Path.of("../../..", LedgerJars.TEMPLATE);
-        for (String file : List.of(
-                "proto/ledger.proto", "java/com/example/ledger/Ledger.java", "resources/META-INF/dsfm/services")) {
-            String text = Files.readString(template.resolve(file));
-            workspace.write(
-                    "src/main/" + file,
-                    text.replace("@proto-package@", "com.example.ledger").replace("@application@", "ledger"));
-        }
+        String proto = Files.readString(template.resolve("proto/ledger.proto"));
+        workspace.write("src/main/proto/ledger.proto", proto.replace("@proto-package@", "ledger"));
+        Files.copy(new LedgerJars(directory.resolve("tutorial")).first(), directory.resolve("ledger.jar"));
         // The opening example of the guide is only compiled.
         workspace.write("src/main/java/ledger/Opening.java", """
                 package ledger;
@@ -98,7 +94,7 @@ final class EmbeddingGuidesIT {
             application.process().waitFor();
             assertThat(application.output())
                     .contains("@ledger/n1]", "node stopped: node=n1, group=ledger")
-                    .doesNotContain("ERROR", "Exception", "memory leak");
+                    .doesNotContain("ERROR", "Exception", "memory leak", "the limits of a call");
         }
         try (Program restarted = start(JAR)) {
             awaitReady(restarted);

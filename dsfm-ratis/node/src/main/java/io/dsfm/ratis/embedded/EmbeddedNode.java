@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  *                 .group("ledger")
  *                 .dataDirectory(Path.of("data"))
  *                 .member("n1", "127.0.0.1:7101", "127.0.0.1:8101")
- *                 .variants(Services.variants(Ledger.class))
+ *                 .set("application", "ledger")
+ *                 .set("variants[0].variant", "heap")
+ *                 .set("variants[0].jar", "ledger.jar")
  *                 .start();
  *         GroupClient client = node.connect()) {
  *     ...

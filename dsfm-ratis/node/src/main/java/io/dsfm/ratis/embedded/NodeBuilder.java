@@ -67,6 +67,9 @@ public final class NodeBuilder {
     /**
      * Adds variants. The node runs one instance of each, in this order, unless you name the instances with the key
      * {@code variants}. By default, it uses the variants that are registered on the class path.
+     *
+     * <p>For a service, set {@code variants[0].jar} instead. The limits of a call cannot stop the handlers of a class that
+     * the program has loaded, and the node warns of that.
      */
     public NodeBuilder variants(List<? extends StateMachineProvider> variants) {
         if (variants.isEmpty()) {

@@ -7,6 +7,7 @@ import io.dsfm.ratis.network.api.ApiPorts;
 import io.dsfm.ratis.network.gateway.Gateway;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.lifecycle.NodeState;
+import io.dsfm.ratis.node.preflight.CallLimitCheck;
 import io.dsfm.ratis.node.preflight.ExposureCheck;
 import io.dsfm.ratis.node.preflight.ListenCheck;
 import io.dsfm.ratis.node.preflight.PermissionCheck;
@@ -148,6 +149,7 @@ public final class DsfmNode implements AutoCloseable {
         ProcessorCheck.check(config);
         ApiPorts.check(config);
         if (surroundings.clients().usesSockets()) {
+            CallLimitCheck.warn(config, chosen);
             ExposureCheck.requireSafeDeploy(config);
             ListenCheck.check(config); // fail before creating anything that needs closing
         }

@@ -49,6 +49,10 @@ abstract class BuildLoader extends URLClassLoader {
                 .toList();
     }
 
+    final boolean transforms(String name) {
+        return transformers.stream().anyMatch(each -> each.accepts(name));
+    }
+
     @Override
     protected final Class<?> findClass(String name) throws ClassNotFoundException {
         Class<?> transformed = tryTransform(name);

@@ -81,6 +81,12 @@ public final class Variants {
         }
     }
 
+    /** Whether a provider's hosted class was loaded through a class transformer of its build. */
+    public static boolean isTransformed(StateMachineProvider provider) {
+        Class<?> hosted = unwrap(provider).hostedClass();
+        return hosted.getClassLoader() instanceof BuildLoader loader && loader.transforms(hosted.getName());
+    }
+
     /** Returns the class that the application wrote for a provider. */
     public static Class<?> classOf(StateMachineProvider provider) {
         return unwrap(provider).getClass();
