@@ -1,10 +1,13 @@
 package io.dsfm.ratis.api;
 
+import com.google.protobuf.Int64Value;
 import com.google.protobuf.StringValue;
 import io.dsfm.service.Code;
 import io.dsfm.service.Context;
 import io.dsfm.service.Keys;
+import io.dsfm.service.OnReply;
 import io.dsfm.service.OnTimer;
+import io.dsfm.service.Outcome;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.Service;
 import io.dsfm.service.State;
@@ -16,12 +19,18 @@ import java.time.Instant;
 @Service(application = "metered", proto = VaultProto.class, version = 1)
 public class Metered {
 
-    /** The same service as a later version. */
+    /** The same service as a later version, with two more handlers. */
     @Service(application = "metered", proto = VaultProto.class, version = 2, implementation = "next")
     public static final class Next extends Metered {
         public Next(State state) {
             super(state);
         }
+
+        @OnTimer
+        public void onAdded(Int64Value timer) {}
+
+        @OnReply("Store")
+        public void onStore(StringValue request, Outcome<StringValue> outcome) {}
     }
 
     private final Table<Long, StringValue> rows;

@@ -4,7 +4,9 @@ import static io.dsfm.ratis.api.Stub.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import com.google.protobuf.StringValue;
+import io.dsfm.ratis.LoggedLines;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
@@ -15,6 +17,8 @@ import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.StateMachineCatalog;
+import io.dsfm.ratis.node.preflight.CallLimitCheck;
+import io.dsfm.service.Code;
 import io.dsfm.service.Services;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
@@ -93,7 +97,20 @@ final class ServiceMetricsTest {
         await(1, "dsfm_timers_pending");
     }
 
+    private List<String> methodSeries() {
+        return scrape().lines()
+                .filter(line -> line.startsWith("dsfm_method_"))
+                .map(line -> line.substring(0, line.lastIndexOf(' ')))
+                .toList();
+    }
+
     private void assertEverythingIsReported() throws Exception {
+        List<String> atStart = methodSeries();
+        assertThat(sum(CALLS) + sum(REJECTIONS)).isZero();
+        for (Code code : Code.values()) {
+            assertThat(atStart).anyMatch(series -> series.contains("code=\"" + code + "\""));
+        }
+
         Stream.of("one", "two", "reject", "overdue", "tomorrow").forEach(text -> submit("Store", text));
         Stream.of("Wipe", "Guess1", "Guess2").forEach(method -> submit(method, ""));
         client.submit(new byte[] {-1}).join();
@@ -112,6 +129,7 @@ final class ServiceMetricsTest {
         assertThat(sum(REJECTIONS, "method=(unknown)", "code=UNIMPLEMENTED")).isEqualTo(3);
         assertThat(sum(REJECTIONS, "method=(unknown)", "code=INVALID_ARGUMENT")).isEqualTo(1);
         assertThat(sum(REJECTIONS)).isEqualTo(7);
+        assertThat(methodSeries()).as("every series has started at zero").isEqualTo(atStart);
         assertThat(sum("dsfm_timer_lateness_seconds_count")).isEqualTo(1);
         assertThat(sum("dsfm_timer_lateness_seconds_sum")).as("not since 1970").isLessThan(3_600);
         await(1, "dsfm_timers_pending");
@@ -139,6 +157,7 @@ final class ServiceMetricsTest {
         start(HEAP, InstanceProfile.of("next-heap").asShadow());
         submit("Store", "one");
 
+        assertThat(scrape()).doesNotContain("Int64Value");
         try (NodeClient operator = NodeClient.connect(config.self().clientAddress(), "test", Stub.TIMEOUT)) {
             assertThat(operator.activate(2).join().getProblem()).isEmpty();
         }
@@ -146,7 +165,19 @@ final class ServiceMetricsTest {
 
         assertThat(sum(CALLS, STORE, "variant=next-heap")).isEqualTo(2);
         assertThat(sum(CALLS)).isEqualTo(2);
+        assertThat(scrape())
+                .as("the new version's handlers")
+                .contains("method=\"google.protobuf.Int64Value\"", "method=\"reply:Store\"");
         await(2, "dsfm_table_rows", "table=rows");
+    }
+
+    @Test
+    void aNodeWarnsOfAServiceThatItHasNotLoadedItself() throws Exception {
+        try (LoggedLines logged = new LoggedLines(CallLimitCheck.class, Level.WARN)) {
+            start(HEAP.named("a"), HEAP.named("b"));
+
+            assertThat(logged.lines()).singleElement().asString().contains(Metered.class.getName(), "variants[].jar");
+        }
     }
 
     private void start(InstanceProfile... instances) throws Exception {

@@ -112,7 +112,12 @@ public final class ServiceProvider implements StateMachineProvider {
 
     @Override
     public byte[] schema() {
-        return definition.schema().encode();
+        List<String> replyHandlers = definition.handlers().replies().byType().values().stream()
+                .flatMap(List::stream)
+                .map(ReplyHandler::name)
+                .distinct()
+                .toList();
+        return definition.schema().encode(replyHandlers);
     }
 
     @Override

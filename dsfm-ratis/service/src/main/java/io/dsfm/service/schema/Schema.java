@@ -175,6 +175,11 @@ public final class Schema {
 
     /** Encodes the schema for another build. The bytes depend on the Protobuf version, unlike a {@link Catalog}'s. */
     public byte[] encode() {
+        return encode(List.of());
+    }
+
+    /** Also lists the names of the reply handlers, which only a node reads, for its metrics. */
+    public byte[] encode(List<String> replyHandlers) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(FORMAT);
@@ -197,6 +202,12 @@ public final class Schema {
                 out.writeUTF(timer.getFullName());
             }
             out.writeBoolean(hasReservedNames); // earlier libraries neither write nor read this
+            if (!replyHandlers.isEmpty()) {
+                out.writeInt(replyHandlers.size());
+                for (String name : replyHandlers) {
+                    out.writeUTF(name);
+                }
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

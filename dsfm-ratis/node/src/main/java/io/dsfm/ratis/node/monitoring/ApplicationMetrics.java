@@ -9,10 +9,14 @@ import io.dsfm.ratis.support.metrics.Exposition;
 import io.dsfm.ratis.support.metrics.LatencyHistogram;
 import io.dsfm.ratis.support.metrics.NodeMetric;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.internal.MeasuredService;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +28,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApplicationMetrics {
 
-    private record Meter(Instance instance, MethodMetrics calls, LatencyHistogram timerLateness)
+    /** The measurements of one instance. {@code declared} holds its builds weakly, so that their jars can be unloaded. */
+    private record Meter(
+            Instance instance, MethodMetrics calls, LatencyHistogram timerLateness, Set<StateMachineProvider> declared)
             implements ReplicaObserver {
+
+        /** Adds the methods of the build that runs now, which a deploy or a rollback changes. */
+        synchronized void declareMethods() {
+            StateMachineProvider build = instance.provider();
+            if (declared.add(build)) {
+                calls.declare(build.schema());
+            }
+        }
 
         @Override
         public void onMachine(StateMachine machine) {
@@ -54,7 +68,8 @@ public final class ApplicationMetrics {
     private static Meter measure(Instance instance) {
         MethodMetrics calls =
                 new MethodMetrics(instance::toString, () -> instance.progress().sequence());
-        Meter meter = new Meter(instance, calls, LatencyHistogram.wide());
+        Meter meter =
+                new Meter(instance, calls, LatencyHistogram.wide(), Collections.newSetFromMap(new WeakHashMap<>()));
         VersionedReplicas.of(instance).observe(meter);
         return meter;
     }
@@ -84,6 +99,7 @@ public final class ApplicationMetrics {
         for (Meter meter : meters) {
             String variant = NodeMetrics.name(execution.instances(), meter.instance());
             exposition.add(NodeMetric.TIMER_LATENESS.family(), variant, meter.timerLateness(), Labels.EMPTY);
+            meter.declareMethods();
             meter.calls().methods().forEach(method -> add(exposition, variant, method));
         }
         StateSizes latest = sizes;
@@ -113,12 +129,14 @@ public final class ApplicationMetrics {
         }
     }
 
-    /** Returns the times of each instance's methods, for the live page. */
+    /** Returns the times of the methods that each instance has executed, for the live page. */
     public List<MethodTimes> methodTimes() {
         List<MethodTimes> all = new ArrayList<>();
         for (Meter meter : meters) {
             for (MethodMetrics.Method method : meter.calls().methods()) {
-                all.add(new MethodTimes(meter.instance().ordinal(), method.call(), method.name(), method.times()));
+                if (method.times().getCount() > 0) {
+                    all.add(new MethodTimes(meter.instance().ordinal(), method.call(), method.name(), method.times()));
+                }
             }
         }
         return all;

@@ -1,11 +1,14 @@
 package io.dsfm.ratis.node.monitoring;
 
+import io.dsfm.ratis.network.access.MethodSet;
+import io.dsfm.ratis.network.access.ServiceOutline;
 import io.dsfm.ratis.support.metrics.LatencyHistogram;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.internal.CallRecorder;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,7 +24,7 @@ import org.slf4j.event.Level;
  * Counts and times the calls of one instance by method, and logs the slow ones. It outlives the instance's machines and
  * holds only their names, so the counts continue after a rebuild or a deploy, and no jar's classes are kept.
  *
- * <p>Threading: any thread. Only the first call of a method, or with a code, and a slow call allocate or lock.
+ * <p>Threading: any thread. Only the first call of a method and a slow call allocate or lock.
  */
 final class MethodMetrics implements CallRecorder {
 
@@ -34,6 +37,19 @@ final class MethodMetrics implements CallRecorder {
     static final String UNKNOWN = "(unknown)";
     static final String OTHER = "(other)";
 
+    /** The codes with which a service can reject a call. */
+    private static final List<String> CODES = List.of(
+            "INVALID_ARGUMENT",
+            "NOT_FOUND",
+            "ALREADY_EXISTS",
+            "PERMISSION_DENIED",
+            "RESOURCE_EXHAUSTED",
+            "FAILED_PRECONDITION",
+            "ABORTED",
+            "OUT_OF_RANGE",
+            "UNIMPLEMENTED",
+            "INTERNAL");
+
     private static final Logger LOG = LoggerFactory.getLogger(MethodMetrics.class);
     /** The subject of a token is any text, which must not forge a log line. */
     private static final Pattern LINE_BREAKING = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
@@ -44,7 +60,13 @@ final class MethodMetrics implements CallRecorder {
      * @param call the kind of call: input, timer or query
      * @param rejections by code
      */
-    record Method(String call, String name, LatencyHistogram times, Map<String, AtomicLong> rejections) {}
+    record Method(String call, String name, LatencyHistogram times, Map<String, AtomicLong> rejections) {
+
+        Method(String call, String name) {
+            this(call, name, LatencyHistogram.wide(), new ConcurrentHashMap<>());
+            CODES.forEach(code -> rejections.put(code, new AtomicLong()));
+        }
+    }
 
     /** The methods of one kind of call. */
     private record Methods(String call, Map<String, Method> byName) {
@@ -60,11 +82,7 @@ final class MethodMetrics implements CallRecorder {
             }
             String label = name.isEmpty() ? UNKNOWN : byName.size() < METHODS_MAX ? name : OTHER;
             known = byName.get(label); // first, since the lambda is an allocation
-            return known != null
-                    ? known
-                    : byName.computeIfAbsent(
-                            label,
-                            first -> new Method(call, label, LatencyHistogram.wide(), new ConcurrentHashMap<>()));
+            return known != null ? known : byName.computeIfAbsent(label, first -> new Method(call, label));
         }
     }
 
@@ -79,6 +97,24 @@ final class MethodMetrics implements CallRecorder {
     MethodMetrics(Supplier<String> instance, LongSupplier executedSequence) {
         this.instance = instance;
         this.executedSequence = executedSequence;
+    }
+
+    /** Starts the counters of a build's handlers at zero, because a rate misses what precedes a series' first sample. */
+    void declare(byte[] schema) {
+        MethodSet rpcs = MethodSet.of(schema);
+        if (rpcs.names().isEmpty()) {
+            return; // not a service
+        }
+        // Sorted, so that all nodes have the same methods within the limit.
+        for (String name : new TreeSet<>(rpcs.names())) {
+            (rpcs.queries().contains(name) ? queries : inputs).of(name);
+        }
+        ServiceOutline outline = ServiceOutline.of(schema);
+        outline.replyHandlers().forEach(inputs::of);
+        outline.timers().forEach(timers::of);
+        new TreeSet<>(rpcs.queries()).forEach(inputs::of); // a query can also be submitted
+        inputs.of("");
+        queries.of("");
     }
 
     @Override
@@ -126,7 +162,7 @@ final class MethodMetrics implements CallRecorder {
         slowCalls.log(LOG, Level.INFO, method.call() + " " + method.name(), text);
     }
 
-    /** Returns the methods that have been called since the node started. */
+    /** Returns the methods that have been declared or called since the node started. */
     List<Method> methods() {
         return Stream.of(inputs, timers, queries)
                 .flatMap(kind -> kind.byName().values().stream())

@@ -39,7 +39,8 @@ final class MethodMetricsTest {
         assertThat(metrics.methods()).hasSize(METHODS_MAX + 2);
         assertThat(method(MethodMetrics.OTHER).times().getCount()).isEqualTo(10);
         assertThat(method("Method0").times().getCount()).isEqualTo(2);
-        assertThat(method(MethodMetrics.UNKNOWN).rejections()).containsOnlyKeys("UNIMPLEMENTED");
+        assertThat(method(MethodMetrics.UNKNOWN).rejections().get("UNIMPLEMENTED"))
+                .hasValue(1);
     }
 
     @Test
