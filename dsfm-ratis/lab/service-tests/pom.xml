@@ -29,6 +29,11 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-core</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <!-- For its class loaders, which need none of its libraries. -->
             <groupId>io.dsfm</groupId>
             <artifactId>dsfm-node-runtime</artifactId>
