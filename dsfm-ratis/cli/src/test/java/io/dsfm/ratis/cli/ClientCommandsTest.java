@@ -272,6 +272,14 @@ final class ClientCommandsTest {
     }
 
     @Test
+    @Tag("slow")
+    void transferLetsTheLeaderJudgeATargetThatAlwaysLags() {
+        first.appliedIndex = () -> 5;
+
+        assertThat(run("transfer", "--deadline", "60s", "n2").exitCode()).isZero();
+    }
+
+    @Test
     void transferWaitsWhileTheLeaderFindsTheTargetUnready() {
         Iterator<String> refusals = List.of("cannot transfer leadership to n2: it is still restoring its state", "")
                 .iterator();

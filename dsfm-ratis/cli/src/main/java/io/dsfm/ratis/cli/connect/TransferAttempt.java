@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to transfer leadership. The leader accepts no inputs from the start of a transfer until the target has
- * caught up, so a transfer is requested only for a target that keeps up.
+ * caught up, so the first attempts request it only for a target that keeps up closely. A slow or distant target may never
+ * do so. Later attempts therefore leave the decision to the leader, which tolerates more lag.
  *
  * @param isTooEarly whether the target is still catching up. No client was held up, so the attempt can be repeated.
  */
@@ -16,6 +17,9 @@ public record TransferAttempt(NodeAnswer<Void> answer, boolean isTooEarly) {
 
     /** How far the target may lag. Under load, a follower is never exactly as far as its leader. */
     private static final long LAG_MILLIS_MAX = 250;
+
+    /** These take longer than the lag that the leader tolerates, so by then it refuses a target that is stuck. */
+    private static final int STRICT_ATTEMPTS = 8;
 
     /** The leader alone judges a target that does not answer within this fraction of the deadline. */
     private static final int STATUS_TIMEOUT_DIVISOR = 4;
@@ -25,15 +29,15 @@ public record TransferAttempt(NodeAnswer<Void> answer, boolean isTooEarly) {
     private static final String NOT_A_VOTER = "it is not a voter";
     private static final String NOT_CONNECTED = "it is not connected";
 
-    public static TransferAttempt make(GroupOptions group, NodeAddress leader, NodeAddress target)
+    public static TransferAttempt make(GroupOptions group, NodeAddress leader, NodeAddress target, int earlierAttempts)
             throws ConfigException, InterruptedException {
         long index = requiredIndex(status(group, leader), target.node());
         Status reached = status(group, target);
-        if (isBehind(reached, index)) {
+        if (isBehind(reached, index) && isStrict(group, earlierAttempts)) {
             Thread.sleep(LAG_MILLIS_MAX);
             reached = status(group, target);
         }
-        if (isBehind(reached, index)) {
+        if (isBehind(reached, index) && isStrict(group, earlierAttempts)) {
             String reason = target.node() + " is lagging behind the released results: appliedIndex="
                     + reached.getAppliedIndex() + ", releasedIndex=" + index;
             return new TransferAttempt(new NodeAnswer<>(leader, null, reason, ExitCode.FAILED), true);
@@ -43,6 +47,12 @@ public record TransferAttempt(NodeAnswer<Void> answer, boolean isTooEarly) {
         String reason = answer.reason();
         boolean isDown = reached == null && reason.contains(NOT_CONNECTED);
         return new TransferAttempt(answer, reason.contains(NOT_STARTED) && !reason.contains(NOT_A_VOTER) && !isDown);
+    }
+
+    /** Leaves half of the deadline for the transfer, and for the command's later steps. */
+    private static boolean isStrict(GroupOptions group, int earlierAttempts) {
+        return earlierAttempts < STRICT_ATTEMPTS
+                && group.left().compareTo(group.deadline().dividedBy(2)) > 0;
     }
 
     private static @Nullable Status status(GroupOptions group, NodeAddress node) throws ConfigException {

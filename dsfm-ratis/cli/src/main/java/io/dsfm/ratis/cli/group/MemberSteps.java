@@ -199,9 +199,9 @@ final class MemberSteps {
                 .filter(member -> member.getVotes() && !member.getNode().equals(leader.getNode()))
                 .map(NodeAddress::of)
                 .collect(Collectors.toCollection(ArrayDeque::new));
-        while (!targets.isEmpty()) {
+        for (int attempts = 0; !targets.isEmpty(); attempts++) {
             NodeAddress target = targets.remove();
-            TransferAttempt attempt = TransferAttempt.make(group, address, target);
+            TransferAttempt attempt = TransferAttempt.make(group, address, target, attempts);
             NodeAnswer<Void> answer = attempt.answer();
             if (answer.isOk()) {
                 return;

@@ -30,8 +30,8 @@ public final class TransferCommand extends GroupCommand {
             return ExitCode.OK.code();
         }
         GroupWait wait = new GroupWait(group, err());
-        while (true) {
-            TransferAttempt attempt = TransferAttempt.make(group, leader, target);
+        for (int attempts = 0; ; attempts++) {
+            TransferAttempt attempt = TransferAttempt.make(group, leader, target, attempts);
             NodeAnswer<Void> answer = attempt.answer();
             if (attempt.isTooEarly()) {
                 if (wait.pause(answer.reason())) {
