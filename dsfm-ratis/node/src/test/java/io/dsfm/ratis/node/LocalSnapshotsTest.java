@@ -143,6 +143,20 @@ final class LocalSnapshotsTest {
     }
 
     @Test
+    void aRestartDoesNotHideThatPortableSnapshotsFail() throws Exception {
+        start("n1");
+        fill();
+        isDiskFull = true;
+        assertThatThrownBy(() -> snapshot("n1", false)).hasMessageContaining("No space");
+        group.stop("n1");
+        isDiskFull = false;
+        group.startAllOf("n1");
+        assertWhole();
+
+        assertThat(snapshot("n1", true).getLocal()).isFalse();
+    }
+
+    @Test
     void aLocalSnapshotIsNotUsedIfTheLogLacksItsLastEntry() throws Exception {
         start("n1");
         fill();

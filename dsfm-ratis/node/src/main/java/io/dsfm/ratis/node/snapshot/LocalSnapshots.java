@@ -76,6 +76,14 @@ public final class LocalSnapshots {
         return store.current() == null && refusedIndex != portable.latestIndex() && isSuitable(portable.latestBytes());
     }
 
+    boolean hasPortableFailed() {
+        return store.hasPortableFailed();
+    }
+
+    void onPortable(boolean hasFailed) {
+        store.onPortable(hasFailed);
+    }
+
     long lastWrittenBytes() {
         return lastWrittenBytes;
     }

@@ -154,7 +154,7 @@ public final class Snapshots {
     public CompletableFuture<Taken> take(boolean mayBeLocal) {
         return need(
                 Math.max(execution.feed().committed().index(), execution.executedOfLog()),
-                mayBeLocal && !problems.isOwnFailing());
+                mayBeLocal && !problems.isOwnFailing() && !local.hasPortableFailed());
     }
 
     private synchronized CompletableFuture<Taken> need(long index, boolean mayBeLocal) {
@@ -329,6 +329,7 @@ public final class Snapshots {
             }
             Taken taken = publish(running, draft);
             problems.onSucceeded(SnapshotProblems.OWN);
+            local.onPortable(false);
             end(false, need -> indexOf(need) <= taken.stored().index())
                     .forEach(need -> need.taken().complete(taken));
         } catch (IOException | RuntimeException | Error e) { // a frozen view runs application code on this thread
@@ -344,6 +345,7 @@ public final class Snapshots {
     private void onFailed(Throwable failure) {
         if (!(failure instanceof JobSteps.NothingToTakeException)) {
             problems.onFailed(SnapshotProblems.OWN, failure.toString());
+            local.onPortable(true);
             warning.log(
                     LOG, Level.WARN, "not taken", "snapshot failed, keeping the log until the next one: " + failure);
         }

@@ -9,6 +9,7 @@ import io.dsfm.ratis.support.disk.MountTable;
 import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
@@ -89,6 +90,17 @@ public final class EngineDirectories {
             LOG.warn("cannot create this node's subdirectory of the disk engine's 'directory': {}", e.toString());
             return build;
         }
+    }
+
+    /** Returns a build's settings without the subdirectory that {@link #place} has added. */
+    public static Map<String, String> withoutPlacement(Map<String, String> placed) {
+        Map<String, String> settings = new LinkedHashMap<>(placed);
+        File directory = new File(placed.getOrDefault(SETTING, ""));
+        if (directory.getName().startsWith(EngineDirectory.PREFIX) && directory.isAbsolute()) {
+            settings.put(SETTING, Objects.requireNonNull(directory.getParent()));
+            settings.remove(SETTING, defaultParent().toString());
+        }
+        return settings;
     }
 
     /** The engine's own default. Many systems keep {@code /tmp} in memory. */

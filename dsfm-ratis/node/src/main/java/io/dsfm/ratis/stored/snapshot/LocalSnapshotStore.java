@@ -26,20 +26,26 @@ public final class LocalSnapshotStore {
     private static final Logger LOG = LoggerFactory.getLogger(LocalSnapshotStore.class);
 
     private final Path directory;
+    /** Empty, so that a full disk has room for it. */
+    private final Path failureMarker;
+
     private final SnapshotFile.Identity identity;
     private volatile @Nullable LocalSnapshotDirectory current;
     /** Lets the replica reuse the space of the keys that only the current snapshot needs. */
     private Runnable unpin = () -> {};
 
+    private volatile boolean hasPortableFailed;
     private boolean isClosed;
 
     public LocalSnapshotStore(RaftDirectory group, SnapshotFile.Identity identity) {
         this.directory = group.localSnapshots().toAbsolutePath().normalize();
+        this.failureMarker = directory.resolveSibling("portable-failed");
         this.identity = identity;
     }
 
     /** Finds the newest snapshot without reading it, and deletes whatever else a crash has left. */
     public synchronized void open() throws IOException {
+        hasPortableFailed = Files.exists(failureMarker);
         if (!Files.isDirectory(directory)) {
             return;
         }
@@ -56,6 +62,28 @@ public final class LocalSnapshotStore {
 
     public @Nullable LocalSnapshotDirectory current() {
         return current;
+    }
+
+    /** Whether the last portable snapshot failed while the node had a local one, even if that was before a restart. */
+    public boolean hasPortableFailed() {
+        return hasPortableFailed;
+    }
+
+    /** Records the outcome of a portable snapshot. Logs a failure to do so. */
+    public synchronized void onPortable(boolean hasFailed) {
+        if (isClosed || hasFailed == hasPortableFailed || (hasFailed && current == null)) {
+            return;
+        }
+        hasPortableFailed = hasFailed;
+        try {
+            if (hasFailed) {
+                Files.write(failureMarker, new byte[0]);
+            } else {
+                Files.deleteIfExists(failureMarker);
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot record the outcome of a snapshot: file={}, {}", failureMarker, e.toString());
+        }
     }
 
     /** Records the pin of the replica that was restored from the current snapshot. */

@@ -256,7 +256,7 @@ public enum NodeMetric {
     SNAPSHOT_FAILING(
             "snapshots.failing",
             "dsfm_snapshot_failing",
-            "1 from a failed portable snapshot until the node has taken one."),
+            "1 from a failed portable snapshot until the node takes one or restarts."),
     DISK_FREE("disk.freeBytes", "dsfm_disk_free_bytes", "Free space on the data directory's file system."),
     DISK_SIZE("disk.bytes", "dsfm_disk_bytes", "Size of the data directory's file system."),
     HEAP_LIVE(

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,6 +86,17 @@ final class EngineDirectoriesTest {
         stopAll();
         open("a").start(); // on the heap engine
         assertThat(root.resolve("elsewhere")).isEmptyDirectory();
+    }
+
+    /** A shadow's saved findings are named after its settings. */
+    @Test
+    void theConfiguredSettingsCanBeRecovered() throws IOException {
+        Path own = start("a", "tables");
+
+        assertThat(EngineDirectories.withoutPlacement(Map.of("directory", own.toString())))
+                .isEqualTo(
+                        Map.of("directory", root.toRealPath().resolve("tables").toString()));
+        assertThat(EngineDirectories.withoutPlacement(Map.of())).isEmpty();
     }
 
     private EngineDirectories open(String data) throws IOException {

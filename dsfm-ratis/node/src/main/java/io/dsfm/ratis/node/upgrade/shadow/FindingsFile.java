@@ -10,6 +10,7 @@ import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.proto.VersionComparison;
+import io.dsfm.ratis.stored.directory.EngineDirectories;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.ByteArrayOutputStream;
@@ -53,7 +54,7 @@ final class FindingsFile {
     FindingsFile(Path directory, InstanceProfile profile, StateMachineProvider provider)
             throws IOException, NoSuchAlgorithmException {
         this.directory = directory;
-        String settings = new TreeMap<>(profile.settings()).toString();
+        String settings = new TreeMap<>(EngineDirectories.withoutPlacement(profile.settings())).toString();
         this.name = "candidate-" + profile.label().replaceAll("[^A-Za-z0-9._-]", "_") + "-"
                 + Integer.toHexString(settings.hashCode());
         Path jar = profile.jar();
