@@ -49,9 +49,9 @@ public final class CsvFile implements RowFile {
                 || layout.isAligned()
                 || layout.quotesAll()
                 || layout.hasSeparatorLine();
-        DialectDetector detector = new DialectDetector(layout, header);
-        dialect = isDialectKnown ? likely : detector.detect(options);
         Notations notations = new Notations();
+        DialectDetector detector = new DialectDetector(layout, header, notations);
+        dialect = isDialectKnown ? likely : detector.detect(options);
         values = new Values(options, origin(), notations);
         try (CellReader all = new CellReader(options.open(), layout, dialect)) {
             all.readHeader();
@@ -61,6 +61,10 @@ public final class CsvFile implements RowFile {
                 }
                 if (header.misfit(row) == null) {
                     header.requireNames(row, total, layout.quotesAll());
+                    // Also in a row that will be rejected, because the file of rejected rows has only one reading.
+                    for (int i = 0; i < row.cells().size(); i++) {
+                        requireOneText(row, i);
+                    }
                     requireOneReading(row);
                 }
             }
@@ -124,7 +128,6 @@ public final class CsvFile implements RowFile {
             String name = header.names().get(i);
             String cell = cell(row, i);
             if (header.field(i) != null) {
-                requireOneText(row, i);
                 set(
                         request,
                         header.path(i),
@@ -149,10 +152,10 @@ public final class CsvFile implements RowFile {
 
     /** Refuses the file if a word, spaces or an apostrophe may or may not be part of a value, and no option says which. */
     private void requireOneText(Row row, int index) {
-        if (isOwn || dialect == Dialect.COPY) {
+        FieldDescriptor field = header.field(index);
+        if (field == null || isOwn || dialect == Dialect.COPY) {
             return;
         }
-        FieldDescriptor field = header.field(index);
         Cell written = header.cell(row, index);
         String text = Objects.requireNonNullElse(cell(row, index), "");
         boolean isQuoted = row.quoted().get(index);
@@ -167,10 +170,13 @@ public final class CsvFile implements RowFile {
             }
         }
         if (isText && layout.isPadded() && !isQuoted && options.spaces == null) {
-            String padded = layout.isAligned() ? written.text().stripTrailing() : written.text();
+            // psql does not pad the end of a line.
+            boolean isEndPadded = layout.isAligned() && index < row.cells().size() - 1;
+            String padded = isEndPadded ? written.text().stripTrailing() : written.text();
             boolean isAfterSeparator = index > 0 || layout.isAligned();
             if (!padded.equals(padded.strip()) && !(isAfterSeparator && padded.equals(" " + padded.strip()))) {
-                throw written.ambiguity("padded (--spaces remove)", "text with these spaces (--spaces keep)");
+                String howToKeep = layout.isAligned() ? "export with psql --csv" : "--spaces keep";
+                throw written.ambiguity("padded (--spaces remove)", "text with these spaces (" + howToKeep + ")");
             }
         }
         if (isText && options.apostrophes == null && !text(text).equals(text)) {

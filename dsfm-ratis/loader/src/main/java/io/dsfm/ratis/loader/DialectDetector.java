@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class DialectDetector {
     private static final Pattern COPY_SIGNATURE = Pattern.compile("\\\\N|\\\\\\\\x(?:[0-9a-f]{2})*+");
     private static final Pattern COPY_TEXT = Pattern.compile("(?:[^\\\\]++|\\\\[\\\\bfnrtv])*+");
+    /** {@code COPY} would have doubled the backslashes of {@code C:\temp}. */
+    private static final Pattern WINDOWS_PATH = Pattern.compile("[A-Z]:(?:\\\\[a-z]{2}[\\w .-]*+)++");
     /** A quoted cell of CSV, or its first part. */
     private static final Pattern QUOTED = Pattern.compile("\"(?:[^\"]++|\"\")*+\"?");
     /** Excel also quotes commas between tabs, and DuckDB quotes a number sign. */
@@ -24,11 +26,13 @@ final class DialectDetector {
 
     private final CsvLayout layout;
     private final CsvHeader header;
+    private final Notations notations;
     private @Nullable Cell copySignature;
 
-    DialectDetector(CsvLayout layout, CsvHeader header) {
+    DialectDetector(CsvLayout layout, CsvHeader header, Notations notations) {
         this.layout = layout;
         this.header = header;
+        this.notations = notations;
     }
 
     Dialect detect(InputFile file) throws IOException {
@@ -43,6 +47,7 @@ final class DialectDetector {
                         copySignature = isRow(cells) ? new Cell(lines.number(), "", text) : copySignature;
                     } else if (unlikeCopy == null
                             && (QUOTED.matcher(text).matches()
+                                    || WINDOWS_PATH.matcher(text).matches()
                                     || !COPY_TEXT.matcher(text).matches())) {
                         unlikeCopy = new Cell(lines.number(), "", text);
                     }
@@ -66,15 +71,32 @@ final class DialectDetector {
 
     /** Refuses the file if a row that was read as CSV has other values in another dialect. */
     void requireOneReading(Row row) {
+        boolean fitsHeader = header.misfit(row) == null;
         for (int i = 0; i < Math.min(row.cells().size(), header.names().size()); i++) {
             Cell cell = header.cell(row, i);
             FieldDescriptor field = header.field(i);
             if (row.quoted().get(i)) {
                 checkQuoted(row, cell, field != null && Values.isText(field));
-            } else if (field != null && header.misfit(row) == null) {
+            } else if (field != null && fitsHeader) {
                 checkUnquoted(cell, field);
             }
+            if (fitsHeader && isOnlyCsv(row, i)) {
+                notations.record("", cell, Dialect.CSV, /* isCertain= */ true, () -> textOrEscapes(cell));
+            }
         }
+    }
+
+    /** Whether {@code COPY}'s text format cannot have this cell. */
+    private boolean isOnlyCsv(Row row, int index) {
+        Cell cell = header.cell(row, index);
+        String text = cell.text();
+        if (row.quoted().get(index)) {
+            return text.indexOf(layout.separator()) >= 0 || text.contains("\n");
+        }
+        FieldDescriptor field = header.field(index);
+        return cell.column().isEmpty()
+                || (text.isEmpty() && field != null && !Values.isText(field))
+                || (text.contains("\\") && !COPY_TEXT.matcher(text).matches());
     }
 
     private void checkQuoted(Row row, Cell cell, boolean isText) {
@@ -84,7 +106,7 @@ final class DialectDetector {
             throw cell.withText('"' + text).ambiguity("a quoted cell that holds whole rows (--dialect csv)", plain);
         }
         if (isText
-                && isOftenUnquoted()
+                && mayBeUnquoted()
                 && text.indexOf(layout.separator()) < 0
                 && !NEEDS_QUOTES.matcher(text).find()) {
             throw cell.withText('"' + text + '"').ambiguity("a quoted cell (--dialect csv)", plain);
@@ -93,21 +115,26 @@ final class DialectDetector {
 
     private void checkUnquoted(Cell cell, FieldDescriptor field) {
         String text = cell.text();
-        if (text.isEmpty() && isOftenUnquoted() && field.hasPresence() && Values.isText(field)) {
+        if (text.isEmpty() && mayBeUnquoted() && field.hasPresence() && Values.isText(field)) {
             throw cell.ambiguity("a missing value (--dialect csv)", "empty text (--dialect copy)");
         }
         if (text.contains("\\") && COPY_TEXT.matcher(text).matches()) {
-            // Between commas, C:\new is an ordinary path. A path does not mix single and double backslashes.
-            boolean isMixed =
-                    text.indexOf("\\\\") > 0 && text.replace("\\\\", "").contains("\\");
-            if (isOftenUnquoted() || layout.isSingleColumn() || copySignature != null || isMixed) {
-                throw cell.ambiguity("text with backslashes (--dialect csv)", "PostgreSQL's escapes (--dialect copy)");
+            if (mayBeUnquoted() || layout.isSingleColumn()) {
+                throw textOrEscapes(cell);
+            }
+            if (!WINDOWS_PATH.matcher(text).matches()) {
+                notations.record("", cell, Dialect.CSV, /* isCertain= */ false, () -> textOrEscapes(cell));
             }
         }
     }
 
-    private boolean isOftenUnquoted() {
-        return layout.separator() == '\t' || layout.separator() == '|';
+    private static Cell.Refusal textOrEscapes(Cell cell) {
+        return cell.ambiguity("text with backslashes (--dialect csv)", "PostgreSQL's escapes (--dialect copy)");
+    }
+
+    /** Whether the separator or a cell suggests a format that has no quoting. */
+    private boolean mayBeUnquoted() {
+        return layout.separator() == '\t' || layout.separator() == '|' || copySignature != null;
     }
 
     /** Whether a record of several lines would be several rows without its quoting. */

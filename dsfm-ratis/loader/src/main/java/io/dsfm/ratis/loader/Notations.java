@@ -47,7 +47,9 @@ final class Notations {
     /** Refuses the file unless at least half of the recorded cells of each column were certain. */
     void requireConfirmed() {
         for (Usage usage : columns.values()) {
-            if (usage.certainMinusDoubtful < 0) {
+            // A typo such as 10,00 looks certain, so a decimal mark needs more than half, and thus two cells.
+            int margin = usage.notation instanceof Numbers.Decimal ? 1 : 0;
+            if (usage.certainMinusDoubtful < margin) {
                 throw usage.firstDoubt;
             }
         }

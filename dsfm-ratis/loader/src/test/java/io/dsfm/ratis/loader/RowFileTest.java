@@ -148,7 +148,8 @@ final class RowFileTest {
     @Test
     void givesAColumnOneDecimalMark() throws Exception {
         assertLoads("price\n1.500\n\"12,50\"\n", List.of("--decimal=comma"), "{\"price\":1500}", "{\"price\":12.5}");
-        assertLoads("id;price\n;1,500\n;12,5\n", List.of(), "{\"price\":1.5}", "{\"price\":12.5}");
+        assertLoads(
+                "id;price\n;1,500\n;12,5\n;0,5\n", List.of(), "{\"price\":1.5}", "{\"price\":12.5}", "{\"price\":0.5}");
         assertLoads("id\n1.500\n1.250.000\n", List.of("--decimal=comma"), "{\"id\":1500}", "{\"id\":1250000}");
         assertLoads("id,price\n,1.500\n", List.of(), "{\"price\":1.5}");
         for (String ambiguous : List.of(
@@ -170,7 +171,8 @@ final class RowFileTest {
     @Test
     void oneTypoNeverRescalesAColumn() throws Exception {
         for (String separator : List.of(",", ";", "\t")) {
-            for (String cells : List.of("1,000 2,000 10,00", "1.799 1.801 1,75", "1,799 1,801 1.75")) {
+            for (String cells :
+                    List.of("1,000 2,000 10,00", "1.799 1.801 1,75", "1,799 1,801 1.75", "1,000 500 10,00")) {
                 String row = "\"\n1" + separator + "\"";
                 assertRefused(
                         "id" + separator + "price" + row.substring(1) + cells.replace(" ", row) + "\"\n",
@@ -190,6 +192,7 @@ final class RowFileTest {
 
     @Test
     void asksAboutEmptyTextAndSpaces() throws Exception {
+        assertRefused(" id | note \n----+------\n  1 | a \n(1 row)\n", "line 3", "--spaces remove", "psql --csv");
         assertRefused("id\tnote\n1\t\n", "line 2", "--dialect copy", "--dialect csv");
         assertRefused("\"id\",\"note\"\n1,\"\"\n", "line 2", "--null");
         assertRefused("id, note\n1,  a \n", "line 2", "--spaces keep", "--spaces remove");
@@ -228,9 +231,32 @@ final class RowFileTest {
         assertRefused(text + "2\t\"Issue #5\"\n", "line 2", "--dialect copy");
         assertRefused("id\tprice\tnote\n1\t\"123\"\ta\\nb\n", "line 2", "--dialect copy");
         assertRefused(text.replace('\t', '|'), "line 2", "--dialect copy");
-        assertRefused(text + "2\t\\N\n3\tC:\\data\n", "line 4", "--dialect copy");
+        assertRefused("id\tnote\n1\ta\\nb\n2\t\\N\n3\tC:\\data\n", "line 4", "--dialect copy");
         assertLoads(text.replace('\t', ','), List.of(), note(1, "C:\\\\new"));
         assertLoads(text + "2\tC:\\data\n", List.of("--dialect=csv"), note(1, "C:\\\\new"), note(2, "C:\\\\data"));
+    }
+
+    @Test
+    void asksAboutCopyWithTheSeparatorsOfCsv() throws Exception {
+        for (String separator : List.of(",", ";")) {
+            for (String row : List.of("1,a\\nb", "1,C:\\\\data", "\\N,", "\\N,\"Heroes\"")) {
+                assertRefused(("id,note\n" + row).replace(",", separator), "line 2", "--dialect csv", "copy");
+            }
+        }
+        assertLoads("id,note\n1,a\\nb\n", List.of("--dialect=copy"), note(1, "a\\nb"));
+        assertLoads("id,note\n1,a\\nb\n2,\"a,b\"\n", List.of(), note(1, "a\\\\nb"), note(2, "a,b"));
+        assertLoads(",id,note\n0,1,a\\nb\n", List.of(), note(1, "a\\\\nb"));
+    }
+
+    @Test
+    void aNullMarkerDoesNotTurnAPathIntoEscapes() {
+        assertRefused("id\tnote\n1\tC:\\temp\\new.txt\n2\t\\N\n", "line 2", "--dialect csv", "--dialect copy");
+    }
+
+    @Test
+    void asksAboutTheTextOfARowThatWillBeRejected() {
+        assertRefused("id,note\nx,NULL\n", "line 2", "--null");
+        assertRefused("id,note\nx,'007\n", "line 2", "--apostrophes");
     }
 
     @Test
