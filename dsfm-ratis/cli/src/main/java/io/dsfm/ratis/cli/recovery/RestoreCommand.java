@@ -25,6 +25,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -63,8 +64,21 @@ public final class RestoreCommand extends DsfmCommand {
                     "Restore the state after this input, or at a time such as 2026-12-24T18:00:00Z (default: the end of the backup).")
     private RestorePoint until = RestorePoint.END;
 
+    @Option(
+            names = "--replay-from",
+            paramLabel = "SEQUENCE|TIME",
+            converter = MomentConverter.class,
+            description =
+                    "Start with an archive's last snapshot before this point, so that 'dsfm calls' can list the calls since then (default: --until).")
+    private @Nullable RestorePoint replayFrom;
+
     @Override
     public Integer call() throws Exception {
+        if (replayFrom != null && !Archive.isArchive(file)) {
+            throw CommandException.usage(
+                    "--replay-from needs an archive, because a backup is always replayed from its start: source="
+                            + file);
+        }
         NodeConfig config = overrides.read(configFile);
         CallsAdvice.requireFirstName(config, configFile.toString());
         VariantCheck.Chosen chosen = VariantCheck.choose(
@@ -97,7 +111,7 @@ public final class RestoreCommand extends DsfmCommand {
             return program().input();
         }
         if (Archive.isArchive(file)) {
-            return Archive.openWithRetries(file).backup(until, until);
+            return Archive.openWithRetries(file).backup(replayFrom == null ? until : replayFrom, until);
         }
         return Files.newInputStream(PathText.onCommandLine(file));
     }

@@ -182,6 +182,28 @@ final class CallsCommandTest {
 
     @Test
     @Tag("extended")
+    void listsTheCallsBeforeAnArchivesLastSnapshotIfTheRestoreReplaysThem() throws Exception {
+        try (Tellers shards = new Tellers(folder, true, "a", "b")) {
+            shards.start("a", "b");
+            shards.pay("a", "b", 1);
+            shards.awaitJournal("a", "paid1");
+            shards.backUp("a");
+            shards.pay("a", "b", 2);
+            shards.awaitJournal("a", "paid1 paid2");
+            String archive = folder.resolve("archive").toString();
+            run(0, "archive", archive, "--once", "--snapshot", "--config=" + shards.config("b"));
+            shards.restore("a");
+            shards.restore("b", archive, "--replay-from=1");
+            shards.start("a", "b");
+            shards.awaitStopped("a", "b");
+
+            assertThat(calls(run(WAITING, "calls", "--shards=" + shards.map(), "--json")))
+                    .containsExactly("a>b lost-by-sender #2 Credit 2 -> 2");
+        }
+    }
+
+    @Test
+    @Tag("extended")
     void asksTheOperatorForOutcomesThatTwoRestoredGroupsHaveLost() throws Exception {
         try (Tellers groups = new Tellers(folder, false, "a", "b")) {
             groups.start("a", "b");

@@ -139,6 +139,11 @@ final class Tellers implements AutoCloseable {
 
     /** Stops the group, and restores its backup under another name. Returns what the command has printed. */
     String restore(String name) throws IOException {
+        return restore(name, backup(name));
+    }
+
+    /** Like {@link #restore(String)}, from another source. */
+    String restore(String name, String source, String... options) throws IOException {
         stop(name);
         homes.put(name, Home.of(homes.get(name).group() + "-restored"));
         Path classes = folder.resolve("classes");
@@ -149,7 +154,9 @@ final class Tellers implements AutoCloseable {
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {classes.toUri().toURL()}, original)) {
             Thread.currentThread().setContextClassLoader(loader);
-            return requireExit(0, CommandRun.of("restore", backup(name), "--config=" + config(name)))
+            List<String> arguments = new ArrayList<>(List.of("restore", source, "--config=" + config(name)));
+            arguments.addAll(List.of(options));
+            return requireExit(0, CommandRun.of(arguments.toArray(String[]::new)))
                     .out();
         } finally {
             Thread.currentThread().setContextClassLoader(original);
