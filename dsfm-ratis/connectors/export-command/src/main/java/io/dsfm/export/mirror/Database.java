@@ -48,7 +48,8 @@ final class Database {
     private static final Set<String> DROPPED = Set.of("42P01", "42703", "42704");
 
     private static final String PRIVILEGES =
-            "the user needs CREATE on the schema, and must own the mirrored tables and dsfm_mirror";
+            "the user needs CREATE on the schema, and must own the mirrored tables and dsfm_mirror;"
+                    + " a unique index may require TEMPORARY on the database";
 
     private final JdbcSink.Connector connector;
     private final Supplier<String> password;

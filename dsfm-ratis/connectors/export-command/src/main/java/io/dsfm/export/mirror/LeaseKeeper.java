@@ -47,10 +47,14 @@ final class LeaseKeeper implements Runnable {
     /** How long a new exporter waits for the remaining shards, so that it finds a wrong address before it writes. */
     private static final long GRACE_MILLIS = 3_000;
 
+    /** The exporter of a lost group gives up its lease within this time, which includes the deadline of its last request. */
+    static final long RESIGNATION_MILLIS = 10_000 + ISOLATED_MILLIS + LEASE_MILLIS;
+
     private final Sink sink;
     private final String id;
     private final List<MirrorProgress> groups;
     private final CountDownLatch stopped;
+    private final long resignationMillis;
     private final Lease lease = new Lease(LEASE_MILLIS);
     private final Backoff backoff = new Backoff();
 
@@ -64,11 +68,12 @@ final class LeaseKeeper implements Runnable {
     private @Nullable Long ableMillis;
 
     /** Runs until the latch opens, and then gives up the lease. */
-    LeaseKeeper(Sink sink, String id, List<MirrorProgress> groups, CountDownLatch stopped) {
+    LeaseKeeper(Sink sink, String id, List<MirrorProgress> groups, CountDownLatch stopped, long resignationMillis) {
         this.sink = sink;
         this.id = id;
         this.groups = groups;
         this.stopped = stopped;
+        this.resignationMillis = resignationMillis;
     }
 
     Role role() {
@@ -174,7 +179,11 @@ final class LeaseKeeper implements Runnable {
 
     /** A restored group must not replace a group that is still mirrored, as it would in a restore drill. */
     private void refuseIfStillHeld() throws SinkException {
-        if (millisSinceAble() >= 2 * LEASE_MILLIS) {
+        groups.stream()
+                .filter(MirrorProgress::replacesGroup)
+                .forEach(group ->
+                        group.warnOnce("the tables hold another group; waiting for its exporter to give up the lease"));
+        if (millisSinceAble() >= resignationMillis) {
             throw new SinkException(
                     SinkException.Kind.PERMANENT,
                     "the tables hold another group, whose exporter is still active; use another schema or,"

@@ -65,7 +65,8 @@ public final class Mirror {
                 .redactCurrent(password)
                 .readModel(LeaseKeeper.MODEL, (connection, results) -> {});
         sources.forEach(source -> progress.put(source.positionName(name), new MirrorProgress(source.label())));
-        lease = new LeaseKeeper(leaseSink, id, List.copyOf(progress.values()), finished);
+        lease = new LeaseKeeper(
+                leaseSink, id, List.copyOf(progress.values()), finished, LeaseKeeper.RESIGNATION_MILLIS);
         GroupMirror.Shared shared = new GroupMirror.Shared(name, id, selection, lease, databases, stopped);
         AtomicReference<Origin> firstShard = new AtomicReference<>(Origin.UNKNOWN);
         for (Source source : sources) {

@@ -206,6 +206,7 @@ final class MirrorWriter {
                 table.create();
             } else {
                 table.clear();
+                warnOfOtherColumns(table);
             }
         }
         View view = nextView(first);
@@ -229,6 +230,18 @@ final class MirrorWriter {
         row.update(view, fingerprint(view, tables));
         commit(stored, view);
         LOG.info("{}copied all rows: sequence={}", source.label(), view.tables().sequence());
+    }
+
+    /** A copy must empty the column of a field that is now excluded, and nothing tells that column from a user's own. */
+    private void warnOfOtherColumns(SqlTable table) throws SinkException {
+        List<String> columns = table.otherColumns();
+        if (!columns.isEmpty()) {
+            LOG.warn(
+                    "{}the copy resets columns that are not mirrored: table={}, columns={}; keep your own values in another table",
+                    source.label(),
+                    table.mapping.name,
+                    columns);
+        }
     }
 
     /** Takes the rows that are copied so far to a newer view: those of the finished tables, and those before a key. */
@@ -272,9 +285,9 @@ final class MirrorWriter {
             // A unique index cannot be deferred, and no order of updates swaps two values. Once all changed rows are
             // deleted, the table has only rows of the new state, so only a real duplicate fails again.
             database.execute("ROLLBACK TO changes");
-            table.requireNoCascade("moving a value of a unique index between rows");
-            isComplete = forChanges(view, sinceDigest, table, isWanted, table::delete)
-                    && forChanges(view, sinceDigest, table, isWanted, table::apply);
+            table.beginReinsertion();
+            isComplete = forChanges(view, sinceDigest, table, isWanted, table::setAside)
+                    && forChanges(view, sinceDigest, table, isWanted, table::putBack);
         }
         database.execute("RELEASE changes");
         return isComplete;

@@ -25,6 +25,9 @@ final class SqlTable {
     /** Keeps each statement short. */
     private static final long DELETE_BLOCKS = 1_024;
 
+    /** Has the keys and the other columns of the rows that are set aside. */
+    private static final String ASIDE = "pg_temp.dsfm_aside";
+
     final TableMapping mapping;
     private final Database database;
     private final String table;
@@ -32,6 +35,9 @@ final class SqlTable {
 
     private String primaryKey = "";
     private String incarnation = "";
+
+    /** The quoted names of the other columns that are set aside. */
+    private String asideColumns = "";
 
     /** The owner is the mirror's name and, if shards share the table, their deployment. */
     SqlTable(Database database, TableMapping mapping, String owner) {
@@ -111,7 +117,7 @@ final class SqlTable {
         // An index's name must be unique in the schema, even after the table is renamed.
         primaryKey = mark + SqlText.hash(UUID.randomUUID().toString());
         database.execute("CREATE TABLE " + table + " (" + list(mapping.columns(), SqlTable::definition)
-                + ", CONSTRAINT " + primaryKey + " PRIMARY KEY (" + list(mapping.keys, SqlTable::name) + "))");
+                + ", CONSTRAINT " + primaryKey + " PRIMARY KEY (" + keyNames() + "))");
     }
 
     void add(List<Column> columns) throws SinkException {
@@ -119,7 +125,7 @@ final class SqlTable {
     }
 
     /** Throws if deleting rows, in order to insert them again, would change a user's table. */
-    void requireNoCascade(String purpose) throws SinkException {
+    private void requireNoCascade(String purpose) throws SinkException {
         database.execute("LOCK TABLE " + table + " IN ROW EXCLUSIVE MODE");
         List<List<String>> cascades = database.query(
                 "SELECT conname FROM pg_constraint WHERE confrelid = to_regclass(?) AND confdeltype IN ('c', 'n', 'd')",
@@ -152,25 +158,84 @@ final class SqlTable {
         run(insertion(), rows.stream().map(mapping::values).toList());
     }
 
-    void delete(List<TableRow> rows) throws SinkException {
-        run(
-                "DELETE FROM " + table + " WHERE (" + list(mapping.keys, SqlTable::name) + ") IN ("
-                        + select(mapping.keys) + ")",
-                rows.stream().map(mapping::keyValues).toList());
+    /** Returns the stored columns that the mirror does not write: a user's own, and those of former fields. */
+    List<String> otherColumns() throws SinkException {
+        List<String> mirrored = mapping.columns().stream().map(Column::name).toList();
+        String sql = "SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?) AND attnum > 0"
+                + " AND NOT attisdropped AND attgenerated = '' ORDER BY attnum";
+        return database.query(sql, table).stream()
+                .map(row -> row.get(0))
+                .filter(name -> !mirrored.contains(name))
+                .toList();
+    }
+
+    /** Prepares {@link #setAside} and {@link #putBack}, which keep the values in the {@link #otherColumns}. */
+    void beginReinsertion() throws SinkException {
+        requireNoCascade("moving a value of a unique index between rows");
+        asideColumns = otherColumns().stream().map(SqlText::quote).collect(joining(", "));
+        if (!asideColumns.isEmpty()) {
+            database.execute("DROP TABLE IF EXISTS " + ASIDE);
+            database.execute("CREATE TEMPORARY TABLE " + ASIDE + " ON COMMIT DROP AS SELECT " + keyNames() + ", "
+                    + asideColumns + " FROM " + table + " WITH NO DATA");
+            database.execute("CREATE UNIQUE INDEX ON " + ASIDE + " (" + keyNames() + ")");
+        }
+    }
+
+    /** Deletes rows, which frees their values in unique indexes. */
+    void setAside(List<TableRow> rows) throws SinkException {
+        String sql = asideColumns.isEmpty()
+                ? deletion()
+                : "WITH deleted AS (" + deletion() + " RETURNING " + keyNames() + ", " + asideColumns + ") INSERT INTO "
+                        + ASIDE + " TABLE deleted";
+        run(sql, rows.stream().map(mapping::keyValues).toList());
+    }
+
+    /** Like {@link #apply}, for rows that were set aside. */
+    void putBack(List<TableRow> rows) throws SinkException {
+        if (!asideColumns.isEmpty()) {
+            String mirrored = list(mapping.columns(), SqlTable::name);
+            String all = mirrored + ", " + asideColumns;
+            run(
+                    "INSERT INTO " + table + " (" + all + ") OVERRIDING SYSTEM VALUE SELECT " + all
+                            + " FROM (" + select(mapping.columns()) + ") AS changed (" + mirrored + ") JOIN " + ASIDE
+                            + " USING (" + keyNames() + ")"
+                            + onConflict("NOTHING"),
+                    valuesOfRemaining(rows));
+        }
+        apply(rows);
     }
 
     /** Deletes, inserts or updates rows with different keys. */
     void apply(List<TableRow> rows) throws SinkException {
-        delete(rows.stream().filter(TableRow::getDeleted).toList());
+        run(
+                deletion(),
+                rows.stream()
+                        .filter(TableRow::getDeleted)
+                        .map(mapping::keyValues)
+                        .toList());
         String update = mapping.fields.isEmpty()
                 ? "NOTHING"
                 : "UPDATE SET " + list(mapping.fields, column -> name(column) + " = excluded." + name(column));
-        run(
-                insertion() + " ON CONFLICT ON CONSTRAINT " + SqlText.quote(primaryKey) + " DO " + update,
-                rows.stream()
-                        .filter(row -> !row.getDeleted())
-                        .map(mapping::values)
-                        .toList());
+        run(insertion() + onConflict(update), valuesOfRemaining(rows));
+    }
+
+    private List<List<@Nullable String>> valuesOfRemaining(List<TableRow> rows) {
+        return rows.stream()
+                .filter(row -> !row.getDeleted())
+                .map(mapping::values)
+                .toList();
+    }
+
+    private String onConflict(String action) {
+        return " ON CONFLICT ON CONSTRAINT " + SqlText.quote(primaryKey) + " DO " + action;
+    }
+
+    private String deletion() {
+        return "DELETE FROM " + table + " WHERE (" + keyNames() + ") IN (" + select(mapping.keys) + ")";
+    }
+
+    private String keyNames() {
+        return list(mapping.keys, SqlTable::name);
     }
 
     /** The alias keeps a table with the name {@code excluded} apart from the rows that conflict. */

@@ -311,12 +311,21 @@ final class MirrorIT {
         Child exporter = mirror.exportAs(Postgres.USER, mirror.url(), "--tables=counts");
         mirror.assertCountsEqual(exporter);
         mirror.execute("CREATE UNIQUE INDEX by_count ON counts (count)");
-
-        mirror.execute("BEGIN; SELECT FROM dsfm_mirror FOR UPDATE"); // so that one transaction has the whole swap
-        mirror.fill(1, 2, 2);
-        mirror.fill(2, 3, 1);
-        mirror.execute("COMMIT");
+        setCountsAtOnce(2, 1);
         mirror.assertCountsEqual(exporter);
+
+        mirror.execute("ALTER TABLE counts ADD \"My note?\" text NOT NULL DEFAULT 'new',"
+                + " ADD id int GENERATED ALWAYS AS IDENTITY, ADD twice bigint GENERATED ALWAYS AS (2 * count) STORED;"
+                + " UPDATE counts SET \"My note?\" = 'of ' || key");
+        String ids = "SELECT id FROM counts WHERE key < 3 ORDER BY key";
+        List<String> idsBefore = mirror.rows(ids);
+        setCountsAtOnce(1, 2, 3);
+        mirror.assertCountsEqual(exporter);
+        setCountsAtOnce(2, 1, 0, 3);
+        mirror.assertCountsEqual(exporter);
+        assertThat(mirror.rows("SELECT key, \"My note?\", twice FROM counts ORDER BY key"))
+                .containsExactly("1|of 1|4", "2|of 2|2", "4|new|6");
+        assertThat(mirror.rows(ids)).isEqualTo(idsBefore);
         assertThat(lines(exporter, "copied all rows")).isEqualTo(1);
 
         mirror.execute("ALTER TABLE counts SET UNLOGGED");
@@ -324,6 +333,31 @@ final class MirrorIT {
         assertThat(mirror.rows("SELECT layout FROM dsfm_mirror"))
                 .as("the next start copies again")
                 .containsExactly("null");
+    }
+
+    @Test
+    @Tag("extended")
+    void refusesASwapThatWouldCascadeToAUsersTable() throws Exception {
+        mirror.fill(1, 2, 1);
+        mirror.fill(2, 3, 2);
+        Child exporter = mirror.export("--tables=counts");
+        mirror.assertCountsEqual(exporter);
+        mirror.execute("CREATE UNIQUE INDEX ON counts (count);"
+                + " CREATE TABLE notes (key bigint REFERENCES counts ON DELETE CASCADE); INSERT INTO notes VALUES (1)");
+
+        setCountsAtOnce(2, 1);
+
+        assertThat(failure(exporter, 1)).contains("notes_key_fkey", "NO ACTION");
+        assertThat(mirror.rows("TABLE notes")).containsExactly("1");
+    }
+
+    /** Sets the rows from key 1 on. It locks the position meanwhile, so that one transaction has all changes. */
+    private void setCountsAtOnce(long... counts) throws Exception {
+        mirror.execute("BEGIN; SELECT FROM dsfm_mirror FOR UPDATE");
+        for (int i = 0; i < counts.length; i++) {
+            mirror.fill(i + 1, i + 2, counts[i]);
+        }
+        mirror.execute("COMMIT");
     }
 
     private static void copy(Path from, Path to) throws IOException {
