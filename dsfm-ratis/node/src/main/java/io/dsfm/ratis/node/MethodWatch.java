@@ -6,17 +6,19 @@ import io.dsfm.ratis.network.access.CallerPolicy;
 import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.network.access.MethodSet;
 import io.dsfm.ratis.node.preflight.MethodCheck;
+import io.dsfm.ratis.node.preflight.ReplyHandlerCheck;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.InstalledMethods;
 import io.dsfm.ratis.support.thread.Fatal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a node can tell that its permissions name an unknown method.
+ * Decides when a node can tell that its permissions name an unknown method. Also warns of ambiguous reply handlers.
  *
  * <pre>
  * it has all jars that it could ever need   at startup: a configuration error
@@ -87,13 +89,14 @@ final class MethodWatch implements Runnable {
 
     @Override
     public void run() {
-        if (callers.reserved().isEmpty() || !knowsActiveVersion()) {
+        int version = versions.active();
+        boolean isDone = check.pending() == null && loggedVersion == version;
+        if (isDone || !knowsActiveVersion()) {
             return;
         }
-        int version = versions.active();
         if (check.pending() != null) {
             checkAfterCatchUp(version);
-        } else if (loggedVersion != version) {
+        } else {
             loggedVersion = version;
             warnings().forEach(LOG::warn);
         }
@@ -119,18 +122,27 @@ final class MethodWatch implements Runnable {
                 && !builds.providers(versions.active()).isEmpty();
     }
 
-    /** Describes the methods that permissions name and the active version lacks. */
+    /** Describes the active version's ambiguous reply handlers, and the methods that permissions name and it lacks. */
     List<String> warnings() {
-        if (callers.reserved().isEmpty() || !knowsActiveVersion()) {
+        if (!knowsActiveVersion()) {
             return List.of();
         }
         int version = versions.active();
-        return check.warnings(version, MethodSet.of(builds.schema(version)).names());
+        List<String> warnings = new ArrayList<>(ReplyHandlerCheck.warnings(builds.providers(version)));
+        if (!callers.reserved().isEmpty()) {
+            warnings.addAll(
+                    check.warnings(version, MethodSet.of(builds.schema(version)).names()));
+        }
+        return warnings;
     }
 
     /** Like {@link #warnings()}, for a version that is about to be activated. */
     List<String> warnings(int version) {
+        List<String> warnings = new ArrayList<>(ReplyHandlerCheck.warnings(installed.buildsOf(version)));
         MethodSet methods = callers.reserved().isEmpty() ? MethodSet.EMPTY : installed.ofVersion(version);
-        return methods.names().isEmpty() ? List.of() : check.warnings(version, methods.names());
+        if (!methods.names().isEmpty()) {
+            warnings.addAll(check.warnings(version, methods.names()));
+        }
+        return warnings;
     }
 }

@@ -30,16 +30,18 @@ final class ReplyTargets {
 
     List<Target> of(Method handler, Descriptor request, Descriptor response) {
         OnReply annotation = handler.getAnnotation(OnReply.class);
-        List<MethodDescriptor> candidates =
+        List<MethodDescriptor> known =
                 ProtoFiles.withImports(List.of(service.getFile(), request.getFile(), response.getFile())).stream()
                         .flatMap(file -> file.getServices().stream())
                         .flatMap(each -> each.getMethods().stream())
-                        .filter(rpc -> isSame(rpc.getInputType(), request))
                         .toList();
+        List<MethodDescriptor> candidates = known.stream()
+                .filter(rpc -> isSame(rpc.getInputType(), request))
+                .toList();
         if (annotation.value().length > 0) {
             return named(handler, annotation, candidates);
         }
-        List<String> rpcs = impliedRpcs(handler, candidates, response);
+        List<String> rpcs = impliedRpcs(handler, candidates, mentioned(known, candidates), response);
         if (rpcs.size() != 1 || !annotation.group().isEmpty()) {
             problems.add("an @OnReply handler is ambiguous: " + Handlers.signature(handler) + ", methods=" + rpcs
                     + "; name the method whose outcomes it handles, as in @OnReply(\"METHOD\")");
@@ -64,25 +66,53 @@ final class ReplyTargets {
     }
 
     /** Returns the rpcs that a handler may be meant for. A send that contradicts the answer fails. */
-    private List<String> impliedRpcs(Method handler, List<MethodDescriptor> candidates, Descriptor response) {
+    private List<String> impliedRpcs(
+            Method handler, List<MethodDescriptor> candidates, List<String> mentioned, Descriptor response) {
         String namesake = handler.getName().replaceFirst("^on", "");
         if (!namesake.equals(handler.getName())) {
             List<String> declared =
                     names(candidates, rpc -> HandlerNames.loose(rpc.getName()).equals(HandlerNames.loose(namesake)));
             if (!declared.isEmpty()) {
-                return declared;
+                return !mentioned.isEmpty() && isOnlySender(declared.get(0)) ? mentioned : declared;
             }
-            if (code().mentions(namesake)) {
+            if (code().foreignNames().contains(namesake) || mentioned.isEmpty() && code().mentions(namesake)) {
                 return List.of(namesake);
             }
         }
-        List<String> mentioned = names(candidates, rpc -> code().mentions(rpc.getName()));
-        return mentioned.isEmpty() ? names(candidates, rpc -> isSame(rpc.getOutputType(), response)) : mentioned;
+        List<String> possible =
+                mentioned.isEmpty() ? names(candidates, rpc -> isSame(rpc.getOutputType(), response)) : mentioned;
+        List<String> prefixes = possible.stream()
+                .filter(rpc -> HandlerNames.loose(namesake).startsWith(HandlerNames.loose(rpc)))
+                .filter(rpc -> !isOnlySender(rpc))
+                .toList();
+        return prefixes.size() == 1 ? prefixes : possible;
+    }
+
+    /** Returns the candidates that the code names, or else the rpcs that it names and that no known .proto file declares. */
+    private List<String> mentioned(List<MethodDescriptor> known, List<MethodDescriptor> candidates) {
+        List<String> declared = names(candidates, rpc -> code().mentions(rpc.getName()));
+        if (!declared.isEmpty()) {
+            return declared;
+        }
+        return code().foreignNames().stream()
+                .filter(name -> known.stream().noneMatch(rpc -> rpc.getName().equals(name)))
+                .toList();
+    }
+
+    /** Whether an rpc can send calls and is never called, like the {@code Transfer} of an {@code onTransfer} that handles credits. */
+    private boolean isOnlySender(String rpc) {
+        return !code().mentions(rpc)
+                && methods.stream()
+                        .filter(ReplyTargets::takesContext)
+                        .anyMatch(method -> HandlerNames.loose(method.getName()).equals(HandlerNames.loose(rpc)));
+    }
+
+    private static boolean takesContext(Method method) {
+        return List.of(method.getParameterTypes()).contains(Context.class);
     }
 
     private Target implied(Method handler, String rpc, List<MethodDescriptor> candidates) {
-        boolean takesContext = List.of(handler.getParameterTypes()).contains(Context.class);
-        if (takesContext && code().readsCaller()) {
+        if (takesContext(handler) && code().readsCaller()) {
             return new Target(rpc, OnReply.ANY_GROUP, Basis.IMPLIED);
         }
         boolean callsItself =

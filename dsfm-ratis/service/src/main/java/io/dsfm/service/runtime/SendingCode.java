@@ -7,10 +7,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLConnection;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * What the constant pools of a service's classes show about its calls. It covers the service class, and every class that
@@ -27,6 +30,7 @@ final class SendingCode {
     private record Constant(int tag, String text, int first, int second) {}
 
     private static final String CONTEXT = internalName(Context.class);
+    private static final Pattern RPC_NAME = Pattern.compile("[A-Z][a-z]\\w*");
     private static final int HEADER_BYTES = 8;
     private static final int UTF8 = 1;
     private static final int LONG = 5;
@@ -42,6 +46,7 @@ final class SendingCode {
     private final Set<String> visited = new HashSet<>();
     private final Set<String> strings = new HashSet<>();
     private boolean sendsToOwner;
+    private boolean sendsToGroup;
     private boolean readsCaller;
 
     SendingCode(List<Method> methods) {
@@ -58,6 +63,13 @@ final class SendingCode {
     /** Whether the code calls {@code send} without a group. */
     boolean sendsToOwner() {
         return sendsToOwner;
+    }
+
+    /** Returns the string constants that could name an rpc of another group. */
+    List<String> foreignNames() {
+        return sendsToGroup
+                ? strings.stream().filter(RPC_NAME.asMatchPredicate()).sorted().toList()
+                : List.of();
     }
 
     boolean readsCaller() {
@@ -87,16 +99,19 @@ final class SendingCode {
     }
 
     private void onContextCall(String name, String descriptor) {
-        sendsToOwner |= name.equals("send") && !descriptor.startsWith("(Ljava/lang/String;Ljava/lang/String;");
+        boolean hasGroup = descriptor.startsWith("(Ljava/lang/String;Ljava/lang/String;");
+        sendsToOwner |= name.equals("send") && !hasGroup;
+        sendsToGroup |= name.equals("send") && hasGroup;
         readsCaller |= name.equals("caller") || name.equals("requireCaller");
     }
 
     /** Returns an empty pool if there is no class file. */
     private static List<Constant> poolOf(Class<?> origin, String name) {
-        try (InputStream file = origin.getResourceAsStream("/" + name + ".class")) {
-            if (file == null) {
-                return List.of();
-            }
+        URL url = origin.getResource("/" + name + ".class");
+        if (url == null) {
+            return List.of();
+        }
+        try (InputStream file = open(url)) {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(file.readAllBytes()));
             in.skipNBytes(HEADER_BYTES);
             int count = in.readUnsignedShort();
@@ -108,6 +123,12 @@ final class SendingCode {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read a class of the service: class=" + name, e);
         }
+    }
+
+    private static InputStream open(URL url) throws IOException {
+        URLConnection connection = url.openConnection();
+        connection.setUseCaches(false); // a cached jar may have been replaced, or be closed by another loader
+        return connection.getInputStream();
     }
 
     private static void readConstant(DataInputStream in, List<Constant> pool) throws IOException {

@@ -71,6 +71,13 @@ final class ReplyBindingTest {
     }
 
     @Test
+    void aHandlerOfTheOnlyMethodThatIsSentMayHaveAnyName() {
+        assertHandled(NamedAfterSender.class, NamedAfterSender::send);
+        assertHandled(NotImported.class, NotImported::send);
+        assertHandled(OtherLiteral.class, OtherLiteral::send);
+    }
+
+    @Test
     void refusesAnUnclearHandlerAtTheStart() {
         assertThatThrownBy(() -> group(Unclear.class))
                 .hasMessageContainingAll("ambiguous: public void refund(", "methods=[Rn], accepted: [Run, Read]");
@@ -118,8 +125,63 @@ final class ReplyBindingTest {
         assertThat(a.diary()).containsExactly("atB OK");
     }
 
+    private static void assertHandled(Class<? extends Teller> service, Teller.Script send) {
+        TellerGroup a = group(service);
+        assertThat(a.command(send).failure).isNull();
+        a.deliver(TellerGroup.founded("b"));
+        assertThat(a.diary()).hasSize(1);
+    }
+
     private static TellerGroup group(Class<? extends Teller> service) {
         return new TellerGroup("a", service).found();
+    }
+
+    @Service(application = "teller", proto = ProbeProto.class, name = "Probe")
+    static final class NamedAfterSender extends Teller {
+        NamedAfterSender(State state) {
+            super(state);
+        }
+
+        static void send(Context context) {
+            context.send("b", "Read", note("sent"));
+        }
+
+        @OnReply
+        public void onRun(Note request, Outcome<Note> outcome) {
+            diary.put(diary.size(), request);
+        }
+    }
+
+    @Service(application = "teller", proto = ProbeProto.class, name = "Probe")
+    static final class NotImported extends Teller {
+        NotImported(State state) {
+            super(state);
+        }
+
+        static void send(Context context) {
+            context.send("b", "Charge", note("sent"));
+        }
+
+        @OnReply
+        public void refund(Note request, Outcome<Note> outcome) {
+            diary.put(diary.size(), request);
+        }
+    }
+
+    @Service(application = "teller", proto = ProbeProto.class, name = "Probe")
+    static final class OtherLiteral extends Teller {
+        OtherLiteral(State state) {
+            super(state);
+        }
+
+        static void send(Context context) {
+            context.send("b", "Run", note("Read"));
+        }
+
+        @OnReply
+        public void onRunReply(Note request, Outcome<Note> outcome) {
+            diary.put(diary.size(), request);
+        }
     }
 
     @Service(application = "teller", proto = ProbeProto.class, name = "Probe", version = 2)

@@ -58,7 +58,33 @@ record ReplayVariants(
         }
         String variant = instance == null ? name : instance.variant();
         StateMachineProvider stored = storedForData(variant);
-        return stored != null ? stored : onClassPath(variant, names);
+        if (stored != null) {
+            return stored;
+        }
+        StateMachineProvider configured = instance == null ? inConfiguredJar(variant) : null;
+        return configured != null ? configured : onClassPath(variant, names);
+    }
+
+    /** Returns a variant that the class path lacks from an instance's jar, preferably one that executes the data's version. */
+    private @Nullable StateMachineProvider inConfiguredJar(String variant) throws ConfigException {
+        if (onClassPath.stream().anyMatch(provider -> isVariant(provider, variant))) {
+            return null;
+        }
+        StateMachineProvider found = null;
+        for (InstanceProfile instance : instances()) {
+            if (instance.jar() != null && instance.variant().equals(variant)) {
+                found = open(instance.jar(), variant);
+                if (Builds.executes(found, data.specificationVersion())) {
+                    break;
+                }
+            }
+        }
+        return found;
+    }
+
+    private boolean isVariant(StateMachineProvider provider, String variant) {
+        return provider.application().equals(data.application())
+                && provider.variant().equals(variant);
     }
 
     /**
@@ -124,8 +150,7 @@ record ReplayVariants(
 
     private StateMachineProvider onClassPath(String variant, List<String> names) throws ConfigException {
         for (StateMachineProvider provider : onClassPath) {
-            if (provider.application().equals(data.application())
-                    && provider.variant().equals(variant)) {
+            if (isVariant(provider, variant)) {
                 return provider;
             }
         }

@@ -87,6 +87,10 @@ final class ReplayVersionsTest {
         CommandRun early =
                 CommandRun.of("replay", "--config=" + config, "--compare", two + "," + two, "--from=first", "--to=1");
         assertThat(requireExit(1, early).err()).contains("nothing was compared");
+
+        // Without stored jars, a variant's name stands for its configured jar.
+        Files.writeString(config, Files.readString(config).replace("deploy: on", "deploy: off"));
+        requireExit(0, CommandRun.of("replay", "--config=" + config, "--compare", "plain," + two, "--from=first"));
     }
 
     private CommandRun compare(Path first, Path second) {

@@ -37,11 +37,26 @@ public record ServiceOutline(List<MethodDescriptorProto> rpcs, List<String> time
         }
     }
 
-    private static List<MethodDescriptorProto> readRpcs(DataInputStream in) throws IOException {
+    /** Returns the rpcs in all .proto files of a service's schema, including those of other services. */
+    public static List<MethodDescriptorProto> declaredRpcs(byte[] schema) throws IOException {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(schema));
+        List<FileDescriptorProto> files = in.read() == SERVICE_SCHEMA_FORMAT ? readFiles(in) : List.of();
+        return files.stream()
+                .flatMap(file -> file.getServiceList().stream())
+                .flatMap(service -> service.getMethodList().stream())
+                .toList();
+    }
+
+    private static List<FileDescriptorProto> readFiles(DataInputStream in) throws IOException {
         List<FileDescriptorProto> files = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             files.add(FileDescriptorProto.parseFrom(in.readNBytes(in.readInt())));
         }
+        return files;
+    }
+
+    private static List<MethodDescriptorProto> readRpcs(DataInputStream in) throws IOException {
+        List<FileDescriptorProto> files = readFiles(in);
         String fileName = in.readUTF();
         String serviceName = in.readUTF();
         return files.stream()

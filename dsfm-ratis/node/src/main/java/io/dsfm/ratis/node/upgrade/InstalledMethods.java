@@ -47,9 +47,14 @@ public final class InstalledMethods {
 
     /** Returns the methods of a version's builds, including a staged one. */
     public MethodSet ofVersion(int version) {
-        return union(providers()
+        return union(buildsOf(version).stream().map(StateMachineProvider::schema));
+    }
+
+    /** Returns a version's builds, including a staged one. */
+    public List<StateMachineProvider> buildsOf(int version) {
+        return providers()
                 .filter(provider -> provider.specificationVersion() == version)
-                .map(StateMachineProvider::schema));
+                .toList();
     }
 
     private Stream<StateMachineProvider> providers() {

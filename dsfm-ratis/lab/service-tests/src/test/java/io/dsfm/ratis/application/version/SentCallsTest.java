@@ -7,10 +7,18 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.dsfm.ratis.application.jar.Machines;
 import io.dsfm.ratis.application.jar.VariantJar;
+import io.dsfm.ratis.core.base.key.KeyStorage;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.Owner;
+import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.core.base.machine.CopiedContext;
 import io.dsfm.ratis.core.base.replica.SideExecutor;
+import io.dsfm.ratis.node.preflight.ReplyHandlerCheck;
+import io.dsfm.ratis.proto.DifferenceKind;
 import io.dsfm.service.Services;
 import io.dsfm.service.fixture.Branches;
+import io.dsfm.service.fixture.ReportsAndNotifies;
 import io.dsfm.service.fixture.ReportsTwice;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -80,6 +88,43 @@ final class SentCallsTest {
                         .containsOnly(Intent.UNINTENDED);
             }
         }
+    }
+
+    @Test
+    void aShadowShowsTheCallsOfBothVersions() {
+        ComparedVersions versions = new ComparedVersions(correct.get(1), "1", doubling.get(1), "2");
+        Findings findings = new Findings(versions);
+        byte[] input = versions.earlier().textFormat().parseInput("Report {}");
+        Input submit = new Input.Submit(1, 1, 1, 0, false, 0, input.length, ReleaseLevel.LOCAL, Owner.NONE, null, "");
+        try (VersionPair pair = new VersionPair(
+                versions,
+                versions.earlier().create(),
+                versions.later()::create,
+                versions.later().requiredOutputBytes(),
+                KeyStorage.HEAP,
+                findings,
+                (kind, inputs) -> {},
+                () -> 0)) {
+            pair.execute(InputBatch.of(1, 1, 1_000_000, List.of(new Input.OpenSession(1, 1)), new byte[0]));
+            pair.execute(InputBatch.of(1, 2, 2_000_000, List.of(submit), input));
+        }
+
+        DifferenceKind kind = findings.report().getKinds(0);
+        String call = "sent call Note to audit {\"text\": \"\"}";
+        assertThat(kind.getIntended()).isFalse();
+        assertThat(kind.getDiffersIn()).contains("calls").doesNotContain("timer");
+        assertThat(OutputText.parts(kind.getSamples(0).getEarlier())).containsOnlyOnce(call);
+        assertThat(OutputText.parts(kind.getSamples(0).getLater())).endsWith(call, call);
+    }
+
+    @Test
+    void onlyAnAmbiguousHandlerOnTheReleasedLibraryGetsAWarning() throws IOException {
+        List<StateMachineProvider> ambiguous = withBothLibraries(ReportsAndNotifies.class);
+
+        assertThat(ReplyHandlerCheck.warnings(List.of(correct.get(0), doubling.get(0), ambiguous.get(1))))
+                .isEmpty();
+        assertThat(ReplyHandlerCheck.warnings(ambiguous))
+                .anyMatch(warning -> warning.contains("handler=onNote, version=1, methods=[Note, Notify]"));
     }
 
     private static Executed report(StateMachineProvider build) {
