@@ -110,6 +110,7 @@ final class LocalSnapshotsTest {
             assertWhole();
             assertThat(executed.get("n1")).as(name).hasValue(ALL - BEFORE_PORTABLE);
         }
+        awaitLocalSnapshot("n1");
     }
 
     @Test
@@ -125,6 +126,7 @@ final class LocalSnapshotsTest {
 
         assertWhole();
         assertThat(executed.get("n1")).hasValue(ALL - BEFORE_PORTABLE);
+        awaitLocalSnapshot("n1");
     }
 
     @Test
@@ -176,6 +178,7 @@ final class LocalSnapshotsTest {
 
         assertWhole();
         assertThat(executed.get("n1")).hasValue(ALL - BEFORE_PORTABLE);
+        awaitLocalSnapshot("n1");
     }
 
     @Test
@@ -193,6 +196,7 @@ final class LocalSnapshotsTest {
         assertWhole();
         assertThat(executed.get("n1")).hasValue(ALL - BEFORE_PORTABLE);
         assertThat(group.node("n1").parts().execution().stream().oldest()).isEqualTo(1);
+        awaitLocalSnapshot("n1");
     }
 
     @Test
@@ -410,6 +414,11 @@ final class LocalSnapshotsTest {
         assertThat(submit(0, results.size()))
                 .extracting(Result::sequence)
                 .isEqualTo(results.stream().map(Result::sequence).toList());
+    }
+
+    /** A full restore starts a local snapshot. A shutdown does not wait for it, so it could race with the test's cleanup. */
+    private void awaitLocalSnapshot(String node) {
+        snapshot(node, true);
     }
 
     private SnapshotTaken snapshot(String node, boolean mayBeLocal) {
