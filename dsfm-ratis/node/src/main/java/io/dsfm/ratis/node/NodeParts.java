@@ -381,6 +381,7 @@ final class NodeParts {
             group.close();
             execution.stop();
             execution.stream().stop();
+            snapshotParts.snapshots().awaitJob();
             versions.change().archive();
             return true;
         } catch (InterruptedException e) {

@@ -47,6 +47,8 @@ public final class Snapshots {
     public static final long NONE = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
+    /** Short, because a job may be stuck in the application's code, where it creates no file. */
+    private static final long STOP_MILLIS = 1_000;
 
     private final NodeConfig.Snapshots policy;
     private final SnapshotStore store;
@@ -63,6 +65,7 @@ public final class Snapshots {
 
     private final List<Need> needs = new ArrayList<>();
     private volatile @Nullable SnapshotJob job;
+    private volatile @Nullable Thread jobThread;
     /** Whether the current needs cannot be met with a frozen view. */
     private boolean isWaiting;
     /** Whether the running job takes only a local snapshot. */
@@ -290,7 +293,7 @@ public final class Snapshots {
         }
         SnapshotJob started =
                 new SnapshotJob(execution, store, new JobSteps(execution, states, control, neededIndex), isPausing);
-        Daemons.start("snapshot", () -> run(started, drafting));
+        startThread(() -> run(started, drafting));
         job = started;
         isJobLocal = false;
         schedule.onPortable();
@@ -301,10 +304,16 @@ public final class Snapshots {
             return;
         }
         JobSteps steps = new JobSteps(execution, states, new WriteControl(true), leastNeeded());
-        Daemons.start("snapshot", () -> runLocal(steps));
+        startThread(() -> runLocal(steps));
         job = new SnapshotJob(execution, store, steps, false);
         isJobLocal = true;
         schedule.onLocal();
+    }
+
+    private void startThread(Runnable task) {
+        Thread started = Daemons.named("snapshot").newThread(task);
+        started.start();
+        jobThread = started;
     }
 
     /** The needs remain after a failure, and then get a portable snapshot. */
@@ -463,6 +472,14 @@ public final class Snapshots {
             needs.clear();
         }
         failed.forEach(need -> need.taken().completeExceptionally(shuttingDown()));
+    }
+
+    /** After {@link #close}, waits for the cancelled job, which may still create or delete its temporary files. */
+    public void awaitJob() throws InterruptedException {
+        Thread last = jobThread;
+        if (last != null) {
+            last.join(STOP_MILLIS);
+        }
     }
 
     private static IOException shuttingDown() {
