@@ -51,8 +51,13 @@ final class Network implements AutoCloseable {
             throw new TestAbortedException("these tests must run as root: " + e.getMessage(), e);
         }
         Runtime.getRuntime().addShutdownHook(cleanUp);
+        // Without a MAC of its own, a bridge borrows a port's. Unplugging that port would leave every ARP entry for it
+        // stale.
         machine.output(
-                "sh", "-ec", "ip link add name bridge0 up type bridge; ip address add $0/24 dev bridge0", MACHINE);
+                "sh",
+                "-ec",
+                "ip link add name bridge0 address 02:00:00:00:00:01 up type bridge; ip address add $0/24 dev bridge0",
+                MACHINE);
         Path names = Files.createFile(folder.resolve("names"));
         nameServer = machine.start(
                 "dnsmasq",
