@@ -53,7 +53,8 @@ final class UpgradeParts {
                 versions.archive(),
                 jarPeers,
                 storage.log().reader());
-        deployment = new Deployment(config, keeper, snapshots, group.catchUp()::isCaughtUp);
+        deployment =
+                new Deployment(config, keeper, snapshots, group.catchUp()::isCaughtUp, group.catchUp()::isReturning);
     }
 
     NodeVersions versions() {

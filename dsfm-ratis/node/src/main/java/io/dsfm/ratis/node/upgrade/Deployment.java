@@ -65,6 +65,7 @@ public final class Deployment {
     private final Execution execution;
     private final Snapshots snapshots;
     private final BooleanSupplier isCaughtUp;
+    private final BooleanSupplier isReturning;
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, Daemons.named("deploy"));
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private volatile Shadows shadows = Shadows.NONE;
@@ -82,7 +83,12 @@ public final class Deployment {
         }
     }
 
-    public Deployment(NodeConfig config, JarKeeper keeper, Snapshots snapshots, BooleanSupplier isCaughtUp) {
+    public Deployment(
+            NodeConfig config,
+            JarKeeper keeper,
+            Snapshots snapshots,
+            BooleanSupplier isCaughtUp,
+            BooleanSupplier isReturning) {
         this.config = config;
         this.keeper = keeper;
         this.builds = keeper.builds;
@@ -90,6 +96,7 @@ public final class Deployment {
         this.execution = keeper.execution;
         this.snapshots = snapshots;
         this.isCaughtUp = isCaughtUp;
+        this.isReturning = isReturning;
     }
 
     public void start(Shadows running) {
@@ -202,7 +209,8 @@ public final class Deployment {
         }
         Staged now = staged;
         ShadowAgent shadow = shadows.deployed();
-        if (now != null && now.hasShadow() && isCaughtUp.getAsBoolean()) {
+        // A node that has just started serves clients a moment before it counts as caught up.
+        if (now != null && now.hasShadow() && (isReturning.getAsBoolean() || isCaughtUp.getAsBoolean())) {
             long index = Math.min(now.index(), execution.feed().committed().index());
             reply.setComparing(shadow == null ? !snapshot.isCompletedExceptionally() : shadow.isWorkingTowards(index))
                     .setCompared(shadow == null ? 0 : shadow.status().getCompared());

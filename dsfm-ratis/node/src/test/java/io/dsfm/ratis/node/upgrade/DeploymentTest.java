@@ -46,7 +46,7 @@ final class DeploymentTest extends JarFixture {
                 index -> {},
                 new SnapshotProblems(),
                 () -> {});
-        deployment = new Deployment(config, keeper, snapshots, () -> isCaughtUp);
+        deployment = new Deployment(config, keeper, snapshots, () -> isCaughtUp, () -> false);
     }
 
     @AfterEach
@@ -75,7 +75,7 @@ final class DeploymentTest extends JarFixture {
     /** Replaces the deployment with one that has only its files, and returns after that one's first tick. */
     private void resumeAndTick() throws InterruptedException {
         deployment.stop();
-        deployment = new Deployment(config, keeper, snapshots, () -> isCaughtUp);
+        deployment = new Deployment(config, keeper, snapshots, () -> isCaughtUp, () -> false);
         deployment.start(Shadows.start(config, List.of(), List.of(), running.feed, () -> 0, keeper.snapshots));
         send(DeployAction.DEPLOY_STATUS); // queues behind the tick
     }
