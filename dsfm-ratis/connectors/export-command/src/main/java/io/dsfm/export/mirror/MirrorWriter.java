@@ -134,7 +134,7 @@ final class MirrorWriter {
         }
     }
 
-    /** Commits at once, because the other shards could not write a new table until this shard's copy ends. */
+    /** Commits now, because the other shards could not write a new table until this shard's copy ends. */
     private void createShared(List<SqlTable> absent) throws SinkException {
         database.lockSchema();
         for (SqlTable table : absent) {
@@ -156,7 +156,7 @@ final class MirrorWriter {
         return Digest64.of(text.getBytes(UTF_8));
     }
 
-    /** Commits at once, because the table is locked against readers until then. */
+    /** Commits now, because the table is locked against readers until then. */
     private void addColumns(SqlTable table, List<Column> columns) throws SinkException {
         table.add(columns);
         row.requireCopy();

@@ -28,7 +28,7 @@ final class SourceIdentity {
     private final Source source;
     private final AtomicReference<Origin> firstShard;
 
-    /** The id of the group that has {@link #origin} for good. */
+    /** The id of the group that permanently has {@link #origin}. */
     private String describedId = "";
 
     private Origin origin = Origin.UNKNOWN;

@@ -197,7 +197,7 @@ public final class Introductions {
         });
     }
 
-    /** A pair starts a stream with each loss, which tells of a choice that the log no longer has. */
+    /** A pair starts a stream with each loss, which reveals a choice that the log no longer has. */
     private boolean hasLostHistory(Calls.Pairs own) {
         return node.hasLostHistory() || own.getPairsList().stream().anyMatch(pair -> pair.getSentCount() > 1);
     }

@@ -148,7 +148,7 @@ public final class NodeRebuild {
         }
     }
 
-    /** Whether all instances lost at this very entry. A snapshot that nobody could compare then has the losing state. */
+    /** Whether all instances lost at this very entry. A snapshot that no node could compare then has the losing state. */
     private boolean isOutvotedAt(long index) {
         return index > 0
                 && !checkpoints.needsReplay()

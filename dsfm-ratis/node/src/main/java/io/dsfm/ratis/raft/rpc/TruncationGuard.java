@@ -58,7 +58,7 @@ final class TruncationGuard {
 
     /**
      * Returns the last entry of this node's snapshot if the leader has another history, or null. Ratis would only reject the
-     * appends, so a node from an earlier restore of the same backup would go on serving its own results.
+     * appends, so a node from an earlier restore of the same backup would keep serving its own results.
      *
      * @param previous any entry of the leader's log
      */
