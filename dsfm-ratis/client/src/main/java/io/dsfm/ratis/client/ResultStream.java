@@ -35,6 +35,7 @@ public final class ResultStream implements AutoCloseable {
     public static final long UNKNOWN = -1;
 
     private static final long CLOSE_MILLIS = 1_000;
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(2);
 
     private final Transport transport;
     private final EventLoopGroup eventLoops;
@@ -51,18 +52,30 @@ public final class ResultStream implements AutoCloseable {
         subscriber = new StreamSubscriber(transport, eventLoop, options, buffer, previousChainDigest, onAvailable);
     }
 
-    /** Opens a stream. It connects in the background and reconnects as needed. */
+    /**
+     * Opens a stream. It connects in the background and reconnects as needed.
+     *
+     * <p>A stream from {@link StreamOptions#NEXT} has the result of every input that is submitted after this method returns.
+     * For that, the method waits up to two seconds for a node to choose the first sequence. If none answers in time, the stream
+     * starts at the first retained result whose log time is not before this call, by the caller's clock.
+     */
     public static ResultStream open(StreamOptions options) {
         return open(options, SocketTransport.INSTANCE);
     }
 
     /** Like {@link #open(StreamOptions)}, with a custom transport. */
     public static ResultStream open(StreamOptions options, Transport transport) {
-        return open(options, transport, null, () -> {});
+        ResultStream stream = new ResultStream(options, transport, null, () -> {});
+        stream.eventLoop.execute(stream.subscriber::start);
+        if (options.from() == StreamOptions.NEXT) {
+            stream.subscriber.awaitStart(stream.eventLoop.inEventLoop() ? Duration.ZERO : START_TIMEOUT);
+        }
+        return stream;
     }
 
     /**
      * Like {@link #open(StreamOptions, Transport)}, for a consumer that resumes an earlier stream or must not block.
+     * It never waits, so {@link StreamOptions#NEXT} always goes by the caller's clock.
      *
      * @param previousChainDigest the chain digest at the sequence before the first, or null. If the group's differs,
      *     the stream ends as {@link StreamEndedException.Reason#CONTRADICTED}
@@ -76,6 +89,7 @@ public final class ResultStream implements AutoCloseable {
                     "a chain digest needs a first sequence: from=" + options.from() + ", accepted: 1 or higher");
         }
         ResultStream stream = new ResultStream(options, transport, previousChainDigest, onAvailable);
+        stream.subscriber.skipWait();
         stream.eventLoop.execute(stream.subscriber::start);
         return stream;
     }

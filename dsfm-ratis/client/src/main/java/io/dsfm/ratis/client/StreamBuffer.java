@@ -45,6 +45,11 @@ final class StreamBuffer {
         }
     }
 
+    /** Sets the first sequence, which a node has chosen. */
+    synchronized void start(long sequence) {
+        nextSequence = sequence;
+    }
+
     /** Records that no more results below {@code sequence} will arrive. */
     synchronized void pass(long sequence, @Nullable Long previousChainDigest) {
         if (items.peekLast() instanceof Watermark) {

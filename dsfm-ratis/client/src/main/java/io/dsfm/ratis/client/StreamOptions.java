@@ -37,7 +37,7 @@ public record StreamOptions(
         String groupId,
         @Nullable ClientToken token) {
 
-    /** Start after the newest result on the first node that answers. */
+    /** Start with the results that follow {@link ResultStream#open(StreamOptions)}. A node that lags may send earlier ones. */
     public static final long NEXT = 0;
     /** Start with the oldest result retained by the first node that answers. */
     public static final long OLDEST = -1;

@@ -17,8 +17,13 @@ import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +59,19 @@ final class StreamSubscriber implements NodeLink.Listener {
     private final Routes routes;
     private final GroupPin pin;
     private final Backoff backoff = new Backoff(LONGEST_WAIT_NANOS);
+    private final long openedEpochNanos = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
+
+    /**
+     * Whether the opening thread still waits for the first sequence. Afterwards it may have submitted inputs, so the
+     * node has to look back to {@link #openedEpochNanos}. Either thread clears it.
+     */
+    private final AtomicBoolean isAwaited = new AtomicBoolean(true);
+
+    private final CountDownLatch started = new CountDownLatch(1);
+
+    /** Whether the current subscription has asked the node to look back. */
+    private boolean looksBack;
+
     private @Nullable NodeLink link;
     private final ResponseTimeout timeout = new ResponseTimeout();
     /** The id of the current subscription; incremented for each new one. */
@@ -104,6 +122,21 @@ final class StreamSubscriber implements NodeLink.Listener {
     void start() {
         ticks = eventLoop.scheduleWithFixedDelay(this::onTimer, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
         connect(ClientClock.nanos());
+    }
+
+    /** Waits until the first sequence is known or the stream has ended, but not beyond the timeout. The opening thread. */
+    void awaitStart(Duration timeout) {
+        try {
+            var unused = started.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        skipWait();
+    }
+
+    /** Notes that the opening thread continues. Any thread. */
+    void skipWait() {
+        isAwaited.set(false);
     }
 
     void close() {
@@ -214,6 +247,10 @@ final class StreamSubscriber implements NodeLink.Listener {
                 .addAllClients(options.filter().clients())
                 .addAllEventTypes(options.filter().eventTypes())
                 .setCreditBytes(buffer.restart(options.windowBytes()));
+        looksBack = next == StreamOptions.NEXT && !isAwaited.get();
+        if (looksBack) {
+            subscribe.setOpenedNanos(openedEpochNanos);
+        }
         if (chain != null) {
             subscribe.setPreviousChainDigest(chain);
         }
@@ -236,9 +273,13 @@ final class StreamSubscriber implements NodeLink.Listener {
                     "started at the wrong sequence: sequence=" + subscribed.getFirstSequence() + ", expected=" + next);
             return;
         }
+        if (next == StreamOptions.NEXT && !looksBack && !isAwaited.getAndSet(false)) {
+            from.close("confirmed the subscription after open() had returned");
+            return;
+        }
         if (isRelative) {
             next = subscribed.getFirstSequence();
-            buffer.pass(next, null);
+            buffer.start(next);
         }
         isSubscribed = true;
         newestSequence = subscribed.getNewestSequence();
@@ -246,6 +287,7 @@ final class StreamSubscriber implements NodeLink.Listener {
         disconnectedNanos = CONNECTED;
         backoff.reset();
         endpoints.onFound();
+        started.countDown();
     }
 
     private void onResults(NodeLink from, StreamResults results) {
@@ -301,6 +343,7 @@ final class StreamSubscriber implements NodeLink.Listener {
     private void end(Reason reason, long oldestSequence, String detail, @Nullable Right missing) {
         isClosed = true;
         buffer.end(new StreamEndedException(reason, next, oldestSequence, detail, missing));
+        started.countDown();
         if (link != null) {
             link.close(detail);
         }

@@ -141,6 +141,30 @@ final class ResultStreamTest {
     }
 
     @Test
+    void keepsItsStartThroughAFailoverBeforeTheFirstResult() throws Exception {
+        node(0).onSubscribe((request, sink) -> begin(request, sink, 5));
+        sends(1, 5);
+        try (ResultStream stream = open(StreamOptions.NEXT)) {
+            eventually(() -> stream.nextSequence() == 5);
+            node(0).close();
+            assertTaken(stream, 5);
+        }
+    }
+
+    @Test
+    void asksForTheResultsSinceOpenIfNoNodeConfirmsInTime() throws Exception {
+        node(1).onSubscribe((request, sink) -> {
+            if (request.getOpenedNanos() > 0) {
+                begin(request, sink, 5);
+                results(request, sink, 5);
+            }
+        });
+        try (ResultStream stream = open(StreamOptions.NEXT)) {
+            assertTaken(stream, 5);
+        }
+    }
+
+    @Test
     void leavesANodeThatSkipsRepeatsOrBeginsElsewhere() throws Exception {
         sends(0, 1, 2, 4);
         node(1).onSubscribe((request, sink) -> begin(request, sink, 9));

@@ -19,6 +19,7 @@ import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.ratis.wire.SocketTransport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,14 +78,31 @@ final class StreamTest {
                     () -> !group.node("n1").parts().group().peers().catchUp.isReturning());
             try (ResultStream one = ResultStream.open(stream(group, "n1", StreamOptions.NEXT));
                     ResultStream three = ResultStream.open(stream(group, "n3", 20))) {
-                TestGroup.eventually(
-                        "both are connected",
-                        () -> one.disconnectedFor().isZero()
-                                && three.disconnectedFor().isZero());
+
                 submit(client, 10, "after");
                 assertThat(one.take(TIMEOUT).sequence()).isEqualTo(11);
                 assertThat(three.take(TIMEOUT).sequence()).isEqualTo(20);
                 assertThat(three.nextSequence()).isEqualTo(21);
+            }
+        }
+    }
+
+    @Test
+    void aSubmitAfterOpenIsNeverMissed() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain").start();
+                GroupClient client = group.client()) {
+            submit(client, 10, "before");
+            for (int round = 0; round < 20; round++) {
+                long sequence = 11 + round;
+                TestGroup.eventually(
+                        "n1 has all", () -> group.status("n1").getMetricsOrThrow("stream.newest") == sequence - 1);
+                StreamOptions options = stream(group, "n1", StreamOptions.NEXT);
+                try (ResultStream stream = round % 2 == 0
+                        ? ResultStream.open(options)
+                        : ResultStream.open(options, SocketTransport.INSTANCE, null, () -> {})) {
+                    submit(client, 1, "after");
+                    assertThat(stream.take(TIMEOUT).sequence()).isEqualTo(sequence);
+                }
             }
         }
     }

@@ -35,6 +35,11 @@ class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
     }
 
+    /** The request was accepted. */
+    void onOpened() {
+        sendHeaders(new Metadata());
+    }
+
     /** Sends what the caller has room for. Called when that may have changed, and at every tick. */
     void pump() {}
 

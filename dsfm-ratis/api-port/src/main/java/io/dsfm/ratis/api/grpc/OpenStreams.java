@@ -87,7 +87,7 @@ final class OpenStreams implements ServerInterceptor {
                     requireRoom();
                     stream = opener.open(call, headers, request);
                     streams.add(stream);
-                    call.sendHeaders(new Metadata());
+                    stream.onOpened();
                     stream.pump();
                 } catch (Refusal refusal) {
                     Replies.fail(call, refusal.answer());

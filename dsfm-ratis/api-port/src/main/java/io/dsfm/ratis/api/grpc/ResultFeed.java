@@ -62,6 +62,10 @@ final class ResultFeed extends EndableCall<byte[], byte[]> {
         this.stream = ResultStream.open(options, transport, selection.chainDigest(), this::pump);
     }
 
+    /** The headers wait for the first position, because a caller may take them as the signal to submit. */
+    @Override
+    void onOpened() {}
+
     @Override
     void pump() {
         if (isPumping) {
@@ -96,6 +100,9 @@ final class ResultFeed extends EndableCall<byte[], byte[]> {
         }
         long sequence = stream.nextSequence() - 1;
         if (sequence > sentSequence && stream.newestSequence() != ResultStream.UNKNOWN) {
+            if (sentSequence == NOTHING_SENT) {
+                sendHeaders(new Metadata());
+            }
             sentSequence = sequence;
             sendMessage(
                     response.setPosition(position(groupId, sequence)).build().toByteArray());

@@ -483,9 +483,7 @@ public final class StreamAgent implements Runnable {
         }
         takeWaitingResults();
         oldest = store.oldest();
-        long from = request.getFromOldest()
-                ? store.oldest()
-                : request.getFromSequence() == 0 ? store.last() + 1 : request.getFromSequence();
+        long from = StreamStart.of(request, store, TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
         if (from < store.oldest()) {
             reject(request, sink, StreamEndReason.STREAM_TOO_OLD, "results are no longer retained: sequence=" + from);
             return;
