@@ -93,7 +93,7 @@ final class StreamTest {
                 GroupClient client = group.client()) {
             submit(client, 10, "before");
             for (int round = 0; round < 20; round++) {
-                long sequence = 11 + round;
+                long sequence = 11L + round;
                 TestGroup.eventually(
                         "n1 has all", () -> group.status("n1").getMetricsOrThrow("stream.newest") == sequence - 1);
                 StreamOptions options = stream(group, "n1", StreamOptions.NEXT);
