@@ -158,27 +158,6 @@ public interface StateMachine {
     default void onHistoryLost(long idFloor) {}
 
     /**
-     * Internal: like {@link #query(String, ByteBuffer)}, but a service gives up on a query that turns out to be long, and
-     * returns null. The node then runs that query on a frozen view.
-     */
-    default byte[] tryQuery(String caller, ByteBuffer query) {
-        return query(caller, query);
-    }
-
-    /** Internal: lets a node read the tables of a service. Any other state machine returns no bytes. */
-    default byte[] readTables(ByteBuffer request) {
-        return new byte[0];
-    }
-
-    /**
-     * Internal: returns this machine's implementation of an interface in {@code io.dsfm.statemachine.internal}. The
-     * signature names no such interface, so that a machine with this method also loads on a node that lacks them.
-     */
-    default <T> Optional<T> internalCapability(Class<T> type) {
-        return Optional.empty();
-    }
-
-    /**
      * Returns a canonical digest of the whole state. Equal states must have equal digests in every variant. States that
      * could ever produce different outputs must have different digests, with overwhelming probability.
      *
@@ -198,34 +177,75 @@ public interface StateMachine {
         return false;
     }
 
+    // Applications need nothing below this line. The jars of services override these methods, so they must stay.
+
     /**
-     * Internal: takes the place of {@link #execute} for an input that the group has decided to fail, because it exceeded a
-     * {@linkplain StateMachineProvider#callTimeLimit limit}. It must run none of the application's code.
+     * Internal.
+     *
+     * @deprecated moved to {@code MachineInternals}
      */
+    @Deprecated
+    default byte[] tryQuery(String caller, ByteBuffer query) {
+        return query(caller, query);
+    }
+
+    /**
+     * Internal.
+     *
+     * @deprecated moved to {@code MachineInternals}
+     */
+    @Deprecated
+    default byte[] readTables(ByteBuffer request) {
+        return new byte[0];
+    }
+
+    /**
+     * Internal.
+     *
+     * @deprecated moved to {@code MachineInternals}
+     */
+    @Deprecated
+    default <T> Optional<T> internalCapability(Class<T> type) {
+        return Optional.empty();
+    }
+
+    /**
+     * Internal.
+     *
+     * @deprecated moved to {@code MachineInternals}
+     */
+    @Deprecated
     default void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
         throw new UnsupportedOperationException(
                 "the group has failed this input, but this build cannot: " + getClass());
     }
 
-    /** Internal: like {@link #failInput}, in place of {@link #onTimer}. */
+    /**
+     * Internal.
+     *
+     * @deprecated moved to {@code MachineInternals}
+     */
+    @Deprecated
     default void failTimer(InputContext context, long timerId, Outputs outputs) {
         throw new UnsupportedOperationException(
                 "the group has failed this timer, but this build cannot: " + getClass());
     }
 
     /**
-     * Internal: aborts the call in progress if it keeps too much memory. Another thread calls this every few milliseconds
-     * while a call lasts.
+     * Internal.
      *
-     * @return whether the call is being aborted
+     * @deprecated moved to {@code MachineInternals}
      */
+    @Deprecated
     default boolean watchCall() {
         return false;
     }
 
     /**
-     * Internal: asks the call in progress, if there is one, to end soon. Another thread calls this, and does not wait. An
-     * input or a timer is then undone and {@linkplain Outputs#markAborted has no output}, and a query answers with an error.
+     * Internal.
+     *
+     * @deprecated moved to {@code MachineInternals}
      */
+    @Deprecated
     default void abortCall() {}
 }

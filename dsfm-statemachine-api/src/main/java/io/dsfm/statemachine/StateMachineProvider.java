@@ -104,7 +104,7 @@ public interface StateMachineProvider {
     }
 
     /**
-     * Internal: how long a call of a service may take before the group {@linkplain StateMachine#failInput fails} it. With
+     * Internal: how long a call of a service may take before the group fails it. With
      * the default, zero, the group never gives up on a call by itself.
      */
     default Duration callTimeLimit() {

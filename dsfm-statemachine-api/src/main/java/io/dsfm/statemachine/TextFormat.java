@@ -44,6 +44,19 @@ public interface TextFormat {
         return text.equals(Hexadecimal.format(input)) ? "input" : end < 0 ? text : text.substring(0, end);
     }
 
+    /**
+     * Formats a query as one line. The default is the text of {@link #formatInput} if {@link #parseQuery} turns that back
+     * into the same bytes, and otherwise hexadecimal.
+     */
+    default String formatQuery(ByteBuffer query) {
+        try {
+            String text = formatInput(query.duplicate());
+            return ByteBuffer.wrap(parseQuery(text)).equals(query) ? text : Hexadecimal.format(query);
+        } catch (RuntimeException e) {
+            return Hexadecimal.format(query);
+        }
+    }
+
     /** Formats a reply as one line. */
     default String formatReply(ByteBuffer reply) {
         return Hexadecimal.format(reply);

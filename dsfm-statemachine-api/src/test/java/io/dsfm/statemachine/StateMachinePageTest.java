@@ -21,6 +21,7 @@ final class StateMachinePageTest {
     void theTableHasEveryMethodAndSaysWhetherItIsRequired() throws IOException {
         String page = Files.readString(Path.of("../docs/concepts/state-machine.md"));
         List<String> methods = Stream.of(StateMachine.class.getMethods())
+                .filter(method -> !method.isAnnotationPresent(Deprecated.class))
                 .map(method -> signature(method) + " " + (method.isDefault() ? "no" : "yes"))
                 .toList();
 

@@ -3,7 +3,7 @@ package io.dsfm.statemachine.internal;
 import java.nio.ByteBuffer;
 
 /**
- * Lets a service answer a query beside the execution of inputs, after {@link io.dsfm.statemachine.StateMachine#tryQuery}
+ * Lets a service answer a query beside the execution of inputs, after {@link MachineInternals#tryQuery}
  * has declined it.
  *
  * <p>Threading: the machine's thread, between two inputs.
@@ -23,7 +23,7 @@ public interface FrozenQueries {
         /** As {@link io.dsfm.statemachine.StateMachine#query(String, ByteBuffer)}. */
         byte[] query(String caller, ByteBuffer query);
 
-        /** As {@link io.dsfm.statemachine.StateMachine#watchCall}, but false if other calls may be to blame. */
+        /** As {@link MachineInternals#watchCall}, but false if other calls may be to blame. */
         boolean watch();
 
         /** Asks the query to end soon, with an error as its answer. Repeat it, since the handler may not have begun yet. */

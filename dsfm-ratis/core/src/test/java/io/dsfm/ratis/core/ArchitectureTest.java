@@ -34,6 +34,7 @@ final class ArchitectureTest {
                     "java..",
                     CORE + "..",
                     "io.dsfm.statemachine",
+                    "io.dsfm.statemachine.internal",
                     "org.agrona",
                     "org.agrona.collections",
                     "org.HdrHistogram",

@@ -247,6 +247,7 @@ final class FailedCallTest {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // called through MachineInternals
         public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
             if (isAble) {
                 onAbleNode.complete("failed");

@@ -195,6 +195,7 @@ final class LongQueriesTest {
         private byte count;
 
         @Override
+        @SuppressWarnings("deprecation") // called through MachineInternals
         public byte[] tryQuery(String caller, ByteBuffer query) {
             if (!query.hasRemaining()) {
                 return query(query);
@@ -204,6 +205,7 @@ final class LongQueriesTest {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // called through MachineInternals
         public <T> Optional<T> internalCapability(Class<T> type) {
             return type == FrozenQueries.class ? Optional.of(type.cast(this)) : Optional.empty();
         }

@@ -206,11 +206,13 @@ final class QueryAgreementTest {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // called through MachineInternals
         public byte @Nullable [] tryQuery(String caller, ByteBuffer query) {
             return query.hasRemaining() ? null : answer(count);
         }
 
         @Override
+        @SuppressWarnings("deprecation") // called through MachineInternals
         public <T> Optional<T> internalCapability(Class<T> type) {
             return type == FrozenQueries.class ? Optional.of(type.cast(this)) : Optional.empty();
         }

@@ -126,6 +126,7 @@ final class TableViewsTest {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // called through MachineInternals
         public byte[] readTables(ByteBuffer request) {
             byte operation = request.get();
             if (operation > 3) { // as a library that knows no changes

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: as {@link StateMachine}.
  */
+@SuppressWarnings("deprecation") // a 1.0 node could not load this class if it implemented MachineInternals
 public final class ServiceMachine implements StateMachine, Revertible, Freezable, Transferable, AutoCloseable {
 
     private final Definition definition;

@@ -9,6 +9,7 @@ import io.dsfm.service.runtime.probe.Alarm;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.internal.CallRecorder;
 import io.dsfm.statemachine.internal.FrozenQueries;
+import io.dsfm.statemachine.internal.MachineInternals;
 import io.dsfm.statemachine.internal.MeasuredService;
 import io.dsfm.statemachine.internal.ServiceTables;
 import java.io.IOException;
@@ -38,22 +39,25 @@ final class CallMeterTest {
 
     @BeforeEach
     void measure() {
-        driver.machine.internalCapability(MeasuredService.class).orElseThrow().reportTo(new CallRecorder() {
-            @Override
-            public long nanoTime() {
-                return ++clockNanos;
-            }
+        MachineInternals.of(driver.machine)
+                .internalCapability(MeasuredService.class)
+                .orElseThrow()
+                .reportTo(new CallRecorder() {
+                    @Override
+                    public long nanoTime() {
+                        return ++clockNanos;
+                    }
 
-            @Override
-            public void onInput(InputContext context, String method, String code, long durationNanos) {
-                calls.add(context.sequence() + ":" + method + ":" + code + ":" + durationNanos);
-            }
+                    @Override
+                    public void onInput(InputContext context, String method, String code, long durationNanos) {
+                        calls.add(context.sequence() + ":" + method + ":" + code + ":" + durationNanos);
+                    }
 
-            @Override
-            public void onQuery(String caller, String method, String code, long durationNanos) {
-                calls.add("query:" + method + ":" + code + ":" + durationNanos);
-            }
-        });
+                    @Override
+                    public void onQuery(String caller, String method, String code, long durationNanos) {
+                        calls.add("query:" + method + ":" + code + ":" + durationNanos);
+                    }
+                });
     }
 
     @Test
@@ -89,8 +93,9 @@ final class CallMeterTest {
     @Test
     void aLongQueryIsReportedOnceAndOneWhoseCallerHasGoneIsNot() {
         byte[] read = Driver.encode("Read", note(""));
-        FrozenQueries queries =
-                driver.machine.internalCapability(FrozenQueries.class).orElseThrow();
+        FrozenQueries queries = MachineInternals.of(driver.machine)
+                .internalCapability(FrozenQueries.class)
+                .orElseThrow();
         Probe.ask(driver, probe -> {
             for (long key = 0; key < 3_000; key++) {
                 probe.longs.get(key);
@@ -98,7 +103,8 @@ final class CallMeterTest {
         });
         calls.clear();
 
-        assertThat(driver.machine.tryQuery("", ByteBuffer.wrap(read))).isNull();
+        assertThat(MachineInternals.of(driver.machine).tryQuery("", ByteBuffer.wrap(read)))
+                .isNull();
         FrozenQueries.View cancelled = queries.freeze();
         cancelled.cancel();
         cancelled.query("", ByteBuffer.wrap(read));
@@ -131,7 +137,7 @@ final class CallMeterTest {
     void anAbortedAttemptHasTheTimeAndTheGroupsDecisionTheCode() {
         Driver.Output attempt = Probe.attempt(driver, (probe, context) -> {
             clockNanos += 40;
-            driver.machine.abortCall();
+            MachineInternals.of(driver.machine).abortCall();
             probe.longs.get(1L);
         });
         driver.failInput("Run", note(""));
@@ -165,11 +171,12 @@ final class CallMeterTest {
 
     @Test
     void aNodeThatLacksTheInterfacesStillGetsItsOtherCapabilities() throws Exception {
-        IsolatingLoader olderNode =
-                new IsolatingLoader(List.of(MeasuredService.class.getName(), CallRecorder.class.getName()));
+        IsolatingLoader olderNode = new IsolatingLoader(List.of(
+                MeasuredService.class.getName(), CallRecorder.class.getName(), MachineInternals.class.getName()));
         Driver older = new Driver(olderNode.variant(Probe.class, "heap").create());
 
         assertThat(older.submit("Run", note("")).reply().code()).isNull();
-        assertThat(older.machine.internalCapability(ServiceTables.class)).isPresent();
+        assertThat(MachineInternals.of(older.machine).internalCapability(ServiceTables.class))
+                .isPresent();
     }
 }

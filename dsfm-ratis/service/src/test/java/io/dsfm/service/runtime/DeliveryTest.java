@@ -17,6 +17,7 @@ import io.dsfm.service.wire.Fields;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.internal.CallRecorder;
+import io.dsfm.statemachine.internal.MachineInternals;
 import io.dsfm.statemachine.internal.MeasuredService;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -392,22 +393,25 @@ final class DeliveryTest {
     void onlyHandlersAreMeasuredUnderTheirOwnNames() {
         a.send(a, "one", "two");
         List<String> measured = new ArrayList<>();
-        a.driver.machine.internalCapability(MeasuredService.class).orElseThrow().reportTo(new CallRecorder() {
-            @Override
-            public long nanoTime() {
-                return 0;
-            }
+        MachineInternals.of(a.driver.machine)
+                .internalCapability(MeasuredService.class)
+                .orElseThrow()
+                .reportTo(new CallRecorder() {
+                    @Override
+                    public long nanoTime() {
+                        return 0;
+                    }
 
-            @Override
-            public void onInput(InputContext context, String method, String code, long durationNanos) {
-                measured.add(method + " " + code);
-            }
+                    @Override
+                    public void onInput(InputContext context, String method, String code, long durationNanos) {
+                        measured.add(method + " " + code);
+                    }
 
-            @Override
-            public void onQuery(String caller, String method, String code, long durationNanos) {
-                measured.add(method);
-            }
-        });
+                    @Override
+                    public void onQuery(String caller, String method, String code, long durationNanos) {
+                        measured.add(method);
+                    }
+                });
 
         List<Calls.Call> calls = a.calls(a);
         a.submit("$Call", calls.get(0), REJECT);

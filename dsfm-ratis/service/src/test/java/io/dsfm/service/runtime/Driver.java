@@ -10,6 +10,7 @@ import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.Transferable;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -127,13 +128,13 @@ final class Driver implements AutoCloseable {
 
     Output failInput(byte[] input) {
         Output output = new Output();
-        machine.failInput(next(CLIENT_ID), ByteBuffer.wrap(input), output);
+        MachineInternals.of(machine).failInput(next(CLIENT_ID), ByteBuffer.wrap(input), output);
         return output;
     }
 
     Output failTimer(long timerId) {
         Output output = new Output();
-        machine.failTimer(next(InputContext.NO_CLIENT), timerId, output);
+        MachineInternals.of(machine).failTimer(next(InputContext.NO_CLIENT), timerId, output);
         return output;
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.service.Services;
 import io.dsfm.statemachine.internal.FrozenQueries;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -53,9 +54,11 @@ public abstract class LongQueryContract {
     void onlyALongQueryIsDeclinedAndTheMachineGoesOn() {
         long digest = driver.digest();
 
-        assertThat(driver.machine.tryQuery("", read("all"))).isNull();
+        assertThat(MachineInternals.of(driver.machine).tryQuery("", read("all")))
+                .isNull();
 
-        assertThat(driver.machine.tryQuery("", read("find"))).isEqualTo(driver.machine.query(read("find")));
+        assertThat(MachineInternals.of(driver.machine).tryQuery("", read("find")))
+                .isEqualTo(driver.machine.query(read("find")));
         assertThat(driver.machine.query(read("all"))).isEqualTo(expected);
         assertThat(driver.digest()).isEqualTo(digest);
     }
@@ -110,7 +113,7 @@ public abstract class LongQueryContract {
     }
 
     private FrozenQueries.View freeze() {
-        return driver.machine
+        return MachineInternals.of(driver.machine)
                 .internalCapability(FrozenQueries.class)
                 .orElseThrow()
                 .freeze();

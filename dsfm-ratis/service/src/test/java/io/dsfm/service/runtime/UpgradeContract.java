@@ -9,6 +9,7 @@ import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.Transferable;
 import io.dsfm.statemachine.Transferable.Takeover;
 import io.dsfm.statemachine.internal.KeptFiles;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -98,7 +99,9 @@ public abstract class UpgradeContract {
     }
 
     private static KeptFiles files(Driver driver) {
-        return driver.machine.internalCapability(KeptFiles.class).orElseThrow();
+        return MachineInternals.of(driver.machine)
+                .internalCapability(KeptFiles.class)
+                .orElseThrow();
     }
 
     @Test

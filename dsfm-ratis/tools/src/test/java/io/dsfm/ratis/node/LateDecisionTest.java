@@ -148,6 +148,7 @@ final class LateDecisionTest {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // called through MachineInternals
         public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
             outputs.reply(FAILED);
             outputs.markFailed(new IllegalStateException("the call exceeded a limit"));

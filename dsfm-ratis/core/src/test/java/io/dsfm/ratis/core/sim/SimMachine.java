@@ -80,6 +80,7 @@ class SimMachine implements StateMachine {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // called through MachineInternals
     public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
         outputs.markFailed(new IllegalStateException("over a limit"));
         outputs.reply(new byte[0]);
@@ -87,6 +88,7 @@ class SimMachine implements StateMachine {
 
     /** Has the same output as {@link #onTimer}, so no checkpoint tells them apart. */
     @Override
+    @SuppressWarnings("deprecation") // called through MachineInternals
     public void failTimer(InputContext context, long timerId, Outputs outputs) {
         outputs.markFailed(new IllegalStateException("over a limit"));
     }

@@ -118,11 +118,13 @@ final class LimitedJournal implements StateMachine {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // called through MachineInternals
     public void abortCall() {
         isAborted = true;
     }
 
     @Override
+    @SuppressWarnings("deprecation") // called through MachineInternals
     public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
         outputs.reply(new Journal.Reply(input.getLong(), Journal.FAILED, VERSION).bytes());
         outputs.markFailed(new IllegalStateException("the call exceeded a limit"));

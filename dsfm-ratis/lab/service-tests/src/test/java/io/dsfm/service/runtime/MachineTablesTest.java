@@ -11,6 +11,7 @@ import io.dsfm.ratis.application.jar.older.OlderServices;
 import io.dsfm.service.Keys;
 import io.dsfm.service.runtime.probe.Alarm;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.internal.MachineInternals;
 import io.dsfm.statemachine.internal.RowStore;
 import io.dsfm.statemachine.internal.ServiceTables;
 import io.dsfm.statemachine.internal.TableLayout;
@@ -42,7 +43,9 @@ final class MachineTablesTest {
 
         ServiceTables tables(Driver driver) {
             return this == TYPED
-                    ? driver.machine.internalCapability(ServiceTables.class).orElseThrow()
+                    ? MachineInternals.of(driver.machine)
+                            .internalCapability(ServiceTables.class)
+                            .orElseThrow()
                     : OlderServices.tables(JarMachine.transferable(driver.machine));
         }
     }
@@ -202,7 +205,8 @@ final class MachineTablesTest {
     void aJarSharesTheInterfacesWithTheNode(@TempDir Path directory) throws IOException {
         StateMachine machine = GuardedJar.open(Bugs.class, directory).create();
 
-        assertThat(machine.internalCapability(ServiceTables.class)).isPresent();
+        assertThat(MachineInternals.of(machine).internalCapability(ServiceTables.class))
+                .isPresent();
         assertThat(JarMachine.tables(machine).layout()).isNotInstanceOf(FormatOneLayout.class);
     }
 

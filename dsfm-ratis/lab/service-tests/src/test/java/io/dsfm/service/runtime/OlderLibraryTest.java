@@ -10,6 +10,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.dsfm.ratis.application.jar.JarMachine;
 import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.statemachine.Transferable;
+import io.dsfm.statemachine.internal.MachineInternals;
 import io.dsfm.statemachine.internal.ServiceTables;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -54,8 +55,7 @@ final class OlderLibraryTest {
                         .hasMessageContaining(REFUSAL);
                 assertThatThrownBy(() -> takeover.plan(2, ((Transferable) current.driver.machine).state()))
                         .hasMessageContaining(REFUSAL);
-                ServiceTables tables = current.driver
-                        .machine
+                ServiceTables tables = MachineInternals.of(current.driver.machine)
                         .internalCapability(ServiceTables.class)
                         .orElseThrow();
                 assertThat(tables.rowCounts().keySet())

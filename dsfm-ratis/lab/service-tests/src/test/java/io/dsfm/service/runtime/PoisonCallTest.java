@@ -16,6 +16,7 @@ import io.dsfm.service.testkit.ServiceTester;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -111,7 +112,7 @@ final class PoisonCallTest {
         abortAtHook();
         assertThat(run("hook").abort).isNotNull();
         removeHook();
-        driver.machine.abortCall(); // there is no call to abort
+        MachineInternals.of(driver.machine).abortCall(); // there is no call to abort
 
         driver.sequence--;
 
@@ -135,7 +136,7 @@ final class PoisonCallTest {
         int[] hooks = {0};
         setHook(() -> {
             if (++hooks[0] == 2) {
-                driver.machine.abortCall();
+                MachineInternals.of(driver.machine).abortCall();
             }
         });
 
@@ -408,7 +409,8 @@ final class PoisonCallTest {
 
     /** Aborts from another thread, as a node does, at a known point of the handler. */
     private void abortAtHook() {
-        setHook(() -> CompletableFuture.runAsync(driver.machine::abortCall).join());
+        setHook(() -> CompletableFuture.runAsync(MachineInternals.of(driver.machine)::abortCall)
+                .join());
     }
 
     private static void setHook(Runnable hook) {

@@ -8,6 +8,7 @@ import io.dsfm.service.Code;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.internal.FrozenQueries;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -51,7 +52,7 @@ class QueryBudgetTest {
     @ParameterizedTest
     @ValueSource(strings = {"reads", "scans"})
     void tableOperationsUseUpTheBudget(String bug) {
-        assertThat(driver.machine.tryQuery("", read(bug))).isNull();
+        assertThat(MachineInternals.of(driver.machine).tryQuery("", read(bug))).isNull();
     }
 
     @Test
@@ -64,7 +65,8 @@ class QueryBudgetTest {
                 }
             });
 
-            assertThat(probed.machine.tryQuery("", read(""))).isNull();
+            assertThat(MachineInternals.of(probed.machine).tryQuery("", read("")))
+                    .isNull();
         }
     }
 
@@ -72,12 +74,13 @@ class QueryBudgetTest {
     @ValueSource(strings = {"empty-loop", "swallows", "stream", "sleeps", "scoped"})
     void aQueryThatReadsNothingIsDeclinedByTheWatchWithoutCountingAsAborted(String bug) {
         CompletableFuture<Boolean> wasInterrupted = CompletableFuture.supplyAsync(() -> {
-            assertThat(driver.machine.tryQuery("", read(bug))).isNull();
+            assertThat(MachineInternals.of(driver.machine).tryQuery("", read(bug)))
+                    .isNull();
             return Thread.interrupted();
         });
 
         while (!wasInterrupted.isDone()) {
-            assertThat(driver.machine.watchCall()).isFalse();
+            assertThat(MachineInternals.of(driver.machine).watchCall()).isFalse();
             LockSupport.parkNanos(1_000_000);
         }
 
@@ -87,28 +90,31 @@ class QueryBudgetTest {
 
     @Test
     void aCommandAndAPlainQueryHaveNoBudget() {
-        assertThat(driver.machine.tryQuery("", read("reads"))).isNull();
+        assertThat(MachineInternals.of(driver.machine).tryQuery("", read("reads")))
+                .isNull();
         setHook(() -> {
             for (int tick = 0; tick < 10; tick++) {
-                driver.machine.watchCall();
+                MachineInternals.of(driver.machine).watchCall();
             }
         });
 
         assertThat(driver.submit("Run", note("hook")).reply().code()).isNull();
         assertThat(code(driver.machine.query(read("hook")))).isNull();
-        assertThat(driver.machine.tryQuery("", read("hook"))).isNull();
+        assertThat(MachineInternals.of(driver.machine).tryQuery("", read("hook")))
+                .isNull();
     }
 
     @Test
     void aQueryThatIsOverItsBudgetCanStillBeAborted() {
         setHook(() -> {
             for (int tick = 0; tick < 10; tick++) {
-                driver.machine.watchCall();
+                MachineInternals.of(driver.machine).watchCall();
             }
-            driver.machine.abortCall();
+            MachineInternals.of(driver.machine).abortCall();
         });
 
-        assertThat(code(driver.machine.tryQuery("", read("hook")))).isEqualTo(Code.INTERNAL);
+        assertThat(code(MachineInternals.of(driver.machine).tryQuery("", read("hook"))))
+                .isEqualTo(Code.INTERNAL);
     }
 
     @Test
@@ -118,7 +124,7 @@ class QueryBudgetTest {
         assertThat(driver.submit("Run", note("hook")).reply().code()).isNull();
         assertThat(code(endless.query("", read("empty-loop")))).isEqualTo(Code.INTERNAL);
 
-        setHook(driver.machine::abortCall);
+        setHook(MachineInternals.of(driver.machine)::abortCall);
         assertThat(code(freeze().query("", read("hook")))).isNull();
     }
 
@@ -142,7 +148,7 @@ class QueryBudgetTest {
     }
 
     private FrozenQueries.View freeze() {
-        return driver.machine
+        return MachineInternals.of(driver.machine)
                 .internalCapability(FrozenQueries.class)
                 .orElseThrow()
                 .freeze();

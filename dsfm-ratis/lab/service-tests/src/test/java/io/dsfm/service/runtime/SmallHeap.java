@@ -6,6 +6,7 @@ import example.poison.Bugs;
 import io.dsfm.service.Code;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.internal.FrozenQueries;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ final class SmallHeap {
 
     /** Returns the code of the answer, which is null if the query succeeded, and whether a node would ban the query. */
     private static String queryOnView(Driver driver, String request) {
-        FrozenQueries.View view = driver.machine
+        FrozenQueries.View view = MachineInternals.of(driver.machine)
                 .internalCapability(FrozenQueries.class)
                 .orElseThrow()
                 .freeze();
@@ -56,7 +57,7 @@ final class SmallHeap {
 
     public static void main(String[] args) throws IOException {
         Driver driver = new Driver(GuardedJar.open(Bugs.class, Path.of(args[0])).create());
-        Runnable watch = driver.machine::watchCall;
+        Runnable watch = MachineInternals.of(driver.machine)::watchCall;
         for (int i = 1; i < args.length; i++) {
             if (args[i].startsWith(ON_VIEW)) {
                 System.out.println(args[i] + ": " + queryOnView(driver, args[i].substring(ON_VIEW.length())));

@@ -6,6 +6,7 @@ import io.dsfm.ratis.wire.WireProtocol;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.internal.MachineInternals;
 import io.dsfm.statemachine.internal.MeasuredService;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -66,7 +67,9 @@ final class Host {
         StateMachine created = provider.get();
         watch.watch(created);
         if (isMeasured) {
-            created.internalCapability(MeasuredService.class).ifPresent(service -> service.reportTo(recorder));
+            MachineInternals.of(created)
+                    .internalCapability(MeasuredService.class)
+                    .ifPresent(service -> service.reportTo(recorder));
         }
         return created;
     }
@@ -184,11 +187,12 @@ final class Host {
         context.clientId = isTimer ? InputContext.NO_CLIENT : id;
         boolean isFailed = (flags & MessageType.FAILED_FLAG) != 0;
         if (isTimer && isFailed) {
-            machine.failTimer(context, id, output);
+            MachineInternals.of(machine).failTimer(context, id, output);
         } else if (isTimer) {
             machine.onTimer(context, id, output);
         } else if (isFailed) {
-            machine.failInput(context, message.body().slice().asReadOnlyBuffer(), output);
+            MachineInternals.of(machine)
+                    .failInput(context, message.body().slice().asReadOnlyBuffer(), output);
         } else {
             machine.execute(context, message.body().slice().asReadOnlyBuffer(), output);
         }
@@ -217,7 +221,9 @@ final class Host {
         watch.onQuery();
         try {
             ByteBuffer body = message.body().slice().asReadOnlyBuffer();
-            found = message.type() == MessageType.TABLES ? machine.readTables(body) : machine.query(caller, body);
+            found = message.type() == MessageType.TABLES
+                    ? MachineInternals.of(machine).readTables(body)
+                    : machine.query(caller, body);
         } catch (RuntimeException e) {
             fail(e.toString());
             return;

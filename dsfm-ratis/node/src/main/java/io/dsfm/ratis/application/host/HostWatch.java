@@ -1,6 +1,7 @@
 package io.dsfm.ratis.application.host;
 
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +35,9 @@ final class HostWatch {
         if (running == null) {
             return;
         }
-        boolean isAborting = running.watchCall(); // aborts a call that is filling the heap
+        boolean isAborting = MachineInternals.of(running).watchCall(); // aborts a call that is filling the heap
         if (!isAborting && isInQuery && System.nanoTime() - queryStartNanos > limit.toNanos()) {
-            running.abortCall();
+            MachineInternals.of(running).abortCall();
         }
     }
 }

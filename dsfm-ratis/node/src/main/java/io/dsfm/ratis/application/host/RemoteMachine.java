@@ -183,6 +183,7 @@ class RemoteMachine implements PipelinedMachine {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // called through MachineInternals
     public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
         if (inFlight > 0 || !unsent.isEmpty()) {
             throw process.lost(new IOException("it was sent an input that the group has failed since"));
@@ -203,6 +204,7 @@ class RemoteMachine implements PipelinedMachine {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // called through MachineInternals
     public void failTimer(InputContext context, long timerId, Outputs outputs) {
         int flags = flags(context.isReplay()) | MessageType.FAILED_FLAG;
         put(MessageType.TIMER, context.index(), context.sequence(), context.timestampNanos(), timerId, flags);
@@ -262,6 +264,7 @@ class RemoteMachine implements PipelinedMachine {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // called through MachineInternals
     public byte[] readTables(ByteBuffer read) {
         return ask(MessageType.TABLES, "", read);
     }
@@ -292,6 +295,7 @@ class RemoteMachine implements PipelinedMachine {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // called through MachineInternals
     public <T> Optional<T> internalCapability(Class<T> type) {
         MeasuredService service = next -> recorder = next;
         return type == MeasuredService.class ? Optional.of(type.cast(service)) : Optional.empty();

@@ -7,6 +7,7 @@ import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.Transferable;
+import io.dsfm.statemachine.internal.MachineInternals;
 import io.dsfm.statemachine.internal.ServiceTables;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,14 +23,19 @@ import org.jspecify.annotations.Nullable;
  * <p>This class has the methods of all capabilities. The empty subclasses declare the two that the core detects with
  * {@code instanceof}. Any further capability gets an accessor like {@link #transferable}, and no subclass.
  */
-@SuppressWarnings("try") // close() passes on whatever the application throws
-public class JarMachine implements StateMachine, AutoCloseable {
+@SuppressWarnings({
+    "try", // close() passes on whatever the application throws
+    "deprecation" // the methods of MachineInternals also override their predecessors
+})
+public class JarMachine implements StateMachine, MachineInternals, AutoCloseable {
 
     private final StateMachine machine;
+    private final MachineInternals internals;
     final ContextLoader contextLoader;
 
     private JarMachine(StateMachine machine, ContextLoader contextLoader) {
         this.machine = machine;
+        this.internals = MachineInternals.of(machine);
         this.contextLoader = contextLoader;
     }
 
@@ -51,7 +57,9 @@ public class JarMachine implements StateMachine, AutoCloseable {
 
     /** Returns the tables of any machine in this JVM, whichever dsfm-service it has, or null if it is not a service. */
     public static @Nullable ServiceTables tables(StateMachine any) {
-        return any.internalCapability(ServiceTables.class).orElseGet(() -> OlderServices.tables(transferable(any)));
+        return MachineInternals.of(any)
+                .internalCapability(ServiceTables.class)
+                .orElseGet(() -> OlderServices.tables(transferable(any)));
     }
 
     /** Whether {@link #onHistoryLost} has an effect on any machine, wrapped or not. */
@@ -75,32 +83,32 @@ public class JarMachine implements StateMachine, AutoCloseable {
 
     @Override
     public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
-        contextLoader.run(() -> machine.failInput(context, input, outputs));
+        contextLoader.run(() -> internals.failInput(context, input, outputs));
     }
 
     @Override
     public void failTimer(InputContext context, long timerId, Outputs outputs) {
-        contextLoader.run(() -> machine.failTimer(context, timerId, outputs));
+        contextLoader.run(() -> internals.failTimer(context, timerId, outputs));
     }
 
     @Override
     public boolean watchCall() {
-        return machine.watchCall();
+        return internals.watchCall();
     }
 
     @Override
     public void abortCall() {
-        machine.abortCall();
+        internals.abortCall();
     }
 
     @Override
     public byte[] readTables(ByteBuffer request) {
-        return contextLoader.call(() -> machine.readTables(request));
+        return contextLoader.call(() -> internals.readTables(request));
     }
 
     @Override
     public <T> Optional<T> internalCapability(Class<T> type) {
-        return contextLoader.call(() -> machine.internalCapability(type)).map(own -> contextLoader.wrap(type, own));
+        return contextLoader.call(() -> internals.internalCapability(type)).map(own -> contextLoader.wrap(type, own));
     }
 
     @Override
@@ -115,7 +123,7 @@ public class JarMachine implements StateMachine, AutoCloseable {
 
     @Override
     public byte @Nullable [] tryQuery(String caller, ByteBuffer query) {
-        return contextLoader.call(() -> machine.tryQuery(caller, query));
+        return contextLoader.call(() -> internals.tryQuery(caller, query));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.dsfm.ratis.application.version;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -46,13 +47,13 @@ public final class CallTimer implements AutoCloseable {
         long nowNanos = System.nanoTime();
         boolean isSameCall = now != null && progress == lastProgress;
         // This also makes a service check the call's memory, and abort the call if necessary.
-        boolean isAborting = isSameCall && now.machine.watchCall();
+        boolean isAborting = isSameCall && MachineInternals.of(now.machine).watchCall();
         if (!isSameCall || isAborting) {
             lastProgress = progress;
             sinceNanos = nowNanos;
         } else if (nowNanos - sinceNanos > now.limit.toNanos()) {
             sinceNanos = nowNanos;
-            now.machine.abortCall();
+            MachineInternals.of(now.machine).abortCall();
         }
     }
 

@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -91,15 +92,17 @@ final class PairedMachine implements StateMachine {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // called through MachineInternals
     public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
-        first.failInput(context, input, outputs);
+        MachineInternals.of(first).failInput(context, input, outputs);
         last = null; // there is nothing to compare, and the second machine might hang
     }
 
     @Override
+    @SuppressWarnings("deprecation") // called through MachineInternals
     public void failTimer(InputContext context, long timerId, Outputs outputs) {
         wasStep = isStep(timerId);
-        first.failTimer(context, timerId, outputs);
+        MachineInternals.of(first).failTimer(context, timerId, outputs);
         last = null;
     }
 

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.lang.invoke.VarHandle;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -197,7 +198,7 @@ final class CallMarker implements MachineCall.Listener {
         try {
             fence();
             if (isIn(sample)) {
-                replica().machine().abortCall();
+                MachineInternals.of(replica().machine()).abortCall();
             }
         } finally {
             claim.set(Claim.NONE);

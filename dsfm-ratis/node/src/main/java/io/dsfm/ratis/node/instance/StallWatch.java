@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.support.thread.Runaways;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -76,8 +77,8 @@ public final class StallWatch {
             return; // a stack trace would block now
         }
         // This also makes a service check the call's memory, and abort the call if necessary.
-        boolean isAborting =
-                sample != null && sample.marker().replica().machine().watchCall();
+        boolean isAborting = sample != null
+                && MachineInternals.of(sample.marker().replica().machine()).watchCall();
         if (isAborting) {
             onAborting(sample, nowNanos);
         }

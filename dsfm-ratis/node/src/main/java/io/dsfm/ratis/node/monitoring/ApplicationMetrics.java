@@ -10,6 +10,7 @@ import io.dsfm.ratis.support.metrics.LatencyHistogram;
 import io.dsfm.ratis.support.metrics.NodeMetric;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.internal.MachineInternals;
 import io.dsfm.statemachine.internal.MeasuredService;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.ArrayList;
@@ -43,7 +44,9 @@ public final class ApplicationMetrics {
 
         @Override
         public void onMachine(StateMachine machine) {
-            machine.internalCapability(MeasuredService.class).ifPresent(service -> service.reportTo(calls));
+            MachineInternals.of(machine)
+                    .internalCapability(MeasuredService.class)
+                    .ifPresent(service -> service.reportTo(calls));
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.monitoring;
 import com.google.protobuf.CodedInputStream;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.List;
  */
 record StateSizes(int pendingTimers, List<Table> tables) {
 
-    /** The operation of {@link StateMachine#readTables} that lists the sizes, and a view's id that it ignores. */
+    /** The operation of {@link MachineInternals#readTables} that lists the sizes, and a view's id that it ignores. */
     private static final byte[] REQUEST = {16, 0};
 
     /** A table or an index. Its size is negative if unknown. */
@@ -29,7 +30,8 @@ record StateSizes(int pendingTimers, List<Table> tables) {
     private static List<Table> tables(StateMachine machine) throws IOException {
         byte[] response;
         try {
-            response = machine.readTables(ByteBuffer.wrap(REQUEST).asReadOnlyBuffer());
+            response = MachineInternals.of(machine)
+                    .readTables(ByteBuffer.wrap(REQUEST).asReadOnlyBuffer());
         } catch (RuntimeException e) {
             return List.of(); // an older service library refuses the request; a lost host is noticed elsewhere
         }

@@ -13,6 +13,7 @@ import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.wire.Envelopes;
 import io.dsfm.statemachine.internal.FrozenQueries;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -121,7 +122,9 @@ record Queries(List<Instance> instances, EntryFeed feed, ReleaseCycle cycle, Que
         }
         byte[] answer = replica.tryQuery(caller, query);
         if (answer == null
-                && replica.machine().internalCapability(FrozenQueries.class).isEmpty()) {
+                && MachineInternals.of(replica.machine())
+                        .internalCapability(FrozenQueries.class)
+                        .isEmpty()) {
             throw new IllegalStateException("the state machine returned null from query()");
         }
         return answer;
@@ -320,7 +323,7 @@ record Queries(List<Instance> instances, EntryFeed feed, ReleaseCycle cycle, Que
         private FrozenQueries.View viewOf(Replica replica) {
             state = Reflected.of(replica);
             ban = QueryBans.of(asked.instance, asked.query);
-            return replica.machine()
+            return MachineInternals.of(replica.machine())
                     .internalCapability(FrozenQueries.class)
                     .orElseThrow(() -> new RefusedException(
                             RefusalReason.BUSY, "another version was activated while the query waited; retry it"))

@@ -8,6 +8,7 @@ import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRow;
 import io.dsfm.ratis.stored.tables.RowSource;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -116,6 +117,7 @@ record InstanceRows(Instance instance, int version, long view, TablePage summary
         out.writeBytesNoTag(from);
         out.writeInt32NoTag(rowsMax);
         out.flush();
-        return CodedInputStream.newInstance(replica.machine().readTables(ByteBuffer.wrap(request.toByteArray())));
+        return CodedInputStream.newInstance(
+                MachineInternals.of(replica.machine()).readTables(ByteBuffer.wrap(request.toByteArray())));
     }
 }

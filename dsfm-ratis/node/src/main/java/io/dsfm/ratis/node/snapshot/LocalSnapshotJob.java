@@ -10,6 +10,7 @@ import io.dsfm.ratis.stored.snapshot.LocalSnapshotStore;
 import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.internal.KeptFiles;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -96,7 +97,7 @@ final class LocalSnapshotJob {
             return null;
         }
         Origin origin = steps.origin(instance, replica);
-        KeptFiles.View files = replica.machine()
+        KeptFiles.View files = MachineInternals.of(replica.machine())
                 .internalCapability(KeptFiles.class)
                 .flatMap(KeptFiles::freeze)
                 .orElse(null);
@@ -136,7 +137,8 @@ final class LocalSnapshotJob {
     static void restoreMachine(StateMachine machine, DataInputStream in) throws IOException {
         boolean hasKeptFiles = in.readBoolean();
         if (hasKeptFiles) {
-            machine.internalCapability(KeptFiles.class)
+            MachineInternals.of(machine)
+                    .internalCapability(KeptFiles.class)
                     .orElseThrow(() -> new IOException("the variant cannot continue from kept files"))
                     .restore(in);
         } else {

@@ -21,6 +21,7 @@ final class StateSizesTest {
         private int requests;
 
         @Override
+        @SuppressWarnings("deprecation") // called through MachineInternals
         public byte[] readTables(ByteBuffer request) {
             requests++;
             throw new IllegalStateException("the instance was rebuilt, or another version was activated");

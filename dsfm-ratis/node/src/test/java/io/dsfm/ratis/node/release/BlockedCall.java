@@ -108,6 +108,7 @@ public final class BlockedCall implements AutoCloseable {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // called through MachineInternals
         public void abortCall() {
             aborts.incrementAndGet();
         }

@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.outcome.Hex;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,7 @@ final class CallRunner {
         output.begin(true);
         try {
             if (isFailed) {
-                machine.failInput(context, input, output);
+                MachineInternals.of(machine).failInput(context, input, output);
             } else {
                 machine.execute(context, input, output);
             }
@@ -79,7 +80,7 @@ final class CallRunner {
         output.begin(false);
         try {
             if (isFailed) {
-                machine.failTimer(context, timer.timerId(), output);
+                MachineInternals.of(machine).failTimer(context, timer.timerId(), output);
             } else {
                 machine.onTimer(context, timer.timerId(), output);
             }

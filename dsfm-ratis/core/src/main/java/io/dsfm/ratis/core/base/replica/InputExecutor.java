@@ -20,6 +20,7 @@ import io.dsfm.ratis.core.base.outcome.ResultWriter;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -501,7 +502,8 @@ final class InputExecutor {
     byte @Nullable [] tryQuery(String caller, byte[] query) {
         calls.onEnter(MachineCall.Kind.QUERY);
         try {
-            return slot.machine().tryQuery(caller, ByteBuffer.wrap(query).asReadOnlyBuffer());
+            return MachineInternals.of(slot.machine())
+                    .tryQuery(caller, ByteBuffer.wrap(query).asReadOnlyBuffer());
         } finally {
             calls.onExit();
         }

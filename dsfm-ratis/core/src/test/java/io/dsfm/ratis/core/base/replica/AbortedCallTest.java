@@ -57,6 +57,7 @@ final class AbortedCallTest {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // called through MachineInternals
         public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
             calls.add("fail " + context.sequence());
             outputs.markFailed(new IllegalStateException());

@@ -72,6 +72,7 @@ final class SideExecutorTest {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // called through MachineInternals
         public void failTimer(InputContext context, long timerId, Outputs outputs) {
             calls.add("fail " + timerId);
         }

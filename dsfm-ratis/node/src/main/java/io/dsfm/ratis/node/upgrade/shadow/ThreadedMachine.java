@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.HangDetector;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.internal.MachineInternals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -144,9 +145,9 @@ final class ThreadedMachine implements AutoCloseable {
             return false;
         }
         if (isOverdue) {
-            running.abortCall();
+            MachineInternals.of(running).abortCall();
         }
-        return running.watchCall();
+        return MachineInternals.of(running).watchCall();
     }
 
     /** Whether a call has timed out and may still be running. */
