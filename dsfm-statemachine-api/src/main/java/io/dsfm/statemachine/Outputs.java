@@ -28,7 +28,8 @@ public interface Outputs {
     }
 
     /**
-     * Emits an event for subscribers of the result stream. The bytes are copied.
+     * Emits an event without an audience. The sender of the input sees it, and so does every client that may follow the
+     * result stream. The bytes are copied.
      *
      * @param type an application-defined event type from 0 to 65,535, by which subscribers can filter
      * @param bytes the array that holds the event
@@ -40,6 +41,27 @@ public interface Outputs {
     /** Emits an entire array as an event. */
     default void event(int type, byte[] bytes) {
         event(type, bytes, 0, bytes.length);
+    }
+
+    /**
+     * Emits an event for an audience. The sender of the input sees it only if the audience includes the sender.
+     *
+     * <p>DSFM and the test kit implement this method. The default throws {@link UnsupportedOperationException}, so an
+     * implementation that wraps another must forward it.
+     */
+    default void event(Audience audience, int type, byte[] bytes, int offset, int length) {
+        throw new UnsupportedOperationException(
+                "these outputs do not implement events with an audience: " + getClass());
+    }
+
+    /** Emits an entire array as an event for an audience. */
+    default void event(Audience audience, int type, byte[] bytes) {
+        event(audience, type, bytes, 0, bytes.length);
+    }
+
+    /** Emits an event for the one {@link Recipient} with this caller and client id. On a node, it allocates nothing. */
+    default void eventFor(String caller, long clientId, int type, byte[] bytes, int offset, int length) {
+        event(Audience.of(new Recipient(caller, clientId)), type, bytes, offset, length);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.dsfm.statemachine;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The differing outputs of two versions of an application for one input. Both started from the same state: the later
@@ -70,12 +71,20 @@ public record VersionDifference(
         }
     }
 
-    /** An event, with its type. */
-    public record Event(int type, byte[] bytes) {
+    /** An event, with its type and its audience, which is null if it has none. */
+    public record Event(int type, byte[] bytes, Audience audience) {
+
+        /** Creates an event without an audience. */
+        public Event(int type, byte[] bytes) {
+            this(type, bytes, null);
+        }
 
         @Override
         public boolean equals(Object other) {
-            return other instanceof Event event && type == event.type && Arrays.equals(bytes, event.bytes);
+            return other instanceof Event event
+                    && type == event.type
+                    && Arrays.equals(bytes, event.bytes)
+                    && Objects.equals(audience, event.audience);
         }
 
         @Override

@@ -1,18 +1,20 @@
 package io.dsfm.ratis.stream;
 
+import io.dsfm.statemachine.internal.EventCodec;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
  * Encodes a result as a record: body length (4 bytes), CRC-32C of the body (4), body. The body holds sequence, index,
  * timestamp, client id, number and chain digest (8 each); the reply's length (4) and bytes; the event count (4); and
- * each event's type (4), length (4) and bytes. All integers are big-endian.
+ * the events, as {@link EventCodec} describes them. All integers are big-endian.
  *
  * <p>Determinism: a record contains only data that all instances agree on, so every node and every replay writes the
  * same bytes.
@@ -27,7 +29,7 @@ public final class ResultCodec {
     private static final int SEQUENCE_AT = PREFIX_BYTES;
     private static final int INDEX_AT = SEQUENCE_AT + 8;
     private static final int TIMESTAMP_AT = SEQUENCE_AT + 16;
-    private static final int CLIENT_AT = SEQUENCE_AT + 24;
+    static final int CLIENT_AT = SEQUENCE_AT + 24;
     private static final int NUMBER_AT = SEQUENCE_AT + 32;
     private static final int CHAIN_AT = SEQUENCE_AT + 40;
     /** The offset of the reply's length. */
@@ -173,8 +175,20 @@ public final class ResultCodec {
         int count = body.getInt();
         List<StreamResult.Event> events = new ArrayList<>(Math.min(Math.max(count, 0), 64));
         for (int i = 0; i < count; i++) {
-            events.add(new StreamResult.Event(body.getInt(), bytes(body)));
+            events.add(event(body.getInt(), bytes(body)));
         }
         return List.copyOf(events);
+    }
+
+    private static StreamResult.Event event(int tag, byte[] bytes) {
+        if (tag <= EventCodec.TYPE_MAX) {
+            return new StreamResult.Event(tag, bytes);
+        }
+        ByteBuffer body = ByteBuffer.wrap(bytes);
+        int payloadAt = bytes.length - EventCodec.payload(tag, body).remaining();
+        return new StreamResult.Event(
+                EventCodec.type(tag),
+                Arrays.copyOfRange(bytes, payloadAt, bytes.length),
+                EventCodec.audience(tag, body));
     }
 }

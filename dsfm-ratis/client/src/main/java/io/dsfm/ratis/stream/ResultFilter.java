@@ -1,6 +1,9 @@
 package io.dsfm.ratis.stream;
 
+import io.dsfm.statemachine.Recipient;
+import io.dsfm.statemachine.internal.EventCodec;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -12,11 +15,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clients client ids, where 0 means timers; empty matches all
  * @param eventTypes event types; empty matches all results, including those without events
+ * @param recipient null for complete results. Otherwise, only the events for this recipient or for everybody pass,
+ *     without the result's reply, client id, number and chain digest. A node replaces {@link Recipient#ANONYMOUS} with
+ *     the subscriber's own name. Any recipient other than the subscriber needs the right {@code follow}
  */
-public record ResultFilter(Set<Long> clients, Set<Integer> eventTypes) {
+public record ResultFilter(
+        Set<Long> clients,
+        Set<Integer> eventTypes,
+        @Nullable Recipient recipient) {
 
     /** Passes every result. */
     public static final ResultFilter ALL = new ResultFilter(Set.of(), Set.of());
+
+    /** Passes the events for the subscriber or for everybody. It does not need the right {@code follow}. */
+    public static final ResultFilter OWN = ALL.forRecipient(Recipient.ANONYMOUS);
 
     /** The maximum number of clients, and of event types, in a filter. */
     public static final int NAMES_MAX = 1_024;
@@ -29,15 +41,32 @@ public record ResultFilter(Set<Long> clients, Set<Integer> eventTypes) {
             throw new IllegalArgumentException("filter too large: clients=" + clients.size() + ", eventTypes="
                     + eventTypes.size() + ", accepted: up to " + NAMES_MAX);
         }
+        if (recipient != null && !clients.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "a recipient cannot filter by the sender of an input: clients=" + clients);
+        }
+    }
+
+    /** Creates a filter for complete results. */
+    public ResultFilter(Set<Long> clients, Set<Integer> eventTypes) {
+        this(clients, eventTypes, null);
+    }
+
+    /** Returns a copy that passes only what this recipient may see. */
+    public ResultFilter forRecipient(Recipient wanted) {
+        return new ResultFilter(clients, eventTypes, Objects.requireNonNull(wanted));
     }
 
     /** Whether this filter passes everything. */
     public boolean isAll() {
-        return clients.isEmpty() && eventTypes.isEmpty();
+        return clients.isEmpty() && eventTypes.isEmpty() && recipient == null;
     }
 
     /** Filters a valid record. Returns the record itself, a copy with fewer events, or null if it does not pass. */
     public byte @Nullable [] apply(byte[] record) {
+        if (recipient != null) {
+            return ResultViews.forRecipient(record, recipient, eventTypes);
+        }
         if (!clients.isEmpty() && !clients.contains(ResultCodec.clientId(record))) {
             return null;
         }
@@ -53,7 +82,7 @@ public record ResultFilter(Set<Long> clients, Set<Integer> eventTypes) {
         int at = countAt + 4;
         for (int i = 0; i < count; i++) {
             int eventBytes = 8 + in.getInt(at + 4);
-            if (eventTypes.contains(in.getInt(at))) {
+            if (eventTypes.contains(EventCodec.type(in.getInt(at)))) {
                 wanted++;
                 wantedBytes += eventBytes;
             }
@@ -67,7 +96,7 @@ public record ResultFilter(Set<Long> clients, Set<Integer> eventTypes) {
         at = countAt + 4;
         for (int i = 0; i < count; i++) {
             int eventBytes = 8 + in.getInt(at + 4);
-            if (eventTypes.contains(in.getInt(at))) {
+            if (eventTypes.contains(EventCodec.type(in.getInt(at)))) {
                 out.put(record, at, eventBytes);
             }
             at += eventBytes;

@@ -1,9 +1,13 @@
 package io.dsfm.ratis.stream;
 
+import io.dsfm.statemachine.Audience;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A final, committed result from the result stream. All subscribers see the same result.
+ * A final, committed result from the result stream. All subscribers see the same result, except that a
+ * {@linkplain ResultFilter#recipient() recipient} gets only the sequence, the index, the timestamp and its events. The
+ * other fields are then 0 or empty.
  *
  * <p>Threading: immutable, provided that its arrays are not modified.
  *
@@ -29,7 +33,7 @@ public record StreamResult(
         List<Event> events,
         byte[] encoded) {
 
-    /** Whether a timer, rather than a client request, produced this result. */
+    /** Whether a timer, rather than a client request, produced this result. Meaningless for a recipient. */
     public boolean isTimer() {
         return clientId == 0;
     }
@@ -39,6 +43,13 @@ public record StreamResult(
      *
      * @param type the application-defined event type, 0 to 65,535
      * @param payload the event's bytes
+     * @param audience who may see the event, or null if it has no audience. A recipient sees no other recipients
      */
-    public record Event(int type, byte[] payload) {}
+    public record Event(int type, byte[] payload, @Nullable Audience audience) {
+
+        /** Creates an event without an audience. */
+        public Event(int type, byte[] payload) {
+            this(type, payload, null);
+        }
+    }
 }
