@@ -151,6 +151,16 @@
                     <include>io/dsfm/ratis/template/versions.properties</include>
                 </includes>
             </resource>
+            <!-- The template of `dsfm new` for the matching engine is the sample itself. -->
+            <resource>
+                <directory>../../sample-matching-engine</directory>
+                <targetPath>io/dsfm/ratis/template/matching-engine</targetPath>
+                <includes>
+                    <include>src/**/*.java</include>
+                    <include>src/*/resources/**</include>
+                    <include>docs/specification.md</include>
+                </includes>
+            </resource>
         </resources>
         <testResources>
             <testResource>
@@ -162,6 +172,31 @@
             </testResource>
         </testResources>
         <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-clean-plugin</artifactId>
+                <executions>
+                    <!-- Maven keeps the copy of a deleted resource, which would end up in new projects. -->
+                    <execution>
+                        <id>delete-copied-templates</id>
+                        <phase>generate-resources</phase>
+                        <goals>
+                            <goal>clean</goal>
+                        </goals>
+                        <configuration>
+                            <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                            <filesets>
+                                <fileset>
+                                    <directory>${project.build.outputDirectory}/io/dsfm/ratis/template</directory>
+                                    <includes>
+                                        <include>*/src/**</include>
+                                    </includes>
+                                </fileset>
+                            </filesets>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-resources-plugin</artifactId>

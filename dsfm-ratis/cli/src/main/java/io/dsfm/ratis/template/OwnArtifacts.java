@@ -9,10 +9,12 @@ import java.net.URI;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 
 /**
  * Reads the jars and POMs of this build of DSFM. The build copies the POMs, the libraries of a service, the sources and
@@ -53,6 +55,32 @@ final class OwnArtifacts {
         }
     }
 
+    /** Returns the paths of all files below a resource directory, relative to it. */
+    static List<String> list(String directory) throws IOException {
+        String ownPackage = OwnArtifacts.class.getPackageName().replace('.', '/');
+        Path location = location(ownPackage + "/versions.properties");
+        if (Files.isDirectory(location)) {
+            return relativePaths(location.resolve(ownPackage).resolve(directory));
+        }
+        String prefix = ownPackage + "/" + directory + "/";
+        try (ZipFile jar = new ZipFile(location.toFile())) {
+            return jar.stream()
+                    .filter(entry -> !entry.isDirectory() && entry.getName().startsWith(prefix))
+                    .map(entry -> entry.getName().substring(prefix.length()))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static List<String> relativePaths(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(Files::isRegularFile)
+                    .map(file -> directory.relativize(file).toString().replace('\\', '/'))
+                    .sorted()
+                    .toList();
+        }
+    }
+
     /** Returns the jar that the build has bundled, or else the one on the class path. */
     static byte[] jar(String artifact, String classFile) throws IOException {
         Optional<byte[]> bundled = bundledJar(artifact);
@@ -78,15 +106,19 @@ final class OwnArtifacts {
 
     /** Returns the jar on the class path that holds the class file. A class directory is packed into a jar. */
     private static byte[] loadedJar(String classFile) throws IOException {
-        URL url = OwnArtifacts.class.getResource("/" + classFile);
+        Path location = location(classFile);
+        return Files.isDirectory(location) ? pack(location) : Files.readAllBytes(location);
+    }
+
+    /** Returns the jar or directory on the class path that holds the resource. */
+    private static Path location(String resource) throws IOException {
+        URL url = OwnArtifacts.class.getResource("/" + resource);
         if (url == null) {
-            throw new IOException("a DSFM jar is missing from the class path: class=" + classFile);
+            throw new IOException("a DSFM jar is missing from the class path: resource=" + resource);
         }
-        String root = url.toString().substring(0, url.toString().length() - classFile.length());
-        if (root.startsWith("jar:")) {
-            return Files.readAllBytes(Path.of(URI.create(root.substring("jar:".length(), root.lastIndexOf("!/")))));
-        }
-        return pack(Path.of(URI.create(root)));
+        String root = url.toString().substring(0, url.toString().length() - resource.length());
+        return Path.of(
+                URI.create(root.startsWith("jar:") ? root.substring("jar:".length(), root.lastIndexOf("!/")) : root));
     }
 
     private static byte[] pack(Path classes) throws IOException {

@@ -91,6 +91,7 @@ public final class ProjectUpdate {
             if (isService) {
                 raiseProtobuf(versions.getProperty("protobuf"));
             }
+            addTestOptions(versions.getProperty("jvm-opens"));
             addRepository();
             hasNewLibraries |= files.stage(directory.resolve("pom.xml"), pom.bytes());
             files.commit();
@@ -271,6 +272,17 @@ public final class ProjectUpdate {
     private void set(Element element, String name, String value) {
         changes.add("pom.xml: changed " + name + " from " + pom.value(element) + " to " + value);
         pom.setValue(element, value);
+    }
+
+    /** Projects of 1.0 ran their tests without the options that Agrona needs. A user's own options, or a parent's, stay. */
+    private void addTestOptions(String options) {
+        boolean hasSurefire = pom.all("project/build/plugins/plugin").stream()
+                .anyMatch(plugin -> pom.value(plugin, "artifactId").equals("maven-surefire-plugin"));
+        boolean mayHaveOwn = pom.first(".*/argLine|project/parent").isPresent();
+        if (hasSurefire && !mayHaveOwn) {
+            pom.append(pom.first("project/properties").orElseThrow(), "        <argLine>" + options + "</argLine>");
+            changes.add("pom.xml: added argLine, so that tests run with the same --add-opens as nodes");
+        }
     }
 
     /** The first projects had no repository of their own. */

@@ -7,7 +7,9 @@ public enum Sample {
     /** A key-value store with expiry, which demonstrates snapshots, timers and limits. */
     KEY_VALUE("key-value", "com.example.keyvalue", "tree,hash", "put color blue", "color"),
     /** A ledger: a service with Protobuf handlers and managed tables. Its README has its own example commands. */
-    LEDGER("ledger", "com.example.ledger", "heap", "", "");
+    LEDGER("ledger", "com.example.ledger", "heap", "", ""),
+    /** The sample matching engine, with its tests and its specification. */
+    MATCHING_ENGINE("matching-engine", "com.example.matching", "tree,ladder", "add-symbol 1 AAPL", "depth 1 10");
 
     private final String folder;
     private final String packageName;

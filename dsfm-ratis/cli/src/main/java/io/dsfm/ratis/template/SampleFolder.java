@@ -21,7 +21,8 @@ import java.util.Properties;
  */
 public record SampleFolder(Sample sample, String application, String packageName, String home) {
 
-    private static final String INDEX = "files.txt";
+    /** The placeholders in the common files for which the matching engine has a text, in a file of that name. */
+    private static final List<String> ADDITIONS = List.of("about", "dependencies", "properties");
 
     private static final String VERSION = "version";
 
@@ -61,7 +62,7 @@ public record SampleFolder(Sample sample, String application, String packageName
         for (String name : COMMON) {
             String path = name.equals("gitignore") ? ".gitignore" : name;
             String folder = sample.isService() && OF_SERVICE.contains(name) ? sample.folder() : "common";
-            files.put(path, fill(OwnArtifacts.text(folder + "/" + name), versions));
+            files.put(path, fill(withAdditions(OwnArtifacts.text(folder + "/" + name)), versions));
         }
         List<String> variants = List.of(sample.variants.split(",", -1));
         String node = fill(OwnArtifacts.text("common/node.yaml"), versions);
@@ -69,12 +70,29 @@ public record SampleFolder(Sample sample, String application, String packageName
         files.put("n2.yaml", node(node, 2, variants.get(variants.size() - 1)));
         files.put("n3.yaml", node(node, 3, variants.get(0)));
         String sourcePath = sample.packageName().replace('.', '/');
-        for (String path :
-                OwnArtifacts.text(sample.folder() + "/" + INDEX).lines().toList()) {
-            String text = OwnArtifacts.text(sample.folder() + "/" + path).replace(sample.packageName(), packageName);
-            files.put(path.replace(sourcePath, packageName.replace('.', '/')), fill(text, versions));
+        for (Map.Entry<String, String> source : sources().entrySet()) {
+            String text = source.getValue().replace(sample.packageName(), packageName);
+            files.put(source.getKey().replace(sourcePath, packageName.replace('.', '/')), fill(text, versions));
         }
         return files;
+    }
+
+    private Map<String, String> sources() throws IOException {
+        Map<String, String> sources = new LinkedHashMap<>();
+        for (String path : OwnArtifacts.list(sample.folder() + "/src")) {
+            sources.put("src/" + path, OwnArtifacts.text(sample.folder() + "/src/" + path));
+        }
+        return sample == Sample.MATCHING_ENGINE ? EngineTemplate.of(sources) : sources;
+    }
+
+    private String withAdditions(String common) throws IOException {
+        String text = common;
+        for (String name : ADDITIONS) {
+            String addition =
+                    sample == Sample.MATCHING_ENGINE ? OwnArtifacts.text(sample.folder() + "/" + name + ".txt") : "";
+            text = text.replace("@" + name + "@", addition);
+        }
+        return text;
     }
 
     private ProjectRepository repository() throws IOException {

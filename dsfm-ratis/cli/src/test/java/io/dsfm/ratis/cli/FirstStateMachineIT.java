@@ -89,7 +89,7 @@ final class FirstStateMachineIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "LEDGER", mode = EnumSource.Mode.EXCLUDE) // the tutorial builds the ledger with Maven
+    @EnumSource(names = {"COUNTER", "KEY_VALUE"}) // other tests build the ledger and the engine with Maven
     @Timeout(300)
     void sampleCompilesWithoutWarningAndPassesItsOwnTests(Sample sample) throws Exception {
         new SampleFolder(sample, "app", sample.packageName(), "").write(directory);

@@ -12,7 +12,9 @@
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <dsfm.version>@version@</dsfm.version>
-    </properties>
+        <!-- Tests get the same access to the JDK as nodes. Agrona and SBE's codecs need it. -->
+        <argLine>@jvm-opens@</argLine>
+@properties@    </properties>
 
     <dependencies>
         <!-- Provided at run time by ./dsfm. -->
@@ -28,7 +30,7 @@
             <version>@junit@</version>
             <scope>test</scope>
         </dependency>
-    </dependencies>
+@dependencies@    </dependencies>
 
     <repositories>
         <!-- Holds only the API of the DSFM version that created this project. -->

@@ -13,6 +13,8 @@
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <dsfm.version>@version@</dsfm.version>
         <protobuf.version>@protobuf@</protobuf.version>
+        <!-- Tests get the same access to the JDK as nodes. Agrona and SBE's codecs need it. -->
+        <argLine>@jvm-opens@</argLine>
     </properties>
 
     <dependencies>

@@ -45,7 +45,7 @@ final class NewCommandTest {
             assertThat(text)
                     .as(file.toString())
                     .doesNotContainPattern("@[a-z-]+@")
-                    .doesNotContain("com.example");
+                    .doesNotContain("com.example", "io.dsfm.sample", "-pl sample-matching-engine");
             assertThat(text.replace("${dsfm.version}", "").replace("${protobuf.version}", ""))
                     .as("versions that the build fills in: %s", file)
                     .doesNotContain(".version}");
@@ -132,7 +132,7 @@ final class NewCommandTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = "MATCHING_ENGINE", mode = EnumSource.Mode.EXCLUDE)
     void writesEverySourceThatIsThere(Sample sample) throws Exception {
         Path folder = directory.resolve("app");
         CommandRun.of("new", folder.toString(), "--sample", sample.folder());
@@ -143,6 +143,35 @@ final class NewCommandTest {
                 .containsExactlyInAnyOrderElementsOf(files(resources).stream()
                         .map(file -> resources.relativize(file).toString())
                         .toList());
+    }
+
+    @Test
+    void theEngineHasTheSamplesSourcesAndSpecificationUnderItsOwnName() throws Exception {
+        Path module = Path.of("../../sample-matching-engine");
+
+        Map<String, String> files = new SampleFolder(Sample.MATCHING_ENGINE, "venue", "org.acme", "").files();
+
+        assertThat(files.keySet())
+                .filteredOn(name -> name.startsWith("src/"))
+                .containsExactlyInAnyOrderElementsOf(files(module.resolve("src")).stream()
+                        .map(file -> module.relativize(file).toString().replace("io/dsfm/sample/matching", "org/acme"))
+                        .toList());
+        assertThat(files.get("src/main/java/org/acme/MatchingApplication.java")).contains("NAME = \"venue\"");
+        assertThat(files.get("docs/specification.md"))
+                .contains("`venue`", "`sample-matching-engine/README.md`")
+                .doesNotContainPattern("]\\((?!#|https:)");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void testsOpenTheSamePackagesAsTheLauncher(Sample sample) throws Exception {
+        List<String> opens = Files.readAllLines(Path.of("../../dsfm")).stream()
+                .map(String::strip)
+                .filter(line -> line.startsWith("--add-opens"))
+                .toList();
+
+        assertThat(new SampleFolder(sample, "app", "org.acme", "").files().get("pom.xml"))
+                .contains("<argLine>" + String.join(" ", opens) + "</argLine>");
     }
 
     @Test
@@ -184,7 +213,7 @@ final class NewCommandTest {
         assertThat(javaPackage.exitCode()).isEqualTo(2);
         assertThat(javaPackage.err()).contains("found 'org.new'");
         assertThat(sample.exitCode()).isEqualTo(2);
-        assertThat(sample.err()).contains("found 'bank'; accepted: counter, key-value, ledger");
+        assertThat(sample.err()).contains("found 'bank'; accepted: counter, key-value, ledger, matching-engine");
         assertThat(directory).isEmptyDirectory();
     }
 

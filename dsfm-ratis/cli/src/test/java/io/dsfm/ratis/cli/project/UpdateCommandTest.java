@@ -121,6 +121,20 @@ final class UpdateCommandTest {
                 .doesNotContain("dsfm-service-disk");
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', --add-opens java.base/jdk.internal.misc", "<argLine>-Xmx1g</argLine>, -Xmx1g<"})
+    void addsTheOptionsForAgronaUnlessTheTestsHaveTheirOwn(String before, String after) throws Exception {
+        oldProject(Sample.COUNTER);
+        edit("pom.xml", pom -> pom.replaceFirst("<argLine>.*</argLine>", before));
+
+        ProjectUpdate.run(project(), HOME);
+
+        assertThat(project().resolve("pom.xml"))
+                .content()
+                .containsOnlyOnce("<argLine>")
+                .contains("<argLine>" + after);
+    }
+
     /** The projects of {@code ae8d7a18} took the API from the user's local Maven repository. */
     @ParameterizedTest
     @ValueSource(
