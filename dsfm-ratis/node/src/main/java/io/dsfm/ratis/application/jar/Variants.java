@@ -9,6 +9,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Finds the variants that are installed. */
 public final class Variants {
@@ -53,7 +55,24 @@ public final class Variants {
         VariantSources.variants(program).stream()
                 .filter(provider -> !ofApplication.contains(nameOf(provider)))
                 .forEach(all::add);
-        return List.copyOf(all);
+        return withoutReplacedSamples(all);
+    }
+
+    /**
+     * A copy of a bundled sample may keep its names. It then replaces all variants of the sample, so that none runs beside the
+     * changed copy. Variants with new names are only added.
+     */
+    private static List<StateMachineProvider> withoutReplacedSamples(List<StateMachineProvider> all) {
+        Predicate<StateMachineProvider> isOwn = VariantJar.class::isInstance;
+        Set<String> ownNames = all.stream().filter(isOwn).map(Variants::nameOf).collect(Collectors.toSet());
+        Set<String> replaced = all.stream()
+                .filter(isOwn.negate())
+                .filter(bundled -> ownNames.contains(nameOf(bundled)))
+                .map(StateMachineProvider::application)
+                .collect(Collectors.toSet());
+        return all.stream()
+                .filter(isOwn.or(bundled -> !replaced.contains(bundled.application())))
+                .toList();
     }
 
     static String nameOf(StateMachineProvider provider) {

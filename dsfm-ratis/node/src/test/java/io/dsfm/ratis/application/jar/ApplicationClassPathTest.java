@@ -3,6 +3,7 @@ package io.dsfm.ratis.application.jar;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dsfm.ratis.node.LedgerProviders;
 import io.dsfm.statemachine.StateMachine;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.Version;
@@ -69,6 +70,34 @@ final class ApplicationClassPathTest {
                                 directory.resolve("a.jar").toString(),
                                 directory.resolve("b.JAR").toString()));
         assertThat(new ApplicationClassPath("").jvmOptions()).isEmpty();
+    }
+
+    @Test
+    void aCopyOfABundledApplicationReplacesAllOfItsVariants() {
+        assertThat(variantsWithOwn(new LedgerProviders.Plain().variant())).containsExactly("Own");
+    }
+
+    @Test
+    void aNewVariantOfABundledApplicationIsAdded() {
+        assertThat(variantsWithOwn("another")).contains("Own", "Plain", "Other");
+    }
+
+    /** Returns the provider classes of the tests' ledger, if the application brings one with this variant name. */
+    private List<String> variantsWithOwn(String variant) {
+        String application = new LedgerProviders.Plain().application();
+        Path jar = Releases.compile(directory.resolve("own.jar"), "org.acme.Own", """
+                package org.acme;
+                public class Own implements io.dsfm.statemachine.StateMachineProvider {
+                    public String application() { return "%s"; }
+                    public String variant() { return "%s"; }
+                    public int specificationVersion() { return 1; }
+                    public io.dsfm.statemachine.StateMachine create() { return null; }
+                }
+                """.formatted(application, variant));
+        return Variants.all(new ApplicationClassPath(jar.toString())).stream()
+                .filter(provider -> provider.application().equals(application))
+                .map(provider -> Variants.classOf(provider).getSimpleName())
+                .toList();
     }
 
     private ClassLoader bringing(Class<?>... classes) throws IOException {

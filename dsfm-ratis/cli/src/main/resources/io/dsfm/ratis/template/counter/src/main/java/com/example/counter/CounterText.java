@@ -36,6 +36,11 @@ final class CounterText implements TextFormat {
     }
 
     @Override
+    public String formatQuery(ByteBuffer query) {
+        return query.hasRemaining() ? "malformed " + TextFormat.super.formatInput(query) : "value";
+    }
+
+    @Override
     public String formatReply(ByteBuffer reply) {
         if (reply.remaining() != 9) {
             return "unknown " + TextFormat.super.formatReply(reply);

@@ -61,6 +61,11 @@ final class StoreText implements TextFormat {
     }
 
     @Override
+    public String formatQuery(ByteBuffer query) {
+        return text(query);
+    }
+
+    @Override
     public String formatReply(ByteBuffer reply) {
         if (!reply.hasRemaining()) {
             return "unknown";
