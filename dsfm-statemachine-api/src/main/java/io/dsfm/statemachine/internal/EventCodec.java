@@ -27,19 +27,24 @@ public final class EventCodec {
     public static final int TYPE_MAX = 65_535;
 
     /** The event is for everybody. */
-    public static final int EVERYBODY = 1 << 16;
+    public static final int EVERYBODY = 1 << 30;
 
     /** The event is for the listed recipients, of which there may be none. */
-    public static final int RESTRICTED = 1 << 17;
+    public static final int RESTRICTED = 1 << 29;
 
     /** The sender of the input is not among the recipients, so its result omits the event. */
-    public static final int HIDDEN_FROM_SENDER = 1 << 18;
+    public static final int HIDDEN_FROM_SENDER = 1 << 28;
 
     private EventCodec() {}
 
-    /** Returns the application's event type. */
+    /** Returns the application's event type. It is out of range if the tag is invalid. */
     public static int type(int tag) {
-        return tag & TYPE_MAX;
+        return tag & ~((tag & RESTRICTED) == 0 ? EVERYBODY : RESTRICTED | HIDDEN_FROM_SENDER);
+    }
+
+    /** Whether the sender of the input gets the event in its result. */
+    public static boolean isShownToSender(int tag) {
+        return (tag & HIDDEN_FROM_SENDER) == 0;
     }
 
     /** Returns the encoded size of a recipient with this name. */

@@ -15,6 +15,7 @@ import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.stream.ResultCodec;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.wire.Transport;
+import io.dsfm.statemachine.Recipient;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -225,6 +226,10 @@ final class StreamSubscriber implements NodeLink.Listener {
         if (isRequested) {
             return;
         }
+        if (options.filter().recipient() != null && !welcome.getSupportsAudiences()) {
+            from.close("runs a version without audiences; upgrade dsfm on it");
+            return;
+        }
         boolean leads = welcome.getLeader().getNode().equals(welcome.getNode());
         Source source = options.source();
         boolean isWanted = source == Source.ANY || (source == Source.LEADER ? leads : !leads && hasLeader);
@@ -244,12 +249,17 @@ final class StreamSubscriber implements NodeLink.Listener {
                 .setSubscriptionId(subscriptionId)
                 .setFromSequence(Math.max(next, 0))
                 .setFromOldest(next == StreamOptions.OLDEST)
+                .setReadsAudiences(true)
                 .addAllClients(options.filter().clients())
                 .addAllEventTypes(options.filter().eventTypes())
                 .setCreditBytes(buffer.restart(options.windowBytes()));
         looksBack = next == StreamOptions.NEXT && !isAwaited.get();
         if (looksBack) {
             subscribe.setOpenedNanos(openedEpochNanos);
+        }
+        Recipient recipient = options.filter().recipient();
+        if (recipient != null) {
+            subscribe.getRecipientBuilder().setCaller(recipient.caller()).setClientId(recipient.clientId());
         }
         if (chain != null) {
             subscribe.setPreviousChainDigest(chain);
@@ -308,7 +318,7 @@ final class StreamSubscriber implements NodeLink.Listener {
             }
             buffer.add(result);
             next = result.sequence() + 1;
-            chain = result.chainDigest();
+            chain = options.filter().recipient() == null ? result.chainDigest() : null;
         }
         if (through >= next) {
             next = through + 1;

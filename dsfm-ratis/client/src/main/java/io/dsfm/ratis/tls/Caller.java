@@ -41,4 +41,9 @@ public record Caller(
     public boolean may(Right right) {
         return rights.contains(right);
     }
+
+    /** Whether the client may subscribe to the events that are for it or for everybody. */
+    public boolean mayReceive() {
+        return may(Right.FOLLOW) || (!identity.isEmpty() && (may(Right.SUBMIT) || may(Right.QUERY)));
+    }
 }

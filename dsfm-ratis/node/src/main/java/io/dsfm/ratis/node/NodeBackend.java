@@ -155,6 +155,7 @@ final class NodeBackend implements NodeService {
                 .setApplication(config.application())
                 .setSpecificationVersion(versions.version())
                 .setSupportsInputs(true)
+                .setSupportsAudiences(true)
                 .setSupportsKeys(true)
                 .setSupportsVouchers(true)
                 .setSupportsHistory(true)

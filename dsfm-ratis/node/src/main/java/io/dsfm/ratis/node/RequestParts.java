@@ -75,7 +75,8 @@ final class RequestParts {
                 join::excludesLegacyNodes,
                 () -> view.progress().hasOwners(),
                 new AtomicBoolean(),
-                () -> execution.feed().decisions().lastIndex() > 0);
+                () -> execution.feed().decisions().lastIndex() > 0,
+                () -> view.progress().hasAudiences());
         features = new GroupFeatures(stored.directory(), network, group.changes()::othersAndNewcomer, usedFeatures);
         LeaderInputs leaderInputs = new LeaderInputs(
                 ExecutionParts.settings(config), () -> keyLimits(view.progress().keys()), view, clock::now);

@@ -27,7 +27,7 @@ public enum FeatureLevel {
     KEY_TEXT(6),
     /** Calls between groups, and shards. */
     CALLS(7),
-    /** A checkpoint before each release, and decisions about disputes and calls. */
+    /** A checkpoint before each release, decisions about disputes and calls, and events with an audience. */
     DISPUTES(8);
 
     /** The feature level of this build. */

@@ -14,7 +14,8 @@ public enum FeatureRequirement {
     FAILED_CALL(FeatureLevel.LIMIT_VOTES, Harm.DIVERGES, "has failed a call that exceeded a limit"),
     KEY_TEXT(FeatureLevel.KEY_TEXT, Harm.STOPS, "records the text of idempotency keys"),
     CALLS(FeatureLevel.CALLS, Harm.IGNORES, "is a shard, or has calls with other groups"),
-    DECISIONS(FeatureLevel.DISPUTES, Harm.STOPS, "has recorded a dispute, or a decision about a call");
+    DECISIONS(FeatureLevel.DISPUTES, Harm.STOPS, "has recorded a dispute, or a decision about a call"),
+    AUDIENCES(FeatureLevel.DISPUTES, Harm.STOPS, "has events with an audience");
 
     /** What would happen to a node below the feature level if it received the data. */
     private enum Harm {

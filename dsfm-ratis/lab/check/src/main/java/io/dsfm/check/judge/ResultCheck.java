@@ -101,12 +101,11 @@ record ResultCheck(List<Call> calls, Transcript replay, Culprits culprits) {
                         culprits.of(call),
                         moved));
             }
-            Given output = OutputParts.read(step.output());
+            Given output = OutputParts.readForSender(step.output());
             if (!Arrays.equals(output.reply(), result.reply())
                     || !output.events().equals(result.events())) {
-                Given visible = new Given(output.reply(), output.events(), List.of());
                 Finding.Evidence replayed =
-                        new Finding.Evidence("the replay gave", culprits.text().output(visible));
+                        new Finding.Evidence("the replay gave", culprits.text().output(output));
                 return Optional.of(Finding.of(
                         Mistake.ONLY_ON_NODES,
                         "a reply differs from the replay of the log",

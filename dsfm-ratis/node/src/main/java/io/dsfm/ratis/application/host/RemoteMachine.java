@@ -5,9 +5,11 @@ import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.machine.PipelinedMachine;
 import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.ratis.core.base.replica.OutputReader;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.internal.CallRecorder;
+import io.dsfm.statemachine.internal.EventCodec;
 import io.dsfm.statemachine.internal.MeasuredService;
 import java.io.EOFException;
 import java.io.IOException;
@@ -231,7 +233,7 @@ class RemoteMachine implements PipelinedMachine {
             outputs.reply(encoded, reply.arrayOffset(), reply.remaining());
         }
         for (int i = 0; i < reader.eventCount(); i++) {
-            reader.nextEvent((type, event) -> outputs.event(type, encoded, event.arrayOffset(), event.remaining()));
+            reader.nextEvent((tag, body) -> emit(tag, body, outputs));
         }
         reader.timers(new Output.Timers() {
             @Override
@@ -250,6 +252,16 @@ class RemoteMachine implements PipelinedMachine {
         } else if ((flags & MessageType.SENT_CALLS_FLAG) != 0) {
             outputs.describeSentCalls(
                     Arrays.copyOfRange(encoded, reader.trailer().position(), encoded.length));
+        }
+    }
+
+    private static void emit(int tag, ByteBuffer body, Outputs outputs) {
+        Audience audience = EventCodec.audience(tag, body);
+        ByteBuffer payload = EventCodec.payload(tag, body);
+        if (audience == null) {
+            outputs.event(tag, payload.array(), payload.arrayOffset(), payload.remaining());
+        } else {
+            outputs.event(audience, EventCodec.type(tag), payload.array(), payload.arrayOffset(), payload.remaining());
         }
     }
 

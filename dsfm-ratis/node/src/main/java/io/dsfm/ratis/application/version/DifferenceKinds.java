@@ -3,7 +3,6 @@ package io.dsfm.ratis.application.version;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.VersionDifference.Event;
 import io.dsfm.statemachine.VersionDifference.Given;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -17,11 +16,11 @@ final class DifferenceKinds {
 
     /** Maps each event type that differs to a prefix that says how: "no ", "other " or "new ". */
     static Map<String, String> events(Given earlier, Given later, TextFormat format) {
-        Map<Integer, List<ByteBuffer>> before = byType(earlier);
-        Map<Integer, List<ByteBuffer>> after = byType(later);
+        Map<Integer, List<Event>> before = byType(earlier);
+        Map<Integer, List<Event>> after = byType(later);
         Map<String, String> found = new LinkedHashMap<>();
         before.forEach((type, events) -> {
-            List<ByteBuffer> others = after.getOrDefault(type, List.of());
+            List<Event> others = after.getOrDefault(type, List.of());
             if (!events.equals(others)) {
                 found.put(name(type, format), others.isEmpty() ? "no " : "other ");
             }
@@ -56,10 +55,10 @@ final class DifferenceKinds {
         return OutputText.line(() -> format.formatEventType(type));
     }
 
-    private static Map<Integer, List<ByteBuffer>> byType(Given given) {
-        Map<Integer, List<ByteBuffer>> byType = new LinkedHashMap<>();
+    private static Map<Integer, List<Event>> byType(Given given) {
+        Map<Integer, List<Event>> byType = new LinkedHashMap<>();
         for (Event event : given.events()) {
-            byType.computeIfAbsent(event.type(), type -> new ArrayList<>()).add(ByteBuffer.wrap(event.bytes()));
+            byType.computeIfAbsent(event.type(), type -> new ArrayList<>()).add(event);
         }
         return byType;
     }

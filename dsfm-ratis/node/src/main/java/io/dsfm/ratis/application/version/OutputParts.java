@@ -2,12 +2,15 @@ package io.dsfm.ratis.application.version;
 
 import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.ratis.core.base.replica.OutputReader;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.VersionDifference.Event;
 import io.dsfm.statemachine.VersionDifference.Given;
 import io.dsfm.statemachine.VersionDifference.TimerChange;
+import io.dsfm.statemachine.internal.EventCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Decodes an output into its reply, events and timer changes. */
 public final class OutputParts {
@@ -24,7 +27,7 @@ public final class OutputParts {
         byte[] reply = bytes(reader.reply());
         List<Event> events = new ArrayList<>(reader.eventCount());
         for (int i = 0; i < reader.eventCount(); i++) {
-            reader.nextEvent((type, payload) -> events.add(new Event(type, bytes(payload))));
+            reader.nextEvent((tag, body) -> events.add(event(tag, body, EventCodec.audience(tag, body))));
         }
         List<TimerChange> timers = new ArrayList<>();
         reader.timers(new Output.Timers() {
@@ -39,6 +42,24 @@ public final class OutputParts {
             }
         });
         return new Given(reply, events, timers, sentCalls);
+    }
+
+    /** Returns what the sender of the input receives: the reply, and its events without their audiences. */
+    public static Given readForSender(byte[] output) {
+        OutputReader reader = new OutputReader(output);
+        List<Event> events = new ArrayList<>();
+        for (int i = 0; i < reader.eventCount(); i++) {
+            reader.nextEvent((tag, body) -> {
+                if (EventCodec.isShownToSender(tag)) {
+                    events.add(event(tag, body, null));
+                }
+            });
+        }
+        return new Given(bytes(reader.reply()), events, List.of());
+    }
+
+    private static Event event(int tag, ByteBuffer body, @Nullable Audience audience) {
+        return new Event(EventCodec.type(tag), bytes(EventCodec.payload(tag, body)), audience);
     }
 
     static byte[] bytes(ByteBuffer buffer) {

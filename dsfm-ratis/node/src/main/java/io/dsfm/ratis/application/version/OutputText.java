@@ -39,7 +39,8 @@ public final class OutputText {
             output.setReply(line(() -> format.formatReply(view(given.reply()))));
         }
         for (Event event : given.events().stream().limit(PARTS_MAX).toList()) {
-            output.addEvents(line(() -> format.formatEvent(event.type(), view(event.bytes()))));
+            String audience = event.audience() == null ? "" : " for " + event.audience();
+            output.addEvents(line(() -> format.formatEvent(event.type(), view(event.bytes())) + audience));
         }
         if (given.events().size() > PARTS_MAX) {
             output.addEvents("and " + (given.events().size() - PARTS_MAX) + " more");

@@ -81,14 +81,14 @@ final class PairedMachine implements StateMachine {
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         ByteBuffer copy = input.slice();
         first.execute(context, input, outputs);
-        last = mirror(context.caller(), copy, machine -> machine.execute(forSecond(context), copy.slice(), output));
+        last = mirror(context, copy, machine -> machine.execute(forSecond(context), copy.slice(), output));
     }
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
         wasStep = isStep(timerId);
         first.onTimer(context, timerId, outputs);
-        last = wasStep ? null : mirror("", null, machine -> machine.onTimer(forSecond(context), timerId, output));
+        last = wasStep ? null : mirror(null, null, machine -> machine.onTimer(forSecond(context), timerId, output));
     }
 
     @Override
@@ -133,11 +133,17 @@ final class PairedMachine implements StateMachine {
                 secondVersion);
     }
 
-    private @Nullable Execution mirror(String caller, @Nullable ByteBuffer input, Consumer<StateMachine> call) {
+    private @Nullable Execution mirror(
+            @Nullable InputContext sender, @Nullable ByteBuffer input, Consumer<StateMachine> call) {
         if (second == null) {
             return null;
         }
-        output.begin(input != null);
+        String caller = sender == null ? "" : sender.caller();
+        if (sender == null) {
+            output.begin(false);
+        } else {
+            output.begin(sender);
+        }
         try {
             call.accept(second);
             return new Execution(caller, input, output.end(), output.sentCalls(), output.failure());
@@ -169,7 +175,7 @@ final class PairedMachine implements StateMachine {
     @Override
     public void onHistoryLost(long idFloor) {
         first.onHistoryLost(idFloor);
-        mirror("", null, machine -> machine.onHistoryLost(idFloor));
+        mirror(null, null, machine -> machine.onHistoryLost(idFloor));
     }
 
     @Override

@@ -33,6 +33,10 @@ public final class StatusFilter {
                 }
             }
         }
+        if (status.getHasAudiences() && Collections.disjoint(rights, OPERATORS) && !rights.contains(Right.FOLLOW)) {
+            // A digest would confirm a guess at a private event, such as a one-time code.
+            shown.getInstancesBuilderList().forEach(InstanceStatus.Builder::clearDigest);
+        }
         return shown.build();
     }
 

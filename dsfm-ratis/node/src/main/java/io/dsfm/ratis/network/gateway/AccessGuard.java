@@ -8,6 +8,7 @@ import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
+import io.dsfm.ratis.proto.StreamRecipient;
 import io.dsfm.ratis.tls.Caller;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the connection's event loop, except for {@link #caller()}.
  */
 final class AccessGuard {
+
+    private static final String OWN_EVENTS_HINT =
+            "; without 'follow', a client can subscribe only to its own events, which needs 'submit' or 'query',"
+                    + " and 'callers: on' on the nodes";
 
     private final Denials denials;
     private volatile Caller caller = Caller.ANYBODY;
@@ -91,7 +96,7 @@ final class AccessGuard {
         boolean isPartOfDeploy = frame.hasDifferences() || frame.hasTryVersion() || frame.hasActivate();
         boolean isAllowedAsDeploy = isPartOfDeploy && caller.may(Right.DEPLOY);
         boolean isForOthers = isPeer && needed == Right.SUBMIT;
-        if (needed == null || isAllowedAsDeploy || isForOthers || caller.may(needed)) {
+        if (needed == null || isAllowedAsDeploy || isForOthers || isForOwnEvents(frame) || caller.may(needed)) {
             return null;
         }
         Refusal refusal = lacks(needed).build();
@@ -100,7 +105,7 @@ final class AccessGuard {
                     .setSubscriptionId(frame.getSubscribe().getSubscriptionId())
                     .setReason(StreamEndReason.STREAM_INVALID)
                     .setResumeSequence(frame.getSubscribe().getFromSequence())
-                    .setDetail(refusal.getDetail())
+                    .setDetail(refusal.getDetail() + (frame.getSubscribe().hasRecipient() ? OWN_EVENTS_HINT : ""))
                     .setMissingRight(refusal.getMissingRight())
                     .build();
             return List.of(NodeFrame.newBuilder().setStreamEnded(ended).build());
@@ -117,6 +122,22 @@ final class AccessGuard {
         return correlationId == null
                 ? List.of()
                 : List.of(frame(refusal.toBuilder().setCorrelationId(correlationId)));
+    }
+
+    /** Whether the frame subscribes to the events of the authenticated client itself. A client id proves nothing. */
+    private boolean isForOwnEvents(ClientFrame frame) {
+        StreamRecipient wanted = frame.getSubscribe().getRecipient();
+        return frame.getSubscribe().hasRecipient()
+                && caller.mayReceive()
+                && resolve(wanted, caller).getCaller().equals(caller.identity());
+    }
+
+    /** Returns the recipient that a subscription names, or else the subscriber. */
+    static StreamRecipient resolve(StreamRecipient wanted, Caller subscriber) {
+        boolean isUnnamed = wanted.getCaller().isEmpty() && wanted.getClientId() == 0;
+        return isUnnamed
+                ? StreamRecipient.newBuilder().setCaller(subscriber.identity()).build()
+                : wanted;
     }
 
     /** Returns the frame's correlation id, or null if this kind of frame has none. */

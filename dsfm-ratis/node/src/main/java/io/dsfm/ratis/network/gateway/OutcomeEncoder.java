@@ -10,6 +10,7 @@ import io.dsfm.ratis.proto.OutcomeBatch;
 import io.dsfm.ratis.proto.OutcomeKind;
 import io.dsfm.ratis.proto.Settlement;
 import io.dsfm.ratis.wire.WireProtocol;
+import io.dsfm.statemachine.internal.EventCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -173,9 +174,14 @@ final class OutcomeEncoder {
         int bytes = 0;
         int event = offset + Integer.BYTES;
         for (int left = readInt(output, offset); left > 0; left--) {
-            int length = readInt(output, event + Integer.BYTES);
-            bytes += nestedBytes(numberBytes(readInt(output, event)) + payloadBytes(length));
-            event += 2 * Integer.BYTES + length;
+            int tag = readInt(output, event);
+            int body = event + 2 * Integer.BYTES;
+            int end = body + readInt(output, event + Integer.BYTES);
+            if (EventCodec.isShownToSender(tag)) {
+                bytes += nestedBytes(
+                        numberBytes(EventCodec.type(tag)) + payloadBytes(end - payloadAt(output, tag, body)));
+            }
+            event = end;
         }
         return bytes;
     }
@@ -183,15 +189,24 @@ final class OutcomeEncoder {
     private void putEvents(byte[] output, int offset) {
         int event = offset + Integer.BYTES;
         for (int left = readInt(output, offset); left > 0; left--) {
-            int type = readInt(output, event);
-            int length = readInt(output, event + Integer.BYTES);
-            int payload = event + 2 * Integer.BYTES;
-            writePending(); // otherwise, events without a payload would overflow it
-            putLength(Outcome.EVENTS_FIELD_NUMBER, numberBytes(type) + payloadBytes(length));
-            putNumber(EventMessage.TYPE_FIELD_NUMBER, type);
-            putPayload(EventMessage.PAYLOAD_FIELD_NUMBER, output, payload, length);
-            event = payload + length;
+            int tag = readInt(output, event);
+            int body = event + 2 * Integer.BYTES;
+            int end = body + readInt(output, event + Integer.BYTES);
+            if (EventCodec.isShownToSender(tag)) {
+                int type = EventCodec.type(tag);
+                int payload = payloadAt(output, tag, body);
+                writePending(); // otherwise, events without a payload would overflow it
+                putLength(Outcome.EVENTS_FIELD_NUMBER, numberBytes(type) + payloadBytes(end - payload));
+                putNumber(EventMessage.TYPE_FIELD_NUMBER, type);
+                putPayload(EventMessage.PAYLOAD_FIELD_NUMBER, output, payload, end - payload);
+            }
+            event = end;
         }
+    }
+
+    /** Skips the recipients, as {@link EventCodec#payload} does, but without a buffer. */
+    private static int payloadAt(byte[] output, int tag, int body) {
+        return (tag & EventCodec.RESTRICTED) == 0 ? body : body + Integer.BYTES + readInt(output, body);
     }
 
     // Protobuf omits zeros and empty payloads. All field numbers here are below 16, so a tag is one byte.

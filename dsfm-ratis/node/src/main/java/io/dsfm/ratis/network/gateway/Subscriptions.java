@@ -77,9 +77,11 @@ final class Subscriptions implements StreamSink {
             return;
         }
         open.add(id);
-        long creditBytes = bounded(subscribe.getCreditBytes());
-        gateway.node()
-                .subscribe(subscribe.toBuilder().setCreditBytes(creditBytes).build(), this);
+        Subscribe.Builder granted = subscribe.toBuilder().setCreditBytes(bounded(subscribe.getCreditBytes()));
+        if (subscribe.hasRecipient()) {
+            granted.setRecipient(AccessGuard.resolve(subscribe.getRecipient(), connection.caller()));
+        }
+        gateway.node().subscribe(granted.build(), this);
     }
 
     private void onCredit(StreamCredit credit) {

@@ -21,6 +21,7 @@ import io.dsfm.ratis.core.base.replica.StatePoint;
  * @param settings the replicated settings in effect
  * @param hasOwners whether any client id has ever had an owner
  * @param hasSeenCaller whether the instance has executed an input with a caller
+ * @param hasAudiences whether any event has ever had an audience
  * @param keys the size and limits of the table of idempotency keys
  * @param oldestReplyNanos see {@link Replica#oldestReplyNanos}
  * @param version the application's specification version
@@ -37,6 +38,7 @@ public record Progress(
         Settings settings,
         boolean hasOwners,
         boolean hasSeenCaller,
+        boolean hasAudiences,
         KeyUsage keys,
         long oldestReplyNanos,
         int version) {
@@ -54,6 +56,7 @@ public record Progress(
                 replica.settings(),
                 replica.hasOwners(),
                 replica.hasSeenCaller(),
+                replica.hasEmittedAudiences(),
                 replica.keyUsage(),
                 replica.oldestReplyNanos(),
                 replica.version());
@@ -75,6 +78,7 @@ public record Progress(
                 Long.MAX_VALUE,
                 0,
                 Settings.INITIAL,
+                false,
                 false,
                 false,
                 KeyUsage.NONE,

@@ -61,7 +61,7 @@ public final class LatestResults {
     ResultLine format(StreamResult result) {
         TextFormat format = OutputText.format(execution.instances().get(0).provider());
         List<Event> events = result.events().stream()
-                .map(event -> new Event(event.type(), event.payload()))
+                .map(event -> new Event(event.type(), event.payload(), event.audience()))
                 .toList();
         return new ResultLine(
                 result.sequence(),

@@ -97,6 +97,8 @@ public final class StatusReader {
             status.addInstances(
                     scores.isEmpty() ? described.build() : withScore(described, scores.get(instance.ordinal())));
         }
+        status.setHasAudiences(
+                execution.instances().stream().anyMatch(each -> each.progress().hasAudiences()));
         long sequence = execution.mostAdvanced().progress().sequence();
         return status.addAllInstances(shadows.status(status.getInstancesCount(), sequence));
     }

@@ -7,6 +7,7 @@ import io.dsfm.ratis.proto.EventMessage;
 import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.OutcomeKind;
 import io.dsfm.ratis.proto.Settlement;
+import io.dsfm.statemachine.internal.EventCodec;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes released outcomes for clients. */
@@ -49,8 +50,13 @@ final class OutcomePublisher {
         OutputReader output = new OutputReader(answer.output());
         builder.setReply(UnsafeByteOperations.unsafeWrap(output.reply()));
         for (int i = 0; i < output.eventCount(); i++) {
-            output.nextEvent((type, payload) -> builder.addEvents(
-                    EventMessage.newBuilder().setType(type).setPayload(UnsafeByteOperations.unsafeWrap(payload))));
+            output.nextEvent((tag, body) -> {
+                if (EventCodec.isShownToSender(tag)) {
+                    builder.addEvents(EventMessage.newBuilder()
+                            .setType(EventCodec.type(tag))
+                            .setPayload(UnsafeByteOperations.unsafeWrap(EventCodec.payload(tag, body))));
+                }
+            });
         }
     }
 

@@ -24,6 +24,7 @@ import java.util.function.Supplier;
  * @param owners whether the log records the senders of inputs
  * @param calls whether the service is founded, as a shard or for calls
  * @param decisions whether the log has a decision about a dispute or a call
+ * @param audiences whether an event has had an audience
  */
 public record UsedFeatures(
         LongSupplier term,
@@ -33,7 +34,8 @@ public record UsedFeatures(
         BooleanSupplier excludesLegacyNodes,
         BooleanSupplier owners,
         AtomicBoolean calls,
-        BooleanSupplier decisions) {
+        BooleanSupplier decisions,
+        BooleanSupplier audiences) {
 
     boolean hasKeys() {
         return keys.get().isUsed();
@@ -55,6 +57,9 @@ public record UsedFeatures(
     public FeatureRequirement requirement() {
         if (decisions.getAsBoolean()) {
             return FeatureRequirement.DECISIONS;
+        }
+        if (audiences.getAsBoolean()) {
+            return FeatureRequirement.AUDIENCES;
         }
         if (calls.get()) {
             return FeatureRequirement.CALLS;

@@ -23,6 +23,7 @@ final class UsedFeaturesTest {
     private boolean hasCallers;
     private boolean excludesLegacyNodes;
     private boolean hasOwners;
+    private boolean hasAudiences;
     private final UsedFeatures used = new UsedFeatures(
             () -> term,
             () -> skips,
@@ -31,7 +32,16 @@ final class UsedFeaturesTest {
             () -> excludesLegacyNodes,
             () -> hasOwners,
             new AtomicBoolean(),
-            () -> false);
+            () -> false,
+            () -> hasAudiences);
+
+    @Test
+    void anEventWithAnAudienceExcludesTheNodesThatWouldIgnoreIt() {
+        hasCallers = true;
+        hasAudiences = true;
+
+        assertThat(used.requirement()).isEqualTo(FeatureRequirement.AUDIENCES);
+    }
 
     @Test
     void anUpgradeAloneRequiresNothing() {

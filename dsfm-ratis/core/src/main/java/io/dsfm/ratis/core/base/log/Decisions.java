@@ -20,7 +20,8 @@ public record Decisions(long lastIndex, long haltedSequence, long settledSequenc
 
     /** A {@link DecisionKind#CHOOSE} in the entry at {@code index}. */
     public record Choice(long index, Input.Checkpoint chosen) {
-        boolean revokes(long earlierIndex, long sequence) {
+        /** Whether it revokes the result that an entry had at this sequence. */
+        public boolean revokes(long earlierIndex, long sequence) {
             return earlierIndex < index && sequence >= chosen.sequence();
         }
     }

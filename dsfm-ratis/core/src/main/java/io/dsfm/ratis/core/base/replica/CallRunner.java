@@ -60,7 +60,7 @@ final class CallRunner {
     }
 
     private void attemptInput(StateMachine machine, InputContext context, ByteBuffer input, boolean isFailed) {
-        output.begin(true);
+        output.begin(context);
         try {
             if (isFailed) {
                 MachineInternals.of(machine).failInput(context, input, output);

@@ -212,6 +212,7 @@ final class InputExecutor {
             calls.onEnter(MachineCall.Kind.INPUT);
             runner.execute(slot.machine(), cursor, view, submit.offset(), submit.length());
             calls.onExit();
+            cursor.hasAudiences |= output.hasAudiences();
             onExecuted(submit, Objects.requireNonNull(session), inputDigest, listener);
         }
     }
@@ -404,6 +405,7 @@ final class InputExecutor {
                         stepNanos, cursor.timestampNanos() + STEP_TIME_DIVISOR * (stepClock.getAsLong() - startNanos));
             }
             calls.onExit();
+            cursor.hasAudiences |= output.hasAudiences();
             Response response = cursor.respond(timer.timerId(), 0, output.toByteArray());
             listener.onOutcome(ofTimer(OutcomeKind.TIMER_FIRED, timer, response));
         }

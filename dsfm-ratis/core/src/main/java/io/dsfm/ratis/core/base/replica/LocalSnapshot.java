@@ -82,7 +82,7 @@ public final class LocalSnapshot implements AutoCloseable {
         if (ownFormat != FORMAT) {
             throw new IOException("unknown format of a local snapshot: format=" + ownFormat + ", accepted: " + FORMAT);
         }
-        replica.hasSeenCaller(in.readBoolean());
+        replica.cursor.hasSeenCaller = in.readBoolean();
         replica.restore(writtenBy, in, format -> {
             replica.keys().readShared(files, in, format);
             machine.restore(replica.machine(), in);

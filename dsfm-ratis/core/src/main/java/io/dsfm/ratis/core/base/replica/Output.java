@@ -1,11 +1,16 @@
 package io.dsfm.ratis.core.base.replica;
 
 import io.dsfm.ratis.core.base.outcome.ResultRun;
+import io.dsfm.statemachine.Audience;
+import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.Recipient;
+import io.dsfm.statemachine.internal.EventCodec;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * int replyLength, reply bytes
- * int eventCount,  per event:     int type, int length, bytes
+ * int eventCount,  per event:     int tag, int length, body (see {@link EventCodec})
  * int timerCount,  per operation: byte 1, long id, long deadline (schedule) or byte 2, long id (cancel)
  * </pre>
  *
@@ -60,6 +65,10 @@ public final class Output implements Outputs {
     private int timerCount;
     private byte[] sentCalls = NO_CALLS;
     private boolean isReplyDue;
+    /** The current input, whose sender sees only the events that are for it; null if nobody gets the result. */
+    private @Nullable InputContext input;
+
+    private boolean hasAudiences;
     /** Whether an input is being executed. */
     private boolean isOpen;
     /** The first contract violation during this input. */
@@ -79,9 +88,17 @@ public final class Output implements Outputs {
         return bytesMax + 3L * Integer.BYTES;
     }
 
-    /** Starts a new input, which requires a reply if {@code isReplyDue} and forbids one otherwise. */
+    /** Starts a client's input, which requires a reply. */
+    public void begin(InputContext context) {
+        begin(true);
+        input = context;
+    }
+
+    /** Starts an input without a sender, which requires a reply if {@code isReplyDue} and forbids one otherwise. */
     public void begin(boolean isReplyDue) {
         this.isReplyDue = isReplyDue;
+        input = null;
+        hasAudiences = false;
         isOpen = true;
         misuse = null;
         failure = null;
@@ -115,16 +132,87 @@ public final class Output implements Outputs {
 
     @Override
     public void event(int type, byte[] bytes, int offset, int length) {
+        requireEvent(type, bytes, offset, length);
+        beginEvent(type, length);
+        events.put(bytes, offset, length);
+    }
+
+    @Override
+    public void event(Audience audience, int type, byte[] bytes, int offset, int length) {
+        requireEvent(type, bytes, offset, length);
+        if (audience == null) {
+            throw violation(new IllegalArgumentException("the audience of an event is null: type=" + type));
+        }
+        if (audience.isEverybody()) {
+            beginEvent(type | EventCodec.EVERYBODY, length);
+        } else {
+            beginRestricted(type, audience.recipients(), length);
+        }
+        events.put(bytes, offset, length);
+        hasAudiences = true;
+    }
+
+    @Override
+    public void eventFor(String caller, long clientId, int type, byte[] bytes, int offset, int length) {
+        if (caller.isEmpty() && clientId == InputContext.NO_CLIENT) {
+            event(Audience.FOLLOWERS, type, bytes, offset, length);
+            return;
+        }
+        requireEvent(type, bytes, offset, length);
+        beginRestricted(type, isSender(caller, clientId), EventCodec.recipientBytes(caller), length);
+        EventCodec.putRecipient(events, caller, clientId);
+        events.put(bytes, offset, length);
+        hasAudiences = true;
+    }
+
+    /** Writes an event up to its payload. The loops use no iterator, so that a constant audience allocates nothing. */
+    private void beginRestricted(int type, List<Recipient> recipients, int payloadBytes) {
+        long recipientBytes = 0;
+        boolean isForSender = false;
+        for (int i = 0; i < recipients.size(); i++) {
+            Recipient recipient = recipients.get(i);
+            recipientBytes += EventCodec.recipientBytes(recipient.caller());
+            isForSender |= isSender(recipient.caller(), recipient.clientId());
+        }
+        beginRestricted(type, isForSender, recipientBytes, payloadBytes);
+        for (int i = 0; i < recipients.size(); i++) {
+            Recipient recipient = recipients.get(i);
+            EventCodec.putRecipient(events, recipient.caller(), recipient.clientId());
+        }
+    }
+
+    /** Writes an event up to its first recipient. */
+    private void beginRestricted(int type, boolean isForSender, long recipientBytes, int payloadBytes) {
+        int tag = type | EventCodec.RESTRICTED | (isForSender ? 0 : EventCodec.HIDDEN_FROM_SENDER);
+        beginEvent(tag, Integer.BYTES + recipientBytes + payloadBytes);
+        events.putInt((int) recipientBytes);
+    }
+
+    /** Writes an event up to its body, and makes room for the body. */
+    private void beginEvent(int tag, long bodyBytes) {
+        requireWithinLimit(bodyBytes + 8);
+        events = withRoom(events, (int) bodyBytes + 8);
+        events.putInt(tag).putInt((int) bodyBytes);
+        eventCount++;
+    }
+
+    /** Compares as {@link Recipient} does, without creating one. */
+    private boolean isSender(String caller, long clientId) {
+        return input != null && caller.equals(input.caller()) && (!caller.isEmpty() || clientId == input.clientId());
+    }
+
+    private void requireEvent(int type, byte[] bytes, int offset, int length) {
         requireOpen();
-        if (type < 0 || type > 65_535) {
+        if (type < 0 || type > EventCodec.TYPE_MAX) {
             throw violation(
                     new IllegalArgumentException("event type out of range: type=" + type + ", accepted: 0 to 65535"));
         }
         requireRange(bytes, offset, length);
-        requireWithinLimit(length + 8L);
-        events = withRoom(events, length + 8);
-        events.putInt(type).putInt(length).put(bytes, offset, length);
-        eventCount++;
+    }
+
+    /** Whether an event of the current or last output has an audience. */
+    boolean hasAudiences() {
+        return hasAudiences;
     }
 
     @Override

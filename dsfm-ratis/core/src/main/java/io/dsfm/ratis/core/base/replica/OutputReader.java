@@ -1,5 +1,6 @@
 package io.dsfm.ratis.core.base.replica;
 
+import io.dsfm.statemachine.internal.EventCodec;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -51,8 +52,8 @@ public final class OutputReader {
 
     /** Passes the next event to {@code reader}. Call it {@link #eventCount()} times. */
     public void nextEvent(EventReader reader) {
-        int type = rest.getInt();
-        reader.onEvent(type, nextPayload());
+        int tag = rest.getInt();
+        reader.onEvent(tag, nextPayload());
     }
 
     private ByteBuffer nextPayload() {
@@ -80,6 +81,7 @@ public final class OutputReader {
 
     @FunctionalInterface
     public interface EventReader {
-        void onEvent(int type, ByteBuffer payload);
+        /** Receives an event for {@link EventCodec}. Without an audience, these are its type and its payload. */
+        void onEvent(int tag, ByteBuffer body);
     }
 }

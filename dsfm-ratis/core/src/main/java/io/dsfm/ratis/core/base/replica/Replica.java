@@ -53,7 +53,7 @@ public final class Replica implements AutoCloseable {
     private final KeyTable keys;
     private final KeyStorage keyStorage;
     private final Output output;
-    private final ReplicaCursor cursor = new ReplicaCursor(this::version);
+    final ReplicaCursor cursor = new ReplicaCursor(this::version);
     private final InputExecutor inputs;
     public final StateHistory states = new StateHistory(this, cursor.chain);
     private Settings settings = Settings.INITIAL;
@@ -377,7 +377,7 @@ public final class Replica implements AutoCloseable {
     void writePreamble(DataOutputStream out) throws IOException {
         SnapshotFormat format = SnapshotFormat.oldestFor(sessions.hasOwners(), keys.isUsed(), keys.limits());
         slot.jars().writeTo(out);
-        format.writeTo(out, cursor.isEraNew);
+        format.writeTo(out, cursor.flags());
         cursor.writeTo(out);
         out.writeLong(snapshotDigest());
         settings.writeTo(out);
@@ -418,7 +418,7 @@ public final class Replica implements AutoCloseable {
     }
 
     void restore(int writtenBy, DataInputStream in, Body body) throws IOException {
-        SnapshotFormat format = SnapshotFormat.readFrom(in, slot::jars, isNew -> cursor.isEraNew = isNew);
+        SnapshotFormat format = SnapshotFormat.readFrom(in, slot::jars, cursor::flags);
         slot.use(writtenBy);
         long expectedDigest = readPreamble(in, format);
         body.read(format);
@@ -568,8 +568,8 @@ public final class Replica implements AutoCloseable {
         return cursor.hasSeenCaller;
     }
 
-    void hasSeenCaller(boolean hasSeen) {
-        cursor.hasSeenCaller = hasSeen;
+    public boolean hasEmittedAudiences() {
+        return cursor.hasAudiences;
     }
 
     /** Whether the sender has this session open, and the session has not used the request number yet. */

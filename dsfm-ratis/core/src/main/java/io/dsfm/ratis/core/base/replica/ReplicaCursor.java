@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.base.log.Eras;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.outcome.Response;
 import io.dsfm.ratis.core.base.outcome.ResultWriter;
+import io.dsfm.ratis.core.base.state.SnapshotFormat;
 import io.dsfm.statemachine.InputContext;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -38,6 +39,9 @@ final class ReplicaCursor implements InputContext, ResultWriter.Cursor {
 
     /** Whether an {@linkplain Eras era} has begun since the last input. The digest at a sequence must not change yet. */
     boolean isEraNew;
+
+    /** Whether any event so far had an audience. Snapshots record it, so that version 1.0 cannot open them. */
+    boolean hasAudiences;
     /** Not replicated state, so snapshots and rollbacks leave it alone. */
     boolean isReplay = true;
     /** Whether the current call is being attempted again, after it was aborted. Not replicated state either. */
@@ -76,12 +80,21 @@ final class ReplicaCursor implements InputContext, ResultWriter.Cursor {
     /** Returns an action that moves the cursor back to where it is now. */
     Runnable rollback() {
         SnapshotHeader marked = new SnapshotHeader(index, term, sequence, timestampNanos, position, chain.last());
-        boolean wasEraNew = isEraNew;
+        SnapshotFormat.Flags markedFlags = flags();
         return () -> {
-            isEraNew = wasEraNew;
+            flags(markedFlags);
             moveTo(marked);
             chain.revertTo(sequence, marked.chainDigest());
         };
+    }
+
+    SnapshotFormat.Flags flags() {
+        return new SnapshotFormat.Flags(isEraNew, hasAudiences);
+    }
+
+    void flags(SnapshotFormat.Flags flags) {
+        isEraNew = flags.isEraNew();
+        hasAudiences = flags.hasAudiences();
     }
 
     private void moveTo(SnapshotHeader target) {

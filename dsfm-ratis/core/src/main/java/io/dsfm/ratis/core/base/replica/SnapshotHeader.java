@@ -27,7 +27,7 @@ public record SnapshotHeader(
     /** Also reports the deployed jars, which precede the header. */
     public static SnapshotHeader readFrom(InputStream snapshot, Consumer<DeployedJars> onJars) throws IOException {
         DataInputStream in = new DataInputStream(snapshot);
-        SnapshotFormat.readFrom(in, onJars, isEraNew -> {});
+        SnapshotFormat.readFrom(in, onJars, flags -> {});
         return readFields(in);
     }
 

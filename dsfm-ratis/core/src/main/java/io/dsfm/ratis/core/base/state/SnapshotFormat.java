@@ -24,6 +24,12 @@ public enum SnapshotFormat {
     /** Precedes the format number while {@code ReplicaCursor.isEraNew}. */
     private static final int NEW_ERA = 101;
 
+    /** Precedes it once an event has had an audience. Version 1.0 would send a stored reply with all its events. */
+    private static final int AUDIENCES = 102;
+
+    /** The state that is stored as optional numbers before the format number. */
+    public record Flags(boolean isEraNew, boolean hasAudiences) {}
+
     private final int number;
 
     SnapshotFormat(int number) {
@@ -41,20 +47,23 @@ public enum SnapshotFormat {
         return number >= WITH_KEYS.number;
     }
 
-    public void writeTo(DataOutputStream out, boolean isEraNew) throws IOException {
-        if (isEraNew) {
+    public void writeTo(DataOutputStream out, Flags flags) throws IOException {
+        if (flags.isEraNew()) {
             out.writeInt(NEW_ERA);
+        }
+        if (flags.hasAudiences()) {
+            out.writeInt(AUDIENCES);
         }
         out.writeInt(number);
     }
 
     public static SnapshotFormat readFrom(DataInputStream in) throws IOException {
-        return readFrom(in, jars -> {}, isEraNew -> {});
+        return readFrom(in, jars -> {}, flags -> {});
     }
 
-    public static SnapshotFormat readFrom(DataInputStream in, Consumer<DeployedJars> onJars, Consumer<Boolean> onEra)
+    public static SnapshotFormat readFrom(DataInputStream in, Consumer<DeployedJars> onJars, Consumer<Flags> onFlags)
             throws IOException {
-        // Two optional parts precede the format number. Each starts with a number that no format has.
+        // Three optional parts precede the format number. Each starts with a number that no format has.
         int number = in.readInt();
         if (number == DeployedJars.SNAPSHOT_FORMAT) {
             onJars.accept(DeployedJars.readFrom(in));
@@ -63,10 +72,14 @@ public enum SnapshotFormat {
             onJars.accept(DeployedJars.NONE);
         }
         boolean isEraNew = number == NEW_ERA;
-        onEra.accept(isEraNew);
         if (isEraNew) {
             number = in.readInt();
         }
+        boolean hasAudiences = number == AUDIENCES;
+        if (hasAudiences) {
+            number = in.readInt();
+        }
+        onFlags.accept(new Flags(isEraNew, hasAudiences));
         for (SnapshotFormat format : values()) {
             if (format.number == number) {
                 return format;

@@ -46,6 +46,10 @@ final class Revocation {
         }
     }
 
+    Decisions.Choice last() {
+        return last;
+    }
+
     /** Returns the entry of the last choice, or 0. */
     long index() {
         return last.index();

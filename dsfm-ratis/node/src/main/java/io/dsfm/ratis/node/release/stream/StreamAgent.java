@@ -20,7 +20,6 @@ import io.dsfm.ratis.support.thread.Wake;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -473,7 +472,11 @@ public final class StreamAgent implements Runnable {
     }
 
     private void onSubscribe(Subscribe request, StreamSink sink) {
-        boolean isFull = subscriptions.size() == SUBSCRIPTIONS_MAX;
+        // Recipients have a limit of their own, so that they cannot lock out an exporter.
+        long ofSameKind = subscriptions.stream()
+                .filter(each -> each.isOfRecipient() == request.hasRecipient())
+                .count();
+        boolean isFull = ofSameKind == SUBSCRIPTIONS_MAX;
         String problem =
                 isFull ? "too many subscriptions on this node: accepted: " + SUBSCRIPTIONS_MAX : validate(request);
         if (!problem.isEmpty()) {
@@ -491,7 +494,7 @@ public final class StreamAgent implements Runnable {
         Subscription subscription = new Subscription(
                 request.getSubscriptionId(),
                 sink,
-                new ResultFilter(new HashSet<>(request.getClientsList()), new HashSet<>(request.getEventTypesList())),
+                StreamView.of(request, revocation::last),
                 from,
                 request.hasPreviousChainDigest() ? request.getPreviousChainDigest() : null,
                 request.getCreditBytes(),
@@ -505,6 +508,9 @@ public final class StreamAgent implements Runnable {
         if (request.getFromSequence() < 0) {
             return "invalid sequence: fromSequence=" + Long.toUnsignedString(request.getFromSequence())
                     + ", accepted: 0 to " + Long.MAX_VALUE;
+        }
+        if (request.hasRecipient() && request.getClientsCount() > 0) {
+            return "a recipient cannot filter by the sender of an input";
         }
         boolean isTooLarge = request.getClientsCount() > ResultFilter.NAMES_MAX
                 || request.getEventTypesCount() > ResultFilter.NAMES_MAX;

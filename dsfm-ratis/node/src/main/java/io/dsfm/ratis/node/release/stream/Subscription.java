@@ -6,8 +6,6 @@ import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribed;
 import io.dsfm.ratis.stored.results.ResultStore;
-import io.dsfm.ratis.stream.ResultCodec;
-import io.dsfm.ratis.stream.ResultFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +27,7 @@ final class Subscription {
 
     private final long id;
     private final StreamSink sink;
-    private final ResultFilter filter;
+    private final StreamView view;
     private final long stallNanos;
     /** The subscriber's chain digest before its first result; null if it gave none or once it has been checked. */
     private @Nullable Long previousChain;
@@ -52,14 +50,14 @@ final class Subscription {
     Subscription(
             long id,
             StreamSink sink,
-            ResultFilter filter,
+            StreamView view,
             long next,
             @Nullable Long previousChain,
             long creditBytes,
             long stallNanos) {
         this.id = id;
         this.sink = sink;
-        this.filter = filter;
+        this.view = view;
         this.next = next;
         this.previousChain = previousChain;
         this.creditBytes = creditBytes;
@@ -73,6 +71,10 @@ final class Subscription {
 
     boolean isOf(StreamSink of) {
         return sink == of;
+    }
+
+    boolean isOfRecipient() {
+        return view.isOfRecipient();
     }
 
     boolean hasPassed(long sequence) {
@@ -147,7 +149,7 @@ final class Subscription {
         if (previousChain == null || store.last() < next - 1) {
             return true;
         }
-        Long chain = store.chainDigest(next - 1);
+        Long chain = view.digestAt(store, next - 1);
         boolean isSame = chain == null || chain.equals(previousChain);
         if (!isSame) {
             end(
@@ -163,9 +165,9 @@ final class Subscription {
     private boolean send(ResultStore store, long nowNanos) {
         Batch batch = new Batch();
         store.read(next, record -> {
-            byte[] wanted = filter.apply(record);
+            byte[] wanted = view.apply(record);
             batch.scannedBytes += record.length;
-            chain = ResultCodec.chainDigest(record);
+            chain = view.digest(record);
             next++;
             if (wanted != null) {
                 creditBytes -= wanted.length;

@@ -3,6 +3,8 @@ package io.dsfm.ratis.node.release.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.network.gateway.StreamSink;
 import io.dsfm.ratis.node.release.stream.Subscription.Served;
 import io.dsfm.ratis.proto.StreamEndReason;
@@ -60,7 +62,11 @@ final class SubscriptionTest implements StreamSink {
     }
 
     private Subscription from(long next, @Nullable Long chain, long credit) {
-        return new Subscription(1, this, ResultFilter.ALL, next, chain, credit, STALL_NANOS);
+        return new Subscription(1, this, view(ResultFilter.ALL), next, chain, credit, STALL_NANOS);
+    }
+
+    private static StreamView view(ResultFilter filter) {
+        return new StreamView(filter, true, () -> new Decisions.Choice(0, Input.Checkpoint.NONE));
     }
 
     private Served serve(Subscription subscription) {
@@ -171,7 +177,7 @@ final class SubscriptionTest implements StreamSink {
     @Test
     void oneThatWantsNothingOfItIsToldHowFarItIs() {
         Subscription subscription =
-                new Subscription(1, this, new ResultFilter(Set.of(99L), Set.of()), 1, null, 1 << 20, STALL_NANOS);
+                new Subscription(1, this, view(new ResultFilter(Set.of(99L), Set.of())), 1, null, 1 << 20, STALL_NANOS);
         fill(5);
         serve(subscription);
         nowNanos += 300_000_000L;

@@ -97,7 +97,21 @@ abstract class InputPathFixture implements LogWriter {
 
     static Progress progress(long index, int version) {
         return new Progress(
-                index, 1, 0, 0, 0, 0, Long.MAX_VALUE, 0, Settings.INITIAL, false, false, KeyUsage.NONE, 0, version);
+                index,
+                1,
+                0,
+                0,
+                0,
+                0,
+                Long.MAX_VALUE,
+                0,
+                Settings.INITIAL,
+                false,
+                false,
+                false,
+                KeyUsage.NONE,
+                0,
+                version);
     }
 
     InputPath path() {

@@ -118,7 +118,7 @@ final class InputPathTest extends InputPathFixture {
         assertThat(path.doWork()).isFalse();
 
         mostAdvanced = new Progress(
-                1, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, KeyUsage.NONE, 0, Versions.ANY);
+                1, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, false, KeyUsage.NONE, 0, Versions.ANY);
 
         assertThat(path.doWork()).isTrue();
     }
@@ -141,7 +141,21 @@ final class InputPathTest extends InputPathFixture {
 
     private Progress withDueTimer(long index) {
         return new Progress(
-                index, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, KeyUsage.NONE, 0, Versions.ANY);
+                index,
+                1,
+                0,
+                0,
+                0,
+                0,
+                logTime,
+                0,
+                Settings.INITIAL,
+                false,
+                false,
+                false,
+                KeyUsage.NONE,
+                0,
+                Versions.ANY);
     }
 
     private InputPath congestedPathWithOneEntryInFlight() {

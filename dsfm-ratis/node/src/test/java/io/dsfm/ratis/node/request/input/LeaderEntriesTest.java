@@ -101,8 +101,8 @@ final class LeaderEntriesTest extends InputPathFixture {
     @Test
     void noTimerFiresBeforeTheLogSaysWhichVersionRuns() {
         InputPath path = path();
-        mostAdvanced =
-                new Progress(lastIndex, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, KeyUsage.NONE, 0, 2);
+        mostAdvanced = new Progress(
+                lastIndex, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, false, KeyUsage.NONE, 0, 2);
         level = null;
         assertThat(path.doWork()).isFalse();
 

@@ -47,7 +47,8 @@ final class LeaderInputsTest {
 
         @Override
         public Progress progress() {
-            return new Progress(executedIndex, 1, 0, 0, 0, 0, deadlineNanos, 0, settings, false, false, keys, 0, 1);
+            return new Progress(
+                    executedIndex, 1, 0, 0, 0, 0, deadlineNanos, 0, settings, false, false, false, keys, 0, 1);
         }
 
         @Override
