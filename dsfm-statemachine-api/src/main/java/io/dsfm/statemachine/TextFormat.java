@@ -52,7 +52,7 @@ public interface TextFormat {
         try {
             String text = formatInput(query.duplicate());
             return ByteBuffer.wrap(parseQuery(text)).equals(query) ? text : Hexadecimal.format(query);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) { // a format without queries may throw anything
             return Hexadecimal.format(query);
         }
     }

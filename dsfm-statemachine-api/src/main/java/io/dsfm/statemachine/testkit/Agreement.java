@@ -1,6 +1,7 @@
 package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
@@ -18,8 +19,8 @@ final class Agreement {
         Check ofReply = kind == Mutation.NONE ? Check.REPLY : Check.MALFORMED_INPUT;
         Same sameReply = (a, b) -> a.output().hasSameReplyAs(b.output());
         Same sameEvents = (a, b) -> a.output().hasSameEventsAs(b.output());
-        Same sameCalls =
-                (a, b) -> a.output().callsFingerprint(a.format()) == b.output().callsFingerprint(b.format());
+        Same sameCalls = (a, b) ->
+                a.output().callsFingerprint(a.callFormat()) == b.output().callsFingerprint(b.callFormat());
         Same sameTimers = (a, b) -> a.output().hasSameTimersAs(b.output());
         for (int i = 1; i < instances.size(); i++) {
             TestInstance other = instances.get(i);
@@ -42,9 +43,20 @@ final class Agreement {
                 isRestored ? Check.SNAPSHOT : check,
                 suspects(instances, other, same),
                 isRestored ? "behaviour changed after a restore: " + text : text,
-                instances.stream()
-                        .map(instance -> instance.label() + ": " + instance)
-                        .toList());
+                outputs(instances, other));
+    }
+
+    /** Shows all outputs in one text format, and also as bytes if that format hides the difference. */
+    private static List<String> outputs(List<TestInstance> instances, TestInstance other) {
+        TestInstance first = instances.get(0);
+        List<String> lines = new ArrayList<>();
+        instances.forEach(instance -> lines.add(instance.label() + ": " + instance.describe(first.text())));
+        if (first.output().looksLike(other.output(), first.text())) {
+            for (TestInstance instance : List.of(first, other)) {
+                lines.add(instance.label() + ", as bytes: " + instance.describe(SafeText.HEXADECIMAL));
+            }
+        }
+        return lines;
     }
 
     /**

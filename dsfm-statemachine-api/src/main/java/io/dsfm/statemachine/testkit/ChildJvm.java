@@ -203,7 +203,7 @@ final class ChildJvm implements AutoCloseable {
             for (int i = 0; i < digests.length; i++) {
                 digests[i] = in.readLong();
             }
-            Trace trace = new Trace(digests, in.readUTF(), in.readUTF());
+            Trace trace = new Trace(digests, in.readUTF(), in.readUTF(), in.readUTF());
             for (int left = in.readInt(); left > 0; left--) {
                 observations.add(new Observation(Check.valueOf(in.readUTF()), in.readInt(), in.readUTF()));
             }

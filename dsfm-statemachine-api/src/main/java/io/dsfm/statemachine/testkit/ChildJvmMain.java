@@ -84,7 +84,8 @@ final class ChildJvmMain {
         Variant named = new Variant(provider);
         if (isWatched && canWatch()) {
             try (IoRecorder watch = new IoRecorder(provider, allowed)) {
-                write(Trace.of(named, steps, watch));
+                // A text format may use files, so it must not run during the recording.
+                write(Trace.of(named, steps, SafeText.HEXADECIMAL, watch));
                 write(watch.observations());
                 excusedFiles.addAll(watch.excusedFiles());
             }
@@ -107,6 +108,7 @@ final class ChildJvmMain {
         }
         out.writeUTF(shortened(trace.failure()));
         out.writeUTF(shortened(trace.last()));
+        out.writeUTF(shortened(trace.lastBytes()));
     }
 
     private void write(List<Observation> observations) throws IOException {

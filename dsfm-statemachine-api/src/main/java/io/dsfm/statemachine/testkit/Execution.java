@@ -2,7 +2,6 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -144,9 +143,7 @@ final class Execution implements AutoCloseable {
                         Agreement.suspects(
                                 instances, instance, (a, b) -> Arrays.equals(a.query(query), b.query(query))),
                         "answers of '" + label + "' and '" + instance.label() + "' differ",
-                        List.of(
-                                label + ": " + instance.format().formatAnswer(ByteBuffer.wrap(first)),
-                                instance.label() + ": " + instance.format().formatAnswer(ByteBuffer.wrap(answer))));
+                        originals.get(0).text().answers(label, first, instance.label(), answer));
             }
         }
     }
@@ -214,14 +211,14 @@ final class Execution implements AutoCloseable {
     }
 
     /** Describes the first variant's output for the last step. */
-    String describe(Step step) {
+    String describe(Step step, SafeText text) {
         TestInstance instance = originals.get(0);
         if (step instanceof Step.Query query) {
-            return "answer " + instance.format().formatAnswer(ByteBuffer.wrap(instance.query(query)));
+            return "answer " + text.answer(instance.query(query));
         } else if (step instanceof Step.Snapshot) {
             return "snapshot " + HexFormat.of().formatHex(instance.snapshot());
         }
-        return instance.toString();
+        return instance.describe(text);
     }
 
     @Override

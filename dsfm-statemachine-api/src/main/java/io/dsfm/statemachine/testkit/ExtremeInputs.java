@@ -51,6 +51,7 @@ final class ExtremeInputs {
             if (bytes == null) {
                 break;
             }
+            bytes = bytes.clone(); // the source may reuse its array
             odd.clientId = source.clientId(sourceRandom);
             odd.add(bytes, Mutation.NONE);
             odd.addLong(bytes, LENGTHS[round % LENGTHS.length], FILLS[round / LENGTHS.length % FILLS.length]);

@@ -4,13 +4,13 @@ import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /**
@@ -60,39 +60,49 @@ record FailureText(
 
     private void describe(List<String> message, Step step) {
         Step inner = step instanceof Step.Try attempt ? attempt.logged() : step;
-        message.add("  step: " + shortened(StepText.format(step)));
+        message.add("  step: " + shortened(readable(step)));
         if (inner instanceof Step.Input input) {
             String mutation =
                     input.kind() == Mutation.NONE ? "" : " (" + input.kind().text() + ")";
             message.add("  input: " + shortened(HexFormat.of().formatHex(input.bytes())) + mutation);
-            message.add("  as text: " + shortened(asText(input.bytes())));
         }
     }
 
-    /** The author of a hosted class never sees its bytes, so they are shown as text. */
+    /** Shows a step in the application's text format, if it has one. The line that reproduces the failure has the bytes. */
     private String readable(Step step) {
-        if (Providers.isHost(providers.get(0))) {
-            if (step instanceof Step.Input input) {
-                return asText(input.bytes()) + (input.clientId() == 1 ? "" : "  # client " + input.clientId());
-            } else if (step instanceof Step.Query query) {
-                return asText(query.bytes());
-            } else if (step instanceof Step.Try attempt) {
-                return "try " + attempt.variant() + " " + readable(attempt.logged());
+        SafeText format = SafeText.of(providers.get(0));
+        if (step instanceof Step.Input input) {
+            String text = format.input(input.bytes());
+            if (!text.equals(SafeText.hex(input.bytes()))) {
+                return text + comment(input.clientId(), input.caller(), input.when());
             }
+        } else if (step instanceof Step.Query query) {
+            String text = format.query(query.bytes());
+            if (!text.equals(SafeText.hex(query.bytes()))) {
+                return "query " + text + comment(1, query.caller(), Step.When.NEXT);
+            }
+        } else if (step instanceof Step.Try attempt) {
+            return "try " + attempt.variant() + " " + readable(attempt.logged());
         }
         return StepText.format(step);
     }
 
-    /** A broken text format must not hide the failure that is being reported. */
-    private String asText(byte[] input) {
-        try {
-            return providers
-                    .get(0)
-                    .textFormat()
-                    .formatInput(ByteBuffer.wrap(input).asReadOnlyBuffer());
-        } catch (Throwable e) {
-            return "(its textFormat threw " + e + ")";
+    /** Names the sender and the time, unless they are the defaults. */
+    private static String comment(long clientId, String caller, Step.When when) {
+        StringJoiner comment = new StringJoiner(", ", "  # ", "").setEmptyValue("");
+        if (clientId != 1) {
+            comment.add("client " + clientId);
         }
+        if (!caller.isEmpty()) {
+            comment.add("caller " + caller);
+        }
+        if (when.toDeadline()) {
+            comment.add(
+                    Math.abs(when.nanos()) + " ns " + (when.nanos() < 0 ? "before" : "after") + " the next deadline");
+        } else if (when.nanos() != Step.When.NEXT.nanos()) {
+            comment.add(when.nanos() + " ns later");
+        }
+        return comment.toString();
     }
 
     private void stream(

@@ -2,21 +2,34 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** A property that every state must have. */
-record Invariant(String name, Predicate<StateMachine> holds) {
+/** A property that every state, or every output, must have. */
+sealed interface Invariant {
 
-    void check(String label, StateMachine machine) {
-        String violated = "the invariant '" + name + "' is violated";
-        boolean isKept;
+    record OfState(String name, Predicate<StateMachine> holds) implements Invariant {}
+
+    record OfOutput(String name, BiPredicate<StateMachine, TestOutput> holds) implements Invariant {}
+
+    String name();
+
+    /** Throws a {@link Mismatch} that shows the instance's last output, unless the test returns true. */
+    default void require(TestInstance instance, BooleanSupplier test) {
+        String violated = "the invariant '" + name() + "' is violated";
+        Throwable cause = null;
         try {
-            isKept = holds.test(machine);
+            if (test.getAsBoolean()) {
+                return;
+            }
         } catch (RuntimeException | AssertionError e) {
-            throw new Mismatch(Check.INVARIANT, label, violated + ": " + e, e);
+            cause = e;
+            violated += ": " + e;
         }
-        if (!isKept) {
-            throw new Mismatch(Check.INVARIANT, label, violated);
-        }
+        Mismatch mismatch =
+                new Mismatch(Check.INVARIANT, instance.label(), violated, instance.label() + ": " + instance);
+        mismatch.initCause(cause);
+        throw mismatch;
     }
 }

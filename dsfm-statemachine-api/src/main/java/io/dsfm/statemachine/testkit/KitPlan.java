@@ -35,7 +35,11 @@ record KitPlan(
     @Override
     public Map<String, Predicate<StateMachine>> invariants() {
         Map<String, Predicate<StateMachine>> byName = new LinkedHashMap<>();
-        declared.forEach(invariant -> byName.merge(invariant.name(), invariant.holds(), Predicate::and));
+        for (Invariant invariant : declared) {
+            if (invariant instanceof Invariant.OfState property) {
+                byName.merge(property.name(), property.holds(), Predicate::and);
+            }
+        }
         return byName;
     }
 
@@ -71,7 +75,8 @@ record KitPlan(
                 bytes = source.next(random);
             }
             return Optional.ofNullable(bytes)
-                    .map(call -> new CallSource.Call(call, isQuery, source.clientId(random), source.caller(random)));
+                    .map(call ->
+                            new CallSource.Call(call.clone(), isQuery, source.clientId(random), source.caller(random)));
         }
     }
 }

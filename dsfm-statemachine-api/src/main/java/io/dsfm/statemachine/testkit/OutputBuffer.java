@@ -1,13 +1,17 @@
 package io.dsfm.statemachine.testkit;
 
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.Recipient;
 import io.dsfm.statemachine.TextFormat;
+import io.dsfm.statemachine.internal.EventCodec;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.ObjIntConsumer;
+import java.util.stream.Collectors;
 
 /**
  * One instance's output for one input: the reply, events and timer operations. It enforces the same rules as a node. A
@@ -23,7 +27,9 @@ final class OutputBuffer implements Outputs {
     private final int bytesMax;
     private byte[] reply = new byte[64];
     private int replyLength = NO_REPLY;
+    /** Encoded as on a node; see {@link EventCodec}. */
     private ByteBuffer events = ByteBuffer.allocate(256);
+
     private ByteBuffer timers = ByteBuffer.allocate(64);
     private byte[] sentCalls = NO_CALLS;
     /** The output's size, counted as a node counts it. */
@@ -87,15 +93,37 @@ final class OutputBuffer implements Outputs {
 
     @Override
     public void event(int type, byte[] bytes, int offset, int length) {
+        addEvent(0, List.of(), type, bytes, offset, length);
+    }
+
+    @Override
+    public void event(Audience audience, int type, byte[] bytes, int offset, int length) {
+        if (audience == null) {
+            throw misuse(new NullPointerException("an event's audience is null: type=" + type));
+        }
+        int flag = audience.isEverybody() ? EventCodec.EVERYBODY : EventCodec.RESTRICTED;
+        addEvent(flag, audience.recipients(), type, bytes, offset, length);
+    }
+
+    private void addEvent(int flag, List<Recipient> recipients, int type, byte[] bytes, int offset, int length) {
         requireOpen();
         if (type < 0 || type > 65_535) {
             throw misuse(
                     new IllegalArgumentException("event type out of range: type=" + type + ", accepted: 0 to 65535"));
         }
         requireRange(bytes, offset, length);
-        requireWithinLimit(length + 8L);
-        events = withRoom(events, length + 8);
-        events.putInt(type).putInt(length).put(bytes, offset, length);
+        int audienceBytes = flag == EventCodec.RESTRICTED ? Integer.BYTES : 0;
+        for (Recipient recipient : recipients) {
+            audienceBytes += EventCodec.recipientBytes(recipient.caller());
+        }
+        requireWithinLimit(8L + audienceBytes + length);
+        events = withRoom(events, 8 + audienceBytes + length);
+        events.putInt(flag | type).putInt(audienceBytes + length);
+        if (flag == EventCodec.RESTRICTED) {
+            events.putInt(audienceBytes - Integer.BYTES);
+            recipients.forEach(recipient -> EventCodec.putRecipient(events, recipient.caller(), recipient.clientId()));
+        }
+        events.put(bytes, offset, length);
     }
 
     @Override
@@ -169,11 +197,17 @@ final class OutputBuffer implements Outputs {
         return 0;
     }
 
-    void forEachEvent(ObjIntConsumer<ByteBuffer> consumer) {
+    List<TestOutput.Event> events() {
+        List<TestOutput.Event> all = new ArrayList<>();
         for (int i = 0; i < events.position(); i += 8 + events.getInt(i + 4)) {
-            consumer.accept(
-                    ByteBuffer.wrap(events.array(), i + 8, events.getInt(i + 4)).slice(), events.getInt(i));
+            int tag = events.getInt(i);
+            ByteBuffer body = events.slice(i + 8, events.getInt(i + 4));
+            ByteBuffer payload = EventCodec.payload(tag, body);
+            byte[] copy = new byte[payload.remaining()];
+            payload.duplicate().get(copy);
+            all.add(new TestOutput.Event(EventCodec.type(tag), copy, EventCodec.audience(tag, body)));
         }
+        return all;
     }
 
     byte[] replyBytes() {
@@ -186,18 +220,24 @@ final class OutputBuffer implements Outputs {
         return Digest64.append(digest, timers.array(), 0, timers.position());
     }
 
-    String format(TextFormat format) {
-        StringBuilder text = new StringBuilder(
-                replyLength == NO_REPLY
-                        ? "no reply"
-                        : "reply " + orEmpty(format.formatReply(ByteBuffer.wrap(replyBytes()))));
-        forEachEvent((event, type) -> {
-            String empty = event.hasRemaining() ? "" : "(empty)";
-            text.append(", event ").append(format.formatEvent(type, event)).append(empty);
-        });
+    /** Whether the replies or the events differ, although they have the same text. */
+    boolean looksLike(OutputBuffer other, SafeText format) {
+        return hasSameReplyAs(other)
+                ? !hasSameEventsAs(other) && formatEvents(format).equals(other.formatEvents(format))
+                : format.reply(replyBytes()).equals(format.reply(other.replyBytes()));
+    }
+
+    private String formatEvents(SafeText format) {
+        return events().stream().map(event -> ", event " + format.event(event)).collect(Collectors.joining());
+    }
+
+    String format(SafeText format, TextFormat callFormat) {
+        StringBuilder text =
+                new StringBuilder(replyLength == NO_REPLY ? "no reply" : "reply " + format.reply(replyBytes()));
+        text.append(formatEvents(format));
         for (int i = 0; i < timers.position(); i += 17) {
-            if (format.standsForSentCalls(timers.getLong(i + 1))) {
-                List<String> calls = format.formatSentCalls(sentCalls);
+            if (callFormat.standsForSentCalls(timers.getLong(i + 1))) {
+                List<String> calls = callFormat.formatSentCalls(sentCalls);
                 text.append(
                         calls.isEmpty()
                                 ? ", sent calls " + TestInstance.hex(timers.getLong(i + 1))
@@ -209,10 +249,6 @@ final class OutputBuffer implements Outputs {
                     .append(timers.get(i) == SCHEDULE ? " at " + timers.getLong(i + 9) : "");
         }
         return text.toString();
-    }
-
-    private static String orEmpty(String hex) {
-        return hex.isEmpty() ? "(empty)" : hex;
     }
 
     private void requireRange(byte[] bytes, int offset, int length) {

@@ -61,12 +61,12 @@ record RepeatCheck(Check check, Variant variant, Variant repeated, int place, St
         Position position = Trial.positionAfter(steps, variant);
         Trace here = Trace.of(variant, steps);
         Trace there = again(steps);
-        for (int times = 1; times < MAX_RETRIES && there.last().equals(here.last()); times++) {
+        for (int times = 1; times < MAX_RETRIES && there.lastBytes().equals(here.lastBytes()); times++) {
             there = again(steps);
         }
         String text = "'" + variant.name() + "' " + what;
         Mismatch mismatch =
-                new Mismatch(check, variant.name(), text, "once:  " + here.last(), "again: " + there.last());
+                new Mismatch(check, List.of(variant.name()), text, here.contrast("once:  ", there, "again: "));
         return new Trial.Found(mismatch, steps.size() - 1, position);
     }
 

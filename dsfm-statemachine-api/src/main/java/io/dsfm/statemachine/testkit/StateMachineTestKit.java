@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -123,7 +124,8 @@ public final class StateMachineTestKit implements TestKit {
 
     /**
      * Sets the output limit for one input; the default is 262,144 bytes, like a node's {@code limits.output-bytes}. The
-     * size counts the reply, each event plus 8 bytes, 17 bytes per scheduled timer and 9 per cancelled timer.
+     * size counts the reply, each event plus 8 bytes and its recipients, 17 bytes per scheduled timer and 9 per
+     * cancelled timer.
      *
      * @param most from 64 to 16,777,216
      */
@@ -158,7 +160,19 @@ public final class StateMachineTestKit implements TestKit {
      * @param holds receives an instance of the first variant, which it must not change; it may also throw
      */
     public StateMachineTestKit invariant(String name, Predicate<StateMachine> holds) {
-        invariants.add(new Invariant(name, holds));
+        invariants.add(new Invariant.OfState(name, holds));
+        return this;
+    }
+
+    /**
+     * Checks a property of the output of each input and timer, such as who may see its events. Only {@link #run} checks
+     * it; {@code dsfm check} does not.
+     *
+     * @param holds receives an instance of the first variant, which it must not change, and the output that the instance
+     *     has just produced; it may also throw. The kit repeats and rolls back inputs, so keep no state between calls
+     */
+    public StateMachineTestKit outputInvariant(String name, BiPredicate<StateMachine, TestOutput> holds) {
+        invariants.add(new Invariant.OfOutput(name, holds));
         return this;
     }
 

@@ -92,7 +92,7 @@ final class StepSource {
     private byte[] fromSource() {
         byte[] bytes = inputs.next(inputRandom);
         isSourceExhausted = bytes == null;
-        return bytes;
+        return isSourceExhausted ? null : bytes.clone(); // the source may reuse its array
     }
 
     private void plan(byte[] bytes, Mutation kind) {
@@ -140,7 +140,7 @@ final class StepSource {
 
     private void planQuery(byte[] input) {
         byte[] query = queries.next(queryRandom);
-        byte[] bytes = query == null ? input : query;
+        byte[] bytes = query == null ? input : query.clone();
         Mutation kind = query == null || random.chance(1, 4) ? Mutation.any(random) : Mutation.NONE;
         planned.add(new Step.Query(kind.apply(bytes, random), queries.caller(queryRandom)));
     }

@@ -2,6 +2,7 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Recipient;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.TextFormat;
@@ -126,7 +127,7 @@ final class TestInstance implements AutoCloseable {
             context.close();
         }
         Arrays.fill(buffer, inputOffset, inputOffset + length, POISON);
-        endCall();
+        endCall(input.bytes());
     }
 
     void fire(Position position, long timerId) {
@@ -140,7 +141,7 @@ final class TestInstance implements AutoCloseable {
         } finally {
             context.close();
         }
-        endCall();
+        endCall(new byte[0]);
     }
 
     byte[] query(Step.Query step) {
@@ -152,7 +153,7 @@ final class TestInstance implements AutoCloseable {
             throw failure(Check.QUERY, "answered a query with null");
         }
         requireUnchanged(Check.QUERY, "a query");
-        return answer;
+        return answer.clone(); // it may be a scratch buffer, which the next instance overwrites
     }
 
     byte[] snapshot() {
@@ -273,11 +274,19 @@ final class TestInstance implements AutoCloseable {
     /** The last output and the state's digest. */
     @Override
     public String toString() {
-        return output.format(format()) + ", digest " + hex(digest);
+        return describe(text());
     }
 
-    /** The format for failure messages. An application's own format may be the faulty part, but a library's is trusted. */
-    TextFormat format() {
+    String describe(SafeText text) {
+        return output.format(text, callFormat()) + ", digest " + hex(digest);
+    }
+
+    SafeText text() {
+        return SafeText.of(variant.provider());
+    }
+
+    /** The format that recognizes sent calls, which only a service has. */
+    TextFormat callFormat() {
         return Providers.isHost(variant.provider()) ? variant.provider().textFormat() : TextFormat.HEXADECIMAL;
     }
 
@@ -306,15 +315,29 @@ final class TestInstance implements AutoCloseable {
         return new Mismatch(check, label, "'" + label + "' " + predicate, details);
     }
 
-    private void endCall() {
+    /** Returns a copy of the last output, which was for this input. */
+    TestOutput copyOutput(byte[] input) {
+        return new TestOutput(
+                new Recipient(context.caller, context.clientId), input.clone(), output.replyBytes(), output.events());
+    }
+
+    private void endCall(byte[] input) {
         String broken = output.end();
         if (!broken.isEmpty()) {
-            String detail = label + ": " + output.format(TextFormat.HEXADECIMAL);
+            String detail = label + ": " + output.format(text(), callFormat());
             throw failure(Check.OUTPUT_RULES, "violated the Outputs contract: " + broken, detail);
         }
         long before = digest;
-        if (readDigest() != before && !isRestored) {
-            variant.invariants().forEach(invariant -> invariant.check(label, machine));
+        boolean hasChanged = readDigest() != before;
+        if (isRestored) {
+            return;
+        }
+        for (Invariant invariant : variant.invariants()) {
+            if (invariant instanceof Invariant.OfOutput property) {
+                invariant.require(this, () -> property.holds().test(machine, copyOutput(input)));
+            } else if (hasChanged && invariant instanceof Invariant.OfState property) {
+                invariant.require(this, () -> property.holds().test(machine));
+            }
         }
     }
 

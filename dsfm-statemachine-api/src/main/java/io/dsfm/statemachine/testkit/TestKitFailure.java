@@ -17,7 +17,7 @@ public final class TestKitFailure extends AssertionError {
         PROVIDER,
         /** Variants produce the same reply. */
         REPLY,
-        /** Variants emit the same events in the same order. */
+        /** Variants emit the same events in the same order, for the same audiences. */
         EVENTS,
         /** Variants schedule and cancel the same timers in the same order. */
         TIMERS,

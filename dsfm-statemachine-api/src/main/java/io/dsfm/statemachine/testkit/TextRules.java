@@ -48,16 +48,15 @@ final class TextRules {
         write("formatInput", input.bytes(), format::formatInput);
         write("formatReply", instance.output().replyBytes(), format::formatReply);
         write("replyFields", instance.output().replyBytes(), reply -> fields(format.replyFields(reply)));
-        instance.output().forEachEvent((event, type) -> {
-            byte[] bytes = new byte[event.remaining()];
-            event.get(bytes);
-            writeEvent(type, bytes);
+        for (TestOutput.Event event : instance.output().events()) {
+            writeEvent(event.type(), event.bytes());
             if (types.size() < MAX_TYPES) {
-                types.add(type);
+                types.add(event.type());
             }
-        });
+        }
         if (isMalformed) {
             write("formatReply", input.bytes(), format::formatReply);
+            write("formatQuery", input.bytes(), format::formatQuery);
             write("formatAnswer", input.bytes(), format::formatAnswer);
             write("replyFields", input.bytes(), reply -> fields(format.replyFields(reply)));
             write("answerFields", input.bytes(), answer -> fields(format.answerFields(answer)));

@@ -6,8 +6,8 @@ import io.dsfm.statemachine.testkit.Step.When;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -23,6 +23,9 @@ import java.util.function.Supplier;
  * <p>Text is parsed and formatted by the first provider's {@link TextFormat}. Log time starts at {@link InputSource#START_NANOS}
  * and advances only in {@link #passMillis}.
  *
+ * <p>All events are returned, whoever may see them. An event with an audience ends in {@code -> everybody},
+ * {@code -> followers}, or its recipients, as in {@code -> [#7,token:ann]}.
+ *
  * <p>Threading: one thread.
  *
  * <p>Failure: every method throws {@link AssertionError} if the variants disagree, or if one throws or breaks the contract.
@@ -34,12 +37,27 @@ public final class TwoVariants implements AutoCloseable {
 
     private final TextFormat text;
     private final LogRunner log = new LogRunner(LogRunner.NO_REJECTIONS);
+    private final List<TestOutput> outputs = new ArrayList<>();
     private List<TestInstance> instances;
+    private String caller = "";
+    private long clientId = CLIENT_ID;
 
     /** Creates one instance of each variant, in its initial state. */
     public TwoVariants(StateMachineProvider first, StateMachineProvider second) {
         text = first.textFormat();
         instances = checked("creation", () -> List.of(instance(first), instance(second)));
+    }
+
+    /** Sets the sender of later inputs and queries. The default is client 7, with the empty name of an anonymous caller. */
+    public TwoVariants sender(String newCaller, long newClientId) {
+        caller = Objects.requireNonNull(newCaller, "newCaller");
+        clientId = newClientId;
+        return this;
+    }
+
+    /** Returns the output of the last {@link #input}, or one output for each timer of the last {@link #passMillis}. */
+    public List<TestOutput> lastOutputs() {
+        return List.copyOf(outputs);
     }
 
     /** Executes an input given as text, and returns the reply followed by the events. */
@@ -49,10 +67,14 @@ public final class TwoVariants implements AutoCloseable {
 
     /** Executes an input given as bytes, and returns the reply followed by the events. */
     public List<String> input(byte[] bytes) {
-        execute("input " + hex(bytes), new Step.Input(NOW, CLIENT_ID, bytes, Mutation.NONE));
+        byte[] input = bytes.clone(); // it may be a scratch buffer that the variants use too
+        outputs.clear();
+        execute(
+                "input " + instances.get(0).text().input(input),
+                new Step.Input(NOW, clientId, input, Mutation.NONE, caller));
         List<String> lines = new ArrayList<>();
         lines.add(text.formatReply(ByteBuffer.wrap(instances.get(0).output().replyBytes())));
-        addEvents(lines);
+        collect(input, lines);
         return lines;
     }
 
@@ -64,26 +86,31 @@ public final class TwoVariants implements AutoCloseable {
         Position position = log.position();
         position.timestampNanos = Math.addExact(position.timestampNanos, TimeUnit.MILLISECONDS.toNanos(millis));
         List<String> lines = new ArrayList<>();
+        outputs.clear();
         while (log.timers().isDue(position.timestampNanos)) {
             execute("a timer", new Step.Timers(NOW, 1));
-            addEvents(lines);
+            collect(new byte[0], lines);
         }
         return lines;
     }
 
     /** Runs a query given as text, and returns the answer. */
     public String query(String line) {
-        byte[] query = text.parseQuery(line);
+        Step.Query query = new Step.Query(text.parseQuery(line).clone(), caller);
         String step = "query " + line;
-        byte[] first = checked(step, () -> instances.get(0).query(new Step.Query(query)));
-        requireEqual(step, first, checked(step, () -> instances.get(1).query(new Step.Query(query))));
+        byte[] first = checked(step, () -> instances.get(0).query(query));
+        requireEqual(
+                step,
+                instances.get(0).text(),
+                first,
+                checked(step, () -> instances.get(1).query(query)));
         return text.formatAnswer(ByteBuffer.wrap(first));
     }
 
     /** Checks that both variants write the same snapshot, and replaces both instances with new ones restored from it. */
     public void exchangeSnapshots() {
         byte[] snapshot = checked("snapshot", instances.get(0)::snapshot);
-        requireEqual("snapshot", snapshot, checked("snapshot", instances.get(1)::snapshot));
+        requireEqual("snapshot", SafeText.HEXADECIMAL, snapshot, checked("snapshot", instances.get(1)::snapshot));
         List<TestInstance> restored = checked(
                 "restore",
                 () -> instances.stream()
@@ -119,15 +146,20 @@ public final class TwoVariants implements AutoCloseable {
         checked("sequence " + (log.position().sequence + 1) + ", " + description, () -> log.run(step, instances));
     }
 
-    private void addEvents(List<String> lines) {
-        instances.get(0).output().forEachEvent((event, type) -> lines.add(text.formatEvent(type, event)));
+    /** Keeps the last output, and appends its events to {@code lines}. */
+    private void collect(byte[] input, List<String> lines) {
+        TestOutput output = instances.get(0).copyOutput(input);
+        outputs.add(output);
+        for (TestOutput.Event event : output.events()) {
+            lines.add(text.formatEvent(event.type(), ByteBuffer.wrap(event.bytes())) + event.audienceSuffix());
+        }
     }
 
-    private void requireEqual(String step, byte[] first, byte[] second) {
+    private void requireEqual(String step, SafeText format, byte[] first, byte[] second) {
         if (!Arrays.equals(first, second)) {
-            throw new AssertionError(
-                    step + ": the variants differ\n  " + instances.get(0).label() + ": " + hex(first) + "\n  "
-                            + instances.get(1).label() + ": " + hex(second));
+            List<String> sides = format.answers(
+                    instances.get(0).label(), first, instances.get(1).label(), second);
+            throw new AssertionError(step + ": the variants differ\n  " + String.join("\n  ", sides));
         }
     }
 
@@ -139,9 +171,5 @@ public final class TwoVariants implements AutoCloseable {
             e.details().forEach(detail -> message.append("\n  ").append(detail));
             throw new AssertionError(message.toString(), e);
         }
-    }
-
-    private static String hex(byte[] bytes) {
-        return HexFormat.of().formatHex(bytes);
     }
 }

@@ -272,7 +272,7 @@ final class InjectedStatesTest {
         assertThat(failure.check()).isEqualTo(Check.EXCEPTION);
         assertThat(failure)
                 .hasMessageContaining("by zero")
-                .hasMessageContaining("as text: (its textFormat threw java.nio.BufferUnderflowException)\n");
+                .hasMessageContaining(" (its textFormat threw java.nio.BufferUnderflowException)\n");
     }
 
     private static StateMachineTestKit kit(StateMachineProvider... providers) {

@@ -90,6 +90,11 @@ public final class JsonText implements TextFormat {
     }
 
     @Override
+    public String formatQuery(ByteBuffer query) {
+        return formatInput(query);
+    }
+
+    @Override
     public String formatInputType(ByteBuffer input) {
         Envelope call = envelope(input);
         return call != null && IDENTIFIER.matcher(call.name()).matches() ? call.name() : "malformed";
