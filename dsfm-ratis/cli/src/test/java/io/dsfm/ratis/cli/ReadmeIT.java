@@ -15,10 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The project's README: its listings are real code, and its commands work when they are pasted. */
+/** The READMEs of DSFM and of the matching engine: their listings are real code, and their commands work when they are pasted. */
 final class ReadmeIT {
 
     private static final Path README = Path.of("../../README.md");
+    private static final Path ENGINE_README = Path.of("../../sample-matching-engine/README.md");
     private static final Path SPI =
             Path.of("../../dsfm-statemachine-api/src/main/java/io/dsfm/statemachine/StateMachine.java");
 
@@ -56,6 +57,22 @@ final class ReadmeIT {
         assertThat(commands).anyMatch(command -> command.line().contains("kill -9"));
 
         try (Terminal terminal = new Terminal(directory)) {
+            terminal.run(commands);
+        }
+    }
+
+    @Test
+    @Timeout(960)
+    void theEngineIsBuiltAndTradesAndCancels() throws Exception {
+        List<Command> commands = COMMAND.matcher(Tutorial.section(ENGINE_README, "Run it"))
+                .results()
+                .map(line -> line.group(2) == null
+                        ? command(line.group(1), null)
+                        : new Command(line.group(1), List.of("..." + line.group(2) + "...")))
+                .toList();
+        assertThat(commands).anyMatch(command -> command.line().endsWith("cancel 17"));
+
+        try (Terminal terminal = Terminal.withMaven(directory)) {
             terminal.run(commands);
         }
     }

@@ -70,6 +70,24 @@ final class CheckIT {
         assertThat(check.output()).contains("all 6 instances").containsPattern("(?m)^cancel +[1-9]");
     }
 
+    /** The project has the same application and variant names as the engine in {@code lib/}. */
+    @Test
+    @Tag("extended")
+    void aChangedEngineProjectRunsInsteadOfTheBundledEngine() throws Exception {
+        SampleProject engine = SampleProject.create(home, "matching-engine");
+        Path limits = engine.folder().resolve("src/main/java/com/example/matching/domain/Limits.java");
+        Files.writeString(limits, Files.readString(limits).replace("MAX_SYMBOLS = 10_000", "MAX_SYMBOLS = 3"));
+        Run built = engine.maven("verify", "-Dtest=ArchitectureTest,CodecTest");
+        assertThat(built.exitCode()).as(built.output()).isZero();
+
+        Run check = engine.check("--faults", "power");
+
+        assertThat(check.exitCode()).as(check.output()).isZero();
+        assertThat(timeline(engine, check).resolveSibling("calls.txt"))
+                .content()
+                .contains("TOO_MANY_SYMBOLS");
+    }
+
     @Test
     @Tag("extended")
     void aDeployFromAnEarlierJarPassesWithCallsFromAFile() throws Exception {
