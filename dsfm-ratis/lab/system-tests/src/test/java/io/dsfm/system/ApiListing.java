@@ -50,6 +50,7 @@ final class ApiListing {
             "NearestWord",
             "PathText",
             "ResultCodec",
+            "ResultViews",
             "SecretFile",
             "ServiceCalls",
             "ShardDescriptions",

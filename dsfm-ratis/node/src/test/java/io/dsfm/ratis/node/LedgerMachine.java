@@ -1,8 +1,10 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.Recipient;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -32,6 +34,7 @@ import java.util.concurrent.locks.LockSupport;
  * two, which gives no snapshot after three inputs, and ends with its process when it is given one with four. The variant
  * {@code slow} is missing from the class path of other processes. The input {@code fail} gets the fallback reply -1
  * from every variant, and {@code stumble} only from {@code broken}. {@code keep N} holds on to N MiB, which no snapshot has.
+ * {@code tell NAME} adds the events 3 to 7: for the sender, NAME, both, everybody, and followers.
  */
 class LedgerMachine implements StateMachine {
 
@@ -142,6 +145,17 @@ class LedgerMachine implements StateMachine {
         boolean isWrong = variant.equals("deviant") && text.equals("differ");
         outputs.reply(state(isWrong ? 1 : 0));
         outputs.event(1, text.startsWith("long ") ? new byte[Integer.parseInt(text.substring(5))] : bytes);
+        if (text.startsWith("tell ")) {
+            tell(Recipient.senderOf(context), Recipient.named(text.substring(5)), outputs);
+        }
+    }
+
+    private static void tell(Recipient sender, Recipient other, Outputs outputs) {
+        outputs.eventFor(sender.caller(), sender.clientId(), 3, input("sender"), 0, 6);
+        outputs.event(Audience.of(other), 4, input("other"));
+        outputs.event(Audience.of(sender, other), 5, input("both"));
+        outputs.event(Audience.EVERYBODY, 6, input("everybody"));
+        outputs.event(Audience.FOLLOWERS, 7, input("followers"));
     }
 
     private void keep(int mebibytes) {

@@ -120,6 +120,20 @@ final class RemoteReplicaTest {
         assertThat(there.digest()).isEqualTo(here.digest());
     }
 
+    @Test
+    void keepsTheAudiencesOfEvents() throws Exception {
+        Replica here = new Replica(LedgerMachine.provider("plain").create(), OUTPUT_BYTES);
+        Replica there = new Replica(machines("plain", Duration.ofSeconds(10)).create(), OUTPUT_BYTES);
+        byte[] tell = LedgerMachine.input("tell bob");
+        Input named = new Input.Submit(1, 1, 2, 0, false, 0, tell.length, ReleaseLevel.LOCAL, Owner.NONE, null, "ann");
+        InputBatch batch = InputBatch.of(
+                1, 1, 0, List.of(new Input.OpenSession(1, 1), sent(1, tell.length, Owner.NONE), named), tell);
+
+        assertThat(outcomes(there, batch)).isEqualTo(outcomes(here, batch));
+        assertThat(there.hasEmittedAudiences()).isTrue();
+        assertThat(snapshot(there)).isEqualTo(snapshot(here));
+    }
+
     private static Input sent(long number, int length, Owner sender) {
         return new Input.Submit(1, 1, number, 0, false, 0, length, ReleaseLevel.LOCAL, sender, null, "");
     }
