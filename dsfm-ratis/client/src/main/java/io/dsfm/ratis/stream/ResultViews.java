@@ -3,7 +3,6 @@ package io.dsfm.ratis.stream;
 import io.dsfm.statemachine.Recipient;
 import io.dsfm.statemachine.internal.EventCodec;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +90,8 @@ public final class ResultViews {
     }
 
     private static byte[] sealed(ByteBuffer out) {
-        byte[] record = Arrays.copyOf(out.array(), out.position());
+        byte[] record = new byte[out.position()];
+        out.get(0, record);
         ResultCodec.seal(record, record.length);
         return record;
     }
