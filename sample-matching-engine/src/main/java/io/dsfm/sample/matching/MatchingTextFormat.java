@@ -3,6 +3,7 @@ package io.dsfm.sample.matching;
 import io.dsfm.sample.matching.domain.CommandDecoder;
 import io.dsfm.sample.matching.domain.Event;
 import io.dsfm.sample.matching.domain.EventType;
+import io.dsfm.sample.matching.domain.Query;
 import io.dsfm.sample.matching.domain.RejectCode;
 import io.dsfm.statemachine.TextFormat;
 import java.nio.ByteBuffer;
@@ -35,6 +36,14 @@ public class MatchingTextFormat implements TextFormat {
         return code == RejectCode.NONE
                 ? ResultText.command(decoder.toCommand())
                 : "garbled " + code + " " + hexadecimal(input);
+    }
+
+    @Override
+    public String formatQuery(ByteBuffer bytes) {
+        Query query = Query.decode(bytes);
+        return query instanceof Query.Garbled garbled
+                ? "garbled " + garbled.code() + " " + hexadecimal(bytes)
+                : QueryParser.format(query);
     }
 
     @Override

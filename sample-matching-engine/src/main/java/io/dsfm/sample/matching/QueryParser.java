@@ -4,11 +4,11 @@ import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.Query;
 
-/** Parses a query from a line of text. */
+/** Parses a query from a line of text, and formats a valid one. */
 final class QueryParser {
 
     static final String SYNTAX = """
-            depth SYMBOL LEVELS                     as in: depth 1 10
+            depth SYMBOL LEVELS|all                 as in: depth 1 10
             order CLIENT ORDER                      as in: order 5 17
             report SYMBOL                           as in: report 1
             counters""";
@@ -31,8 +31,21 @@ final class QueryParser {
         return query;
     }
 
+    static String format(Query query) {
+        if (query instanceof Query.Depth depth) {
+            return "depth " + depth.symbolId() + " "
+                    + (depth.levels() == Query.Depth.ALL_LEVELS ? "all" : depth.levels());
+        }
+        if (query instanceof Query.Order order) {
+            return "order " + order.key().clientId() + " " + order.key().orderId();
+        }
+        return query instanceof Query.Report report ? "report " + report.symbolId() : "counters";
+    }
+
     private static int levels(String text) {
-        return (int) Words.number(text, "levels", 1, Limits.MAX_DEPTH_LEVELS);
+        return text.equals("all")
+                ? Query.Depth.ALL_LEVELS
+                : (int) Words.number(text, "levels", 1, Limits.MAX_DEPTH_LEVELS);
     }
 
     private static long client(String text) {

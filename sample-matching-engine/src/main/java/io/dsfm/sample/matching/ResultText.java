@@ -99,6 +99,15 @@ final class ResultText {
                     + filled.symbolId() + " maker=" + key(filled.maker()) + " left=" + filled.makerLeftLots()
                     + " taker=" + key(filled.taker()) + " " + name(filled.takerSide());
         }
+        if (event instanceof Event.OwnFill fill) {
+            return "own-fill #" + fill.tradeNumber() + " " + fill.lots() + "@" + fill.priceTicks() + " symbol="
+                    + fill.symbolId() + " order=" + key(fill.order()) + " " + name(fill.side()) + " left="
+                    + fill.leftLots() + (fill.isMaker() ? " maker" : " taker");
+        }
+        if (event instanceof Event.PublicTrade trade) {
+            return "public-trade #" + trade.tradeNumber() + " " + trade.lots() + "@" + trade.priceTicks() + " symbol="
+                    + trade.symbolId() + " " + name(trade.takerSide());
+        }
         if (event instanceof Event.Cancelled cancelled) {
             return "cancelled " + key(cancelled.order()) + " " + name(cancelled.side()) + " symbol="
                     + cancelled.symbolId() + " lots=" + cancelled.takenLots() + " left=" + cancelled.leftLots() + " "
@@ -136,6 +145,9 @@ final class ResultText {
         Answer answer = Answer.decode(bytes);
         if (answer instanceof Answer.Depth depth) {
             StringBuilder text = new StringBuilder("symbol " + depth.symbolId());
+            if (depth.sequence() != Answer.Depth.NO_SEQUENCE) {
+                text.append(" sequence=").append(depth.sequence());
+            }
             levels(text, "bid", depth.bids());
             levels(text, "ask", depth.asks());
             return text.toString();

@@ -219,6 +219,7 @@ public abstract class LimitContract {
 
     @Test
     void theMostThatAnInputPutsOutIsWithinTheLimitOfANode() {
+        engine.as("x".repeat(Limits.MAX_CALLER_CHARS));
         engine.execute(ALICE, new Configure(SYMBOL, Feed.DEPTH, 1, 1, Limits.MAX_PRICE_TICKS));
         int most = Limits.MAX_FILLS_PER_ORDER;
         waitingBuys(Limits.MAX_TRIGGERS_PER_INPUT - 1, 1);
@@ -240,6 +241,7 @@ public abstract class LimitContract {
 
     @Test
     void theMostThatAMassCancellationPutsOutIsWithinTheLimitOfANode() {
+        engine.as("x".repeat(Limits.MAX_CALLER_CHARS));
         for (int i = 1; i <= Limits.MAX_CANCELS_PER_INPUT; i++) {
             int symbol = 100 + i;
             engine.execute(ALICE, new AddSymbol(symbol, "S" + i));

@@ -120,7 +120,7 @@ public abstract class MatchingEngineContract {
 
         Result result = engine.execute(BOB, NewOrder.ioc(SYMBOL, 2, BUY, 8, 100));
 
-        assertThat(result.events().get(2))
+        assertThat(result.events().get(5))
                 .isEqualTo(
                         new Event.Cancelled(new OrderKey(BOB, 2), 3, 0, SYMBOL, BUY, CancelReason.IMMEDIATE_OR_CANCEL));
         assertReply(result, 2, 5, 0, 3);
@@ -241,7 +241,8 @@ public abstract class MatchingEngineContract {
                 .isEqualTo(new Answer.Depth(
                         SYMBOL,
                         List.of(level(99, 1, 1), level(98, 2, 1)),
-                        List.of(level(102, 1, 1), level(103, 3, 1))));
+                        List.of(level(102, 1, 1), level(103, 3, 1)),
+                        12));
         assertThat(engine.ask(new Query.Counts())).isEqualTo(new Counters(1, 9, 11, 2, 2, 10));
     }
 
@@ -312,7 +313,8 @@ public abstract class MatchingEngineContract {
     }
 
     private void assertDepth(List<Answer.Level> bids, List<Answer.Level> asks) {
-        assertThat(engine.depth(SYMBOL, 10)).isEqualTo(new Answer.Depth(SYMBOL, bids, asks));
+        Answer.Depth depth = engine.depth(SYMBOL, 10);
+        assertThat(depth).isEqualTo(new Answer.Depth(SYMBOL, bids, asks, depth.sequence()));
     }
 
     private static void assertReply(Result result, long order, long filled, long resting, long cancelled) {

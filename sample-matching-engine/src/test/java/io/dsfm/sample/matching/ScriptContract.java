@@ -3,6 +3,7 @@ package io.dsfm.sample.matching;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.sample.matching.harness.Script;
+import io.dsfm.sample.matching.harness.Variants;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
 
@@ -15,8 +16,12 @@ public abstract class ScriptContract {
     /** Walks the whole state of an instance and throws if an invariant is broken. */
     protected abstract void validate(StateMachine machine);
 
-    /** Requires that an instance, played what is not indented in the script, gives exactly what is. */
+    /**
+     * Requires that an instance, played what is not indented in the script, gives exactly what is. It runs version 2, which
+     * has the shorter output. {@link VersionsTest} shows that the current version matches orders in the same way.
+     */
     final void assertPlays(String script) throws IOException {
-        assertThat(Script.play(this::create, this::validate, script)).isEqualTo(script);
+        assertThat(Script.play(() -> Variants.atVersion2(create()), this::validate, script))
+                .isEqualTo(script);
     }
 }

@@ -15,6 +15,7 @@ import io.dsfm.sample.matching.domain.SnapshotWriter;
 import io.dsfm.sample.matching.domain.StateDigest;
 import io.dsfm.sample.matching.domain.Statistics;
 import io.dsfm.sample.matching.domain.SymbolTerms;
+import io.dsfm.sample.matching.domain.Venue;
 import io.dsfm.sample.matching.flow.GeneratedFlow;
 import io.dsfm.sample.matching.harness.Engine;
 import io.dsfm.statemachine.StateMachine;
@@ -41,7 +42,7 @@ public abstract class SnapshotContract {
         Engine original = new Engine(create());
         feed(original, flow, 4_000);
 
-        Engine restored = used();
+        Engine restored = original.fork(used().machine());
         restored.restore(original.snapshot());
 
         validate(restored.machine());
@@ -130,8 +131,9 @@ public abstract class SnapshotContract {
         digest.add(StateDigest.order(StateDigest.identity(1, Side.BUY, CLIENT, 1, 100, bidArrival), 5));
         digest.add(StateDigest.order(StateDigest.identity(1, Side.SELL, CLIENT, 2, 101, askArrival), 5));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
+        new Venue(MatchingApplication.SPECIFICATION_VERSION).writeSnapshot(out);
         SnapshotWriter writer = new SnapshotWriter(out);
-        writer.header(MatchingApplication.SPECIFICATION_VERSION, counters);
+        writer.header(Venue.BOOKS_VERSION, counters);
         writer.symbol(1, "AAPL", SymbolTerms.INITIAL, Statistics.NONE);
         writer.section(1);
         writer.order(CLIENT, 1, 100, 5, bidArrival);

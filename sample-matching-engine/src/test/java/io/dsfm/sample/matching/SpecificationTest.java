@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.sample.matching.harness.Engine;
 import io.dsfm.sample.matching.harness.TestContext;
 import io.dsfm.sample.matching.harness.Variants;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
@@ -45,30 +46,33 @@ class SpecificationTest {
     @ParameterizedTest
     @MethodSource("variants")
     void variantGivesTheExampleByteForByte(StateMachineProvider variant) throws IOException {
-        List<String> example = example();
+        for (int version = variant.minSpecificationVersion(); version <= variant.specificationVersion(); version++) {
+            List<String> example = example(version);
+            StateMachine machine = variant.create();
+            machine.onActiveVersion(version);
 
-        assertThat(replay(variant.create(), example)).containsExactlyElementsOf(example);
+            assertThat(replay(machine, example)).containsExactlyElementsOf(example);
+        }
     }
 
     @Test
     void digestOfTheExampleFollowsFromTheTextAlone() throws IOException {
-        byte[] snapshot = HEX.parseHex(only(example(), "snapshot "));
+        byte[] snapshot = HEX.parseHex(only(example(3), "snapshot "));
         ByteBuffer in = ByteBuffer.wrap(snapshot);
 
+        long venueDigest = venueDigest(in);
+        assertThat(in.getLong()).isEqualTo(venueDigest);
         long digest = digest(in, constants());
 
-        assertThat(HEX.toHexDigits(digest)).isEqualTo(only(example(), "digest "));
+        assertThat(HEX.toHexDigits(append(digest, venueDigest))).isEqualTo(only(example(3), "digest "));
         assertThat(in.getLong()).isEqualTo(digest);
         assertThat(in.hasRemaining()).isFalse();
     }
 
     /** The example, its long lines joined. */
-    private static List<String> example() throws IOException {
-        String document = Files.readString(DOCUMENT);
-        int start = document.indexOf("```example\n") + "```example\n".length();
+    private static List<String> example(int version) throws IOException {
         List<String> lines = new ArrayList<>();
-        for (String line :
-                document.substring(start, document.indexOf("```", start)).split("\n", -1)) {
+        for (String line : Files.readAllLines(Path.of("src/test/resources/example-" + version + ".txt"))) {
             if (line.startsWith("    ")) {
                 lines.set(lines.size() - 1, lines.get(lines.size() - 1) + line.strip());
             } else if (!line.isEmpty()) {
@@ -103,6 +107,10 @@ class SpecificationTest {
         for (String line : example) {
             String[] words = line.split(" ", -1);
             switch (words[0]) {
+                case "caller" -> {
+                    lines.add(line);
+                    context.caller(words.length > 1 ? words[1] : "");
+                }
                 case "input" -> {
                     lines.add(line);
                     InputContext next = context.nextAt(Long.parseLong(words[1]), Long.parseLong(words[2]));
@@ -115,7 +123,7 @@ class SpecificationTest {
                 }
                 case "query" -> {
                     lines.add(line);
-                    lines.add("answer " + HEX.formatHex(machine.query(bytes(words[1]))));
+                    lines.add("answer " + HEX.formatHex(machine.query(context.caller(), bytes(words[1]))));
                 }
                 case "snapshot" -> lines.add("snapshot " + HEX.formatHex(new Engine(machine).snapshot()));
                 case "digest" -> lines.add("digest " + HEX.toHexDigits(machine.digest()));
@@ -129,8 +137,23 @@ class SpecificationTest {
         return ByteBuffer.wrap(HEX.parseHex(hex)).asReadOnlyBuffer();
     }
 
-    private static long digest(ByteBuffer in, Map<String, Long> constants) {
+    private static long venueDigest(ByteBuffer in) {
         in.position(12);
+        long sequence = in.getLong();
+        long digest = EMPTY;
+        for (int traders = in.getInt(); traders > 0; traders--) {
+            digest = append(digest, in.getLong());
+            int length = in.get();
+            digest = append(digest, length);
+            for (int i = 0; i < length; i++) {
+                digest = append(digest, in.getChar());
+            }
+        }
+        return append(digest, sequence);
+    }
+
+    private static long digest(ByteBuffer in, Map<String, Long> constants) {
+        in.position(in.position() + 12);
         int symbols = in.getInt();
         long[] counters = {in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong()};
         long orderSum = 0;
@@ -237,6 +260,11 @@ class SpecificationTest {
         @Override
         public void event(int type, byte[] bytes, int offset, int length) {
             lines.add("event " + type + " " + HEX.formatHex(bytes, offset, offset + length));
+        }
+
+        @Override
+        public void event(Audience audience, int type, byte[] bytes, int offset, int length) {
+            lines.add("event " + type + " " + audience + " " + HEX.formatHex(bytes, offset, offset + length));
         }
 
         @Override

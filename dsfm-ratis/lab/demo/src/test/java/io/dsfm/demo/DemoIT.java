@@ -12,6 +12,7 @@ import io.dsfm.ratis.cluster.ClusterException;
 import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.sample.matching.tree.TreeProvider;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
@@ -263,6 +264,11 @@ class DemoIT {
                 @Override
                 public void event(int type, byte[] bytes, int offset, int length) {
                     outputs.event(type, bytes, offset, length);
+                }
+
+                @Override
+                public void event(Audience audience, int type, byte[] bytes, int offset, int length) {
+                    outputs.event(audience, type, bytes, offset, length);
                 }
 
                 @Override

@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.demo.EngineJar;
-import io.dsfm.demo.VersionedModel;
-import io.dsfm.demo.next.FeeProvider;
 import io.dsfm.ratis.cli.Dsfm;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
@@ -19,10 +16,14 @@ import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.sample.matching.flow.GeneratedFlow;
 import io.dsfm.sample.matching.tree.TreeProvider;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.Recipient;
+import io.dsfm.statemachine.StateMachine;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -163,13 +164,12 @@ final class RollingUpgradeIT {
     }
 
     /** Stops a node in order, and starts it with this version. */
-    private void replace(String node, Path nextRelease) throws Exception {
+    private void replace(String node) throws Exception {
         Process old = Objects.requireNonNull(processes.get(node));
         old.destroy();
         assertThat(old.waitFor()).as(node).isIn(0, 128 + 15);
         long before = answered.get();
-        String variants =
-                "[tree, {variant: tree, jar: '%s', name: next, role: shadow, process: none}]".formatted(nextRelease);
+        String variants = "[tree, {variant: tree, name: next, role: shadow, process: none}]";
         start(node, nodeCommand(configuration(node, variants)));
         eventually(node + " has caught up", () -> is(node, status -> status.getReleasedSequence() >= before));
     }
@@ -200,7 +200,7 @@ final class RollingUpgradeIT {
         while (true) {
             lead("n1");
             try {
-                return ask("n1", client -> client.activate(FeeProvider.VERSION));
+                return ask("n1", client -> client.activate(MatchingApplication.SPECIFICATION_VERSION));
             } catch (ExecutionException e) {
                 String refusal = String.valueOf(e.getMessage());
                 boolean isTransient = refusal.contains("reason=BUSY") || refusal.contains("reason=NOT_LEADER");
@@ -213,7 +213,6 @@ final class RollingUpgradeIT {
 
     @Test
     void nodesAreReplacedInTurnUnderLoadAndNothingIsLost() throws Exception {
-        Path next = EngineJar.write(directory.resolve("engine-3.jar"), FeeProvider.Second.class);
         for (String node : NODES) {
             start(node, released(nodeCommand(configuration(node, "[tree]"))));
         }
@@ -221,7 +220,7 @@ final class RollingUpgradeIT {
         CompletableFuture<List<Result>> load = CompletableFuture.supplyAsync(() -> submitUntilEnough(inputs));
         eventually("the released version answers", () -> answered.get() > 100);
 
-        replace("n1", next);
+        replace("n1");
         for (String leader : List.of("n2", "n1")) { // an old leader grants no turns, and old followers serve no files
             lead(leader);
             assertThatThrownBy(this::submitWithKey).hasMessageContaining("does not support idempotency keys");
@@ -234,9 +233,9 @@ final class RollingUpgradeIT {
                         .isPositive();
             }
         }
-        replace("n2", next);
+        replace("n2");
         assertThatThrownBy(this::activate).hasMessageContaining("n3 runs an earlier version of dsfm");
-        replace("n3", next);
+        replace("n3");
         Activated change = activate();
         long changed = answered.get();
         eventually("the load continues", () -> answered.get() > changed + 200);
@@ -295,11 +294,11 @@ final class RollingUpgradeIT {
 
     /** Each result is the next one, and what the engine gives that was the group's at that entry of the log. */
     private static void assertRight(List<byte[]> inputs, List<Result> results, long changedAtIndex) {
-        VersionedModel model =
-                new VersionedModel(new TreeProvider().create(), new FeeProvider.Second(), changedAtIndex);
+        StateMachine model = new TreeProvider().create();
         for (int i = 0; i < results.size(); i++) {
             Result result = results.get(i);
             assertThat(result.sequence()).isEqualTo(i + 1);
+            model.onActiveVersion(result.index() > changedAtIndex ? MatchingApplication.SPECIFICATION_VERSION : 2);
             Given given = new Given();
             model.execute(new Context(result), ByteBuffer.wrap(inputs.get(i)).asReadOnlyBuffer(), given);
             Given found = new Given();
@@ -354,6 +353,13 @@ final class RollingUpgradeIT {
         @Override
         public void event(int type, byte[] bytes, int offset, int length) {
             parts.add(type + " " + HexFormat.of().formatHex(bytes, offset, offset + length));
+        }
+
+        @Override
+        public void event(Audience audience, int type, byte[] bytes, int offset, int length) {
+            if (audience.includes(new Recipient("", 7))) {
+                event(type, bytes, offset, length);
+            }
         }
 
         @Override

@@ -18,19 +18,35 @@ public sealed interface Answer permits Answer.Depth, Answer.Order, Counters, Rep
         }
     }
 
-    /** The best levels of both sides, best first. */
-    record Depth(int symbolId, List<Level> bids, List<Level> asks) implements Answer {
+    /**
+     * The best levels of both sides, best first.
+     *
+     * @param sequence the levels reflect all results through this sequence, and the feed continues after it
+     */
+    record Depth(int symbolId, List<Level> bids, List<Level> asks, long sequence) implements Answer {
+        /** The sequence of an answer of version 2. */
+        public static final long NO_SEQUENCE = -1;
+
         private static final int HEADER_BYTES = 16;
+
+        public Depth(int symbolId, List<Level> bids, List<Level> asks) {
+            this(symbolId, bids, asks, NO_SEQUENCE);
+        }
 
         @Override
         public byte[] encode() {
-            byte[] bytes = new byte[HEADER_BYTES + Level.SIZE_BYTES * (bids.size() + asks.size())];
+            int levelsEnd = HEADER_BYTES + Level.SIZE_BYTES * (bids.size() + asks.size());
+            byte[] bytes = new byte[levelsEnd + (sequence == NO_SEQUENCE ? 0 : Long.BYTES)];
             bytes[0] = Query.Depth.CODE;
             BigEndian.putInt(bytes, 4, symbolId);
             BigEndian.putInt(bytes, 8, bids.size());
             BigEndian.putInt(bytes, 12, asks.size());
             put(bytes, HEADER_BYTES, bids);
             put(bytes, HEADER_BYTES + Level.SIZE_BYTES * bids.size(), asks);
+            if (sequence != NO_SEQUENCE) {
+                bytes[1] = 1;
+                BigEndian.putLong(bytes, levelsEnd, sequence);
+            }
             return bytes;
         }
 
@@ -43,11 +59,17 @@ public sealed interface Answer permits Answer.Depth, Answer.Order, Counters, Rep
         private static Depth decode(FieldReader fields) {
             int bids = fields.intAt(8);
             int asks = fields.intAt(12);
-            fields.requireSize(HEADER_BYTES + (long) Level.SIZE_BYTES * ((long) bids + asks));
+            boolean hasSequence = fields.code(1) == 1;
+            long levelsEnd = HEADER_BYTES + (long) Level.SIZE_BYTES * ((long) bids + asks);
+            if (bids < 0 || asks < 0) {
+                throw new IllegalArgumentException("a level count is negative: bids=" + bids + ", asks=" + asks);
+            }
+            fields.requireSize(levelsEnd + (hasSequence ? Long.BYTES : 0));
             return new Depth(
                     fields.intAt(4),
                     levels(fields, HEADER_BYTES, bids),
-                    levels(fields, HEADER_BYTES + Level.SIZE_BYTES * bids, asks));
+                    levels(fields, HEADER_BYTES + Level.SIZE_BYTES * bids, asks),
+                    hasSequence ? fields.longAt((int) levelsEnd) : NO_SEQUENCE);
         }
 
         private static List<Level> levels(FieldReader fields, int offset, int count) {
@@ -83,6 +105,21 @@ public sealed interface Answer permits Answer.Depth, Answer.Order, Counters, Rep
             int flags)
             implements Answer {
         private static final int SIZE_BYTES = 72;
+
+        /** The order as the book shows it: an iceberg order looks like a plain order for its displayed quantity. */
+        Order displayedPart() {
+            return new Order(
+                    key,
+                    symbolId,
+                    side,
+                    priceTicks,
+                    shownLots,
+                    shownLots,
+                    stopPriceTicks,
+                    NewOrder.DISPLAY_ALL,
+                    deadlineNanos,
+                    flags);
+        }
 
         @Override
         public byte[] encode() {

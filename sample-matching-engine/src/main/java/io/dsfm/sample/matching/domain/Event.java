@@ -23,6 +23,21 @@ public sealed interface Event {
             Side takerSide)
             implements Event {}
 
+    /** One party's side of a trade. {@code leftLots} is the order's remaining quantity, including hidden lots. */
+    record OwnFill(
+            OrderKey order,
+            long priceTicks,
+            long lots,
+            long leftLots,
+            long tradeNumber,
+            int symbolId,
+            Side side,
+            boolean isMaker)
+            implements Event {}
+
+    /** A trade without its parties. */
+    record PublicTrade(long priceTicks, long lots, long tradeNumber, int symbolId, Side takerSide) implements Event {}
+
     /** All or part of an order was cancelled. */
     record Cancelled(OrderKey order, long takenLots, long leftLots, int symbolId, Side side, CancelReason reason)
             implements Event {}
@@ -65,6 +80,10 @@ public sealed interface Event {
             case SYMBOL_ADDED -> new SymbolAdded(fields.intAt(4), fields.nameAt(8, fields.code(0)));
             case ACCEPTED -> new Accepted(fields.longAt(0), accepted(fields, isLong));
             case FILLED -> filled(fields);
+            case OWN_FILL -> ownFill(fields);
+            case PUBLIC_TRADE ->
+                new PublicTrade(
+                        fields.longAt(0), fields.longAt(8), fields.longAt(16), fields.intAt(24), side(fields, 28));
             case CANCELLED -> cancelled(fields);
             case REJECTED -> rejected(fields);
             case REPLACED ->
@@ -125,6 +144,18 @@ public sealed interface Event {
                 fields.longAt(56),
                 fields.intAt(64),
                 side(fields, 68));
+    }
+
+    private static OwnFill ownFill(FieldReader fields) {
+        return new OwnFill(
+                fields.keyAt(0),
+                fields.longAt(24),
+                fields.longAt(32),
+                fields.longAt(16),
+                fields.longAt(40),
+                fields.intAt(48),
+                side(fields, 52),
+                fields.code(53) == 1);
     }
 
     private static Cancelled cancelled(FieldReader fields) {

@@ -2,13 +2,13 @@ package io.dsfm.sample.matching.domain;
 
 import org.jspecify.annotations.Nullable;
 
-/** The event types. Each code is used as the framework's event type number. Codes from 12 are unassigned. */
+/** The event types. Each code is used as the framework's event type number. Codes from 14 are unassigned. */
 public enum EventType {
     /** A symbol was added. */
     SYMBOL_ADDED(1, 24),
     /** An order was accepted. The long form is {@link #ACCEPTED_LONG_BYTES} bytes. */
     ACCEPTED(2, 40),
-    /** An incoming order traded with a resting order. */
+    /** An incoming order traded with a resting order. It names both parties, so traders do not receive it. */
     FILLED(3, 72),
     /** All or part of an order was cancelled. */
     CANCELLED(4, 40),
@@ -25,7 +25,11 @@ public enum EventType {
     /** A price level changed. */
     DEPTH(10, 32),
     /** The best bid or ask changed. */
-    TOP_OF_BOOK(11, 40);
+    TOP_OF_BOOK(11, 40),
+    /** One party's side of a trade. */
+    OWN_FILL(12, 56),
+    /** A trade without its parties. */
+    PUBLIC_TRADE(13, 32);
 
     /** The length of {@link #ACCEPTED} for an order in the long form. */
     public static final int ACCEPTED_LONG_BYTES = 72;

@@ -25,17 +25,27 @@ public final class Limits {
     /**
      * The maximum number of resting orders that one incoming order fills or cancels. An input also stops triggering
      * stop orders once its incoming orders have reached this total. This keeps the output of one input below 256 KiB,
-     * including framing and timers.
+     * including framing, recipients and timers.
      */
-    public static final int MAX_FILLS_PER_ORDER = 800;
+    public static final int MAX_FILLS_PER_ORDER = 140;
 
     /** The maximum number of stop orders that one input triggers, not counting the order that it submits. */
     public static final int MAX_TRIGGERS_PER_INPUT = 100;
 
     /** The maximum number of orders that one input cancels in a mass cancel or when closing a symbol. */
-    public static final int MAX_CANCELS_PER_INPUT = 1_000;
+    public static final int MAX_CANCELS_PER_INPUT = 700;
 
-    /** The maximum number of price levels per side in a depth query. */
+    /* Version 2 has fewer events and no recipients, so more orders fit into one output. */
+    static final int VERSION_2_MAX_FILLS = 800;
+    static final int VERSION_2_MAX_CANCELS = 1_000;
+
+    /** The maximum number of authenticated callers that have ever had an order. */
+    public static final int MAX_TRADERS = 100_000;
+
+    /** The longest name of a caller. Every order report carries its owner's name. */
+    public static final int MAX_CALLER_CHARS = 100;
+
+    /** The maximum number of price levels per side in a depth query, unless it asks for all. */
     public static final int MAX_DEPTH_LEVELS = 1_000;
 
     /** The highest order, trade or arrival number that a snapshot may contain. Unreachable in practice. */

@@ -7,6 +7,9 @@ public sealed interface Query {
 
     /** Requests the best price levels of a book, 1 to {@link Limits#MAX_DEPTH_LEVELS} per side. */
     record Depth(int symbolId, int levels) implements Query {
+        /** Requests the whole book, which a reader of the feed starts from. */
+        public static final int ALL_LEVELS = Integer.MAX_VALUE;
+
         static final byte CODE = 1;
 
         @Override
@@ -111,7 +114,7 @@ public sealed interface Query {
         if ((query.getInt(start) & 0x00ff_ffff) != 0) {
             return new Garbled(Depth.CODE, RejectCode.NOT_ZERO);
         }
-        if (levels < 1 || levels > Limits.MAX_DEPTH_LEVELS) {
+        if (levels < 1 || (levels > Limits.MAX_DEPTH_LEVELS && levels != Depth.ALL_LEVELS)) {
             return new Garbled(Depth.CODE, RejectCode.INVALID_LEVELS);
         }
         return new Depth(query.getInt(start + 4), levels);

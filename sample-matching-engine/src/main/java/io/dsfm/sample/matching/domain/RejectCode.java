@@ -88,7 +88,13 @@ public enum RejectCode {
     /** A post-only order would take liquidity. */
     WOULD_TRADE(53),
     /** A stop order cannot be replaced before it is triggered. */
-    ORDER_WAITS(54);
+    ORDER_WAITS(54),
+    /** The sender is anonymous, and its client id is the trader id of an authenticated caller. */
+    FOREIGN_CLIENT_ID(55),
+    /** The caller's name is longer than {@link Limits#MAX_CALLER_CHARS}. */
+    CALLER_TOO_LONG(56),
+    /** {@link Limits#MAX_TRADERS} has been reached. */
+    TOO_MANY_TRADERS(57);
 
     private final short code;
 

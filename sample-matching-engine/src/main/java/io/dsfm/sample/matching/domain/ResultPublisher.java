@@ -1,5 +1,6 @@
 package io.dsfm.sample.matching.domain;
 
+import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import org.jspecify.annotations.Nullable;
 
@@ -8,36 +9,82 @@ import org.jspecify.annotations.Nullable;
  * {@link #begin}, publish events and timers in order, and finish with {@link #reply} or {@link #rejected}. For a timer,
  * call {@link #beginTimer} and finish with {@link #endTimer}.
  *
- * <p>Threading: one thread. Reused across inputs; only {@link #symbolAdded} allocates.
+ * <p>Threading: one thread. Reused across inputs; only a new symbol or trader allocates.
  */
 public final class ResultPublisher {
+
+    /** Where the anonymous part of FILLED starts: price, lots, trade number, symbol and side. */
+    private static final int TRADE_OFFSET = 40;
 
     private final byte[] event = new byte[EventType.ACCEPTED_LONG_BYTES];
     private final byte[] filled = new byte[EventType.FILLED.sizeBytes()];
     private final byte[] cancelled = new byte[EventType.CANCELLED.sizeBytes()];
     private final byte[] reply = new byte[Reply.SIZE_BYTES];
     private final CommandDecoder command;
+    private final Venue venue;
+    private final EventRouter router;
     /** Null between inputs, so that stray output throws. */
     private @Nullable Outputs outputs;
 
-    private long clientId;
+    /** Null in a variant that implements only version 2. */
+    private @Nullable InputContext context;
 
+    private long clientId;
+    private long takerLeftLots;
+    private Side takerSide = Side.BUY;
+    private boolean hasEvents;
+
+    /** Creates a publisher for a variant that implements only version 2. */
     public ResultPublisher(CommandDecoder command) {
-        this.command = command;
+        this(command, new Venue(Venue.BOOKS_VERSION));
     }
 
-    /** Starts the output of the current command. */
+    /** Creates a publisher that follows the venue's version, and reports accepted inputs to the venue. */
+    public ResultPublisher(CommandDecoder command, Venue venue) {
+        this.command = command;
+        this.venue = venue;
+        this.router = new EventRouter(venue);
+    }
+
+    /** The active version's {@link Limits#MAX_FILLS_PER_ORDER}. */
+    public int maxFills() {
+        return venue.hasAudiences() ? Limits.MAX_FILLS_PER_ORDER : Limits.VERSION_2_MAX_FILLS;
+    }
+
+    /** The active version's {@link Limits#MAX_CANCELS_PER_INPUT}. */
+    public int maxCancels() {
+        return venue.hasAudiences() ? Limits.MAX_CANCELS_PER_INPUT : Limits.VERSION_2_MAX_CANCELS;
+    }
+
+    /** Starts the output of the current command, and returns the sender's trader id. */
+    public long begin(InputContext input, Outputs sink) {
+        begin(venue.traderId(input), sink);
+        context = input;
+        router.begin(input, clientId);
+        return clientId;
+    }
+
+    /** Starts the output of the current command, in a variant that implements only version 2. */
     public void begin(long sender, Outputs sink) {
         clientId = sender;
         outputs = sink;
     }
 
     /** Starts the output of a timer, which has no reply. */
+    public void beginTimer(InputContext input, Outputs sink) {
+        begin(input, sink);
+        hasEvents = false;
+    }
+
+    /** Starts the output of a timer, in a variant that implements only version 2. */
     public void beginTimer(Outputs sink) {
         outputs = sink;
     }
 
     public void endTimer() {
+        if (context != null && hasEvents) {
+            venue.onChanged(context);
+        }
         outputs = null;
     }
 
@@ -45,7 +92,7 @@ public final class ResultPublisher {
         byte[] bytes = new byte[EventType.SYMBOL_ADDED.sizeBytes()];
         bytes[0] = (byte) SymbolName.put(bytes, 8, command.symbolName());
         BigEndian.putInt(bytes, 4, command.symbolId());
-        outputs.event(EventType.SYMBOL_ADDED.code(), bytes);
+        publish(EventType.SYMBOL_ADDED, bytes);
     }
 
     public void configured() {
@@ -88,7 +135,7 @@ public final class ResultPublisher {
             bytes[64] = command.selfTrade().code();
             length = EventType.ACCEPTED_LONG_BYTES;
         }
-        outputs.event(EventType.ACCEPTED.code(), bytes, 0, length);
+        publish(EventType.ACCEPTED, bytes, length);
         taker(clientId, command.orderId(), command.symbolId(), command.side());
     }
 
@@ -124,6 +171,7 @@ public final class ResultPublisher {
         BigEndian.putLong(filled, 32, orderId);
         BigEndian.putInt(filled, 64, symbolId);
         filled[68] = side.code();
+        takerSide = side;
     }
 
     /** Sets the maker of the next fill, and its remaining quantity after that fill. */
@@ -134,12 +182,39 @@ public final class ResultPublisher {
         return this;
     }
 
+    /** Sets the taker's remaining quantity after the next fill. */
+    public ResultPublisher takerLeft(long leftLots) {
+        takerLeftLots = leftLots;
+        return this;
+    }
+
     /** Publishes a fill between the current taker and {@link #maker}. */
     public void filled(long priceTicks, long lots, long tradeNumber) {
         BigEndian.putLong(filled, 40, priceTicks);
         BigEndian.putLong(filled, 48, lots);
         BigEndian.putLong(filled, 56, tradeNumber);
         publish(EventType.FILLED, filled);
+        if (router.hasAudiences()) {
+            ownFill(true);
+            ownFill(false);
+            publicTrade();
+        }
+    }
+
+    /** Publishes one party's side of the last FILLED. */
+    private void ownFill(boolean isMaker) {
+        byte[] bytes = event;
+        System.arraycopy(filled, isMaker ? 0 : 24, bytes, 0, 16); // clientId and orderId
+        BigEndian.putLong(bytes, 16, isMaker ? BigEndian.getLong(filled, 16) : takerLeftLots);
+        System.arraycopy(filled, TRADE_OFFSET, bytes, 24, EventType.PUBLIC_TRADE.sizeBytes());
+        bytes[52] = (isMaker ? takerSide.opposite() : takerSide).code();
+        bytes[53] = (byte) (isMaker ? 1 : 0);
+        publish(EventType.OWN_FILL, bytes);
+    }
+
+    private void publicTrade() {
+        System.arraycopy(filled, TRADE_OFFSET, event, 0, EventType.PUBLIC_TRADE.sizeBytes());
+        publish(EventType.PUBLIC_TRADE, event);
     }
 
     /** Sets the order that the next {@link #cancelled} call refers to. */
@@ -193,6 +268,9 @@ public final class ResultPublisher {
 
     /** Finishes an accepted command with its reply. */
     public void reply(int symbolId, long filledLots, long restingLots, long cancelledLots) {
+        if (context != null) {
+            venue.onAccepted(context, command.type());
+        }
         writeReply(RejectCode.NONE, symbolId, filledLots, restingLots, cancelledLots);
     }
 
@@ -210,7 +288,12 @@ public final class ResultPublisher {
     }
 
     private void publish(EventType type, byte[] bytes) {
-        outputs.event(type.code(), bytes, 0, type.sizeBytes());
+        publish(type, bytes, type.sizeBytes());
+    }
+
+    private void publish(EventType type, byte[] bytes, int length) {
+        hasEvents = true;
+        router.send(outputs, type, bytes, length);
     }
 
     private void writeReply(RejectCode code, int symbolId, long filledLots, long restingLots, long cancelledLots) {

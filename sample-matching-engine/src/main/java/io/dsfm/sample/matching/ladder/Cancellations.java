@@ -4,7 +4,6 @@ import io.dsfm.sample.matching.domain.Cancel;
 import io.dsfm.sample.matching.domain.CancelReason;
 import io.dsfm.sample.matching.domain.CancelScope;
 import io.dsfm.sample.matching.domain.CommandDecoder;
-import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.RejectCode;
 import io.dsfm.sample.matching.domain.ResultPublisher;
 
@@ -116,7 +115,7 @@ final class Cancellations {
         while (order != RecordPool.NONE && !hasMore) {
             int behind = state.records.behind(order);
             if (!isOwn || state.records.get(order, OrderRecords.CLIENT_ID) == owner) {
-                if (cancelled == Limits.MAX_CANCELS_PER_INPUT) {
+                if (cancelled == results.maxCancels()) {
                     hasMore = true;
                 } else {
                     effects.cancelWhole(order, reason);

@@ -1,20 +1,22 @@
 package io.dsfm.sample.matching.ladder;
 
-import io.dsfm.sample.matching.domain.Limits;
+import io.dsfm.sample.matching.domain.ResultPublisher;
 import io.dsfm.sample.matching.domain.SelfTrade;
 
 /** Simulates matching, without changing the state, to decide whether a fill-or-kill order can be filled. */
 final class FillOrKill {
 
     private final State state;
+    private final ResultPublisher results;
     private Incoming incoming = new Incoming();
     private long nowNanos;
     private long neededLots;
     private int met;
     private boolean isDecided;
 
-    FillOrKill(State state) {
+    FillOrKill(State state, ResultPublisher results) {
         this.state = state;
+        this.results = results;
     }
 
     /** Whether the order can be filled completely by makers whose keys are at least {@code limitKey}. */
@@ -56,7 +58,7 @@ final class FillOrKill {
         if (until == before) {
             return false;
         }
-        if (met == Limits.MAX_FILLS_PER_ORDER) {
+        if (met == results.maxFills()) {
             isDecided = true;
             return false;
         }

@@ -24,8 +24,8 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
 
     private final int maxRestingOrders;
     private final CommandDecoder command = new CommandDecoder();
-    private final ResultPublisher results = new ResultPublisher(command);
     final State state = new State();
+    private final ResultPublisher results = new ResultPublisher(command, state.venue);
     private final Effects effects = new Effects(state, results);
     private final Matcher matcher = new Matcher(state, results, effects);
     private final Triggers triggers = new Triggers(state, results, effects, matcher);
@@ -44,11 +44,13 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
 
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-        long clientId = context.clientId();
         long nowNanos = context.timestampNanos();
         RejectCode code = command.decode(input);
-        results.begin(clientId, outputs);
+        long clientId = results.begin(context, outputs);
         matcher.begin(nowNanos);
+        if (code == RejectCode.NONE) {
+            code = state.venue.checkSender(context, command.type());
+        }
         if (code == RejectCode.NONE) {
             code = switch (command.type()) {
                 case ADD_SYMBOL -> addSymbol();
@@ -68,7 +70,7 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
         long nowNanos = context.timestampNanos();
-        results.beginTimer(outputs);
+        results.beginTimer(context, outputs);
         matcher.begin(nowNanos);
         if (timerId > 0) {
             int order = state.orders.findTimer(timerId);
@@ -147,8 +149,21 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
     }
 
     @Override
-    public byte[] query(ByteBuffer query) {
-        return new Queries(state).answer(Query.decode(query)).encode();
+    public byte[] query(ByteBuffer bytes) {
+        return query("", bytes);
+    }
+
+    @Override
+    public byte[] query(String caller, ByteBuffer bytes) {
+        Query query = Query.decode(bytes);
+        return state.venue
+                .answer(caller, query, new Queries(state).answer(query))
+                .encode();
+    }
+
+    @Override
+    public void onActiveVersion(int version) {
+        state.venue.onActiveVersion(version);
     }
 
     @Override
@@ -163,7 +178,7 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
 
     @Override
     public long digest() {
-        return state.digest();
+        return state.venue.digest(state.digest());
     }
 
     @Override

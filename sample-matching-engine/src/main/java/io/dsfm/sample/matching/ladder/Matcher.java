@@ -1,7 +1,6 @@
 package io.dsfm.sample.matching.ladder;
 
 import io.dsfm.sample.matching.domain.CancelReason;
-import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.ResultPublisher;
 import io.dsfm.sample.matching.domain.SelfTrade;
 
@@ -23,7 +22,7 @@ final class Matcher {
         this.state = state;
         this.results = results;
         this.effects = effects;
-        fillOrKill = new FillOrKill(state);
+        fillOrKill = new FillOrKill(state, results);
     }
 
     void begin(long now) {
@@ -70,7 +69,7 @@ final class Matcher {
         int met = 0;
         boolean hasTraded = false;
         while (incoming.leftLots > 0 && makers.bestLevel() != RecordPool.NONE && makers.bestKey() >= limitKey) {
-            if (met == Limits.MAX_FILLS_PER_ORDER) {
+            if (met == results.maxFills()) {
                 effects.cancelRemainder(incoming, book.symbolId, CancelReason.FILL_LIMIT);
                 break;
             }
@@ -107,7 +106,9 @@ final class Matcher {
                 } else {
                     state.orders.removeFirst(makers, maker);
                 }
-                results.maker(clientId, orderId, leftLots).filled(priceTicks, lots, number);
+                results.maker(clientId, orderId, leftLots)
+                        .takerLeft(incoming.leftLots)
+                        .filled(priceTicks, lots, number);
             }
             met++;
         }

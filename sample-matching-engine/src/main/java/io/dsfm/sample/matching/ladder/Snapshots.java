@@ -1,9 +1,9 @@
 package io.dsfm.sample.matching.ladder;
 
-import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.sample.matching.domain.Counters;
 import io.dsfm.sample.matching.domain.SnapshotReader;
 import io.dsfm.sample.matching.domain.SnapshotWriter;
+import io.dsfm.sample.matching.domain.Venue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,8 +12,9 @@ import java.io.OutputStream;
 record Snapshots(State state) {
 
     void write(OutputStream out) throws IOException {
+        state.venue.writeSnapshot(out);
         SnapshotWriter writer = new SnapshotWriter(out);
-        writer.header(MatchingApplication.SPECIFICATION_VERSION, state.counters());
+        writer.header(Venue.BOOKS_VERSION, state.counters());
         for (int i = 0; i < state.books.count(); i++) {
             Book book = state.books.at(i);
             writer.symbol(book.symbolId, book.name, book.terms(), book.statistics());
@@ -53,8 +54,9 @@ record Snapshots(State state) {
     /** Replaces the state. */
     void read(InputStream in, int maxOrders) throws IOException {
         state.clear();
+        state.venue.restoreSnapshot(in);
         SnapshotReader reader = new SnapshotReader(in);
-        Counters counters = reader.header(MatchingApplication.SPECIFICATION_VERSION, maxOrders);
+        Counters counters = reader.header(Venue.BOOKS_VERSION, maxOrders);
         state.counters(counters);
         for (int i = 0; i < counters.symbols(); i++) {
             reader.nextSymbol();

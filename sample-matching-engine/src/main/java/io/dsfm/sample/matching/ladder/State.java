@@ -1,7 +1,9 @@
 package io.dsfm.sample.matching.ladder;
 
+import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.sample.matching.domain.Counters;
 import io.dsfm.sample.matching.domain.StateDigest;
+import io.dsfm.sample.matching.domain.Venue;
 
 /**
  * The engine's entire state, with rollback to a mark.
@@ -11,13 +13,17 @@ import io.dsfm.sample.matching.domain.StateDigest;
 final class State {
 
     /** The number of counters, excluding the symbol and order counts. */
-    static final int COUNTERS = 4;
+    static final int COUNTERS = 6;
 
     private static final int ACCEPTED_ORDERS = 0;
     private static final int TRADES = 1;
     private static final int TRADED_LOTS = 2;
     private static final int PLACINGS = 3;
+    /* Copies of the venue's values, which are current only in a mark. */
+    private static final int SEQUENCE = 4;
+    private static final int TRADERS = 5;
 
+    final Venue venue = new Venue(MatchingApplication.SPECIFICATION_VERSION);
     final Books books = new Books();
     final StateDigest digest = new StateDigest();
     final Levels levels = new Levels();
@@ -111,11 +117,14 @@ final class State {
         counters[PLACINGS] = given.placings();
     }
 
+    /** The digest of the books, without the venue. */
     long digest() {
         return digest.value(counters());
     }
 
     void mark(long point) {
+        counters[SEQUENCE] = venue.sequence();
+        counters[TRADERS] = venue.traderCount();
         journal.mark(point, counters);
     }
 
@@ -125,5 +134,6 @@ final class State {
             journal.undoLast(this);
         }
         journal.returnTo(mark, counters);
+        venue.revertTo(counters[SEQUENCE], (int) counters[TRADERS]);
     }
 }

@@ -28,7 +28,7 @@ final class Triggers {
                 closeRange(book);
                 return;
             }
-            if (count == Limits.MAX_TRIGGERS_PER_INPUT || matcher.metInInput() >= Limits.MAX_FILLS_PER_ORDER) {
+            if (count == Limits.MAX_TRIGGERS_PER_INPUT || matcher.metInInput() >= results.maxFills()) {
                 results.scheduleTimer(-book.symbolId, nowNanos);
                 return;
             }

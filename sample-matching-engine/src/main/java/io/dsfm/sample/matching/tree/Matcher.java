@@ -86,7 +86,7 @@ final class Matcher {
         while (incoming.leftLots > 0
                 && maker != null
                 && incoming.side.crosses(incoming.limitTicks(), maker.priceTicks)) {
-            if (met == Limits.MAX_FILLS_PER_ORDER) {
+            if (met == results.maxFills()) {
                 return CancelReason.FILL_LIMIT;
             }
             boolean isOwn = maker.key.clientId() == incoming.key.clientId();
@@ -117,7 +117,9 @@ final class Matcher {
         book.traded(maker.priceTicks, lots);
         digest.addSymbol(book.digest());
         orders.trade(maker, lots);
-        results.maker(maker.key.clientId(), maker.key.orderId(), maker.leftLots).filled(maker.priceTicks, lots, trades);
+        results.maker(maker.key.clientId(), maker.key.orderId(), maker.leftLots)
+                .takerLeft(incoming.leftLots)
+                .filled(maker.priceTicks, lots, trades);
     }
 
     /** Whether {@link #trade} would fill the order completely. Does not change the state. */
@@ -132,7 +134,7 @@ final class Matcher {
             Order next = level.getValue().first();
             Queue<Replenished> behind = new ArrayDeque<>();
             while (next != null || !behind.isEmpty()) {
-                if (met == Limits.MAX_FILLS_PER_ORDER) {
+                if (met == results.maxFills()) {
                     return false;
                 }
                 met++;
@@ -176,7 +178,7 @@ final class Matcher {
     void settle(Book book) {
         int triggered = 0;
         for (Order next = book.nextReached(); next != null; next = book.nextReached()) {
-            if (triggered == Limits.MAX_TRIGGERS_PER_INPUT || metInInput >= Limits.MAX_FILLS_PER_ORDER) {
+            if (triggered == Limits.MAX_TRIGGERS_PER_INPUT || metInInput >= results.maxFills()) {
                 results.scheduleTimer(timerId(book), nowNanos);
                 return;
             }

@@ -19,6 +19,7 @@ import io.dsfm.sample.matching.domain.Statistics;
 import io.dsfm.sample.matching.domain.SymbolState;
 import io.dsfm.sample.matching.domain.SymbolTerms;
 import io.dsfm.sample.matching.domain.TimeInForce;
+import io.dsfm.sample.matching.domain.Venue;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
@@ -39,7 +40,8 @@ final class TreeMatchingEngine implements StateMachine {
 
     private final int maxRestingOrders;
     private final CommandDecoder command = new CommandDecoder();
-    private final ResultPublisher results = new ResultPublisher(command);
+    final Venue venue = new Venue(MatchingApplication.SPECIFICATION_VERSION);
+    private final ResultPublisher results = new ResultPublisher(command, venue);
     private final StateDigest digest = new StateDigest();
     private final FeedRecorder feed = new FeedRecorder();
     final TreeMap<Integer, Book> books = new TreeMap<>();
@@ -61,19 +63,19 @@ final class TreeMatchingEngine implements StateMachine {
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         RejectCode garbled = command.decode(input);
-        results.begin(context.clientId(), outputs);
+        long traderId = results.begin(context, outputs);
         matcher.begin(context.timestampNanos());
-        if (rejects(garbled)) {
+        if (rejects(garbled) || rejects(venue.checkSender(context, command.type()))) {
             return;
         }
         switch (command.type()) {
             case ADD_SYMBOL -> addSymbol();
-            case NEW_ORDER -> newOrder(context);
-            case CANCEL -> cancel(context);
+            case NEW_ORDER -> newOrder(traderId, context);
+            case CANCEL -> cancel(traderId);
             case CONFIGURE -> configure();
             case SET_STATE -> setState(context);
-            case REPLACE -> replace(context);
-            case MASS_CANCEL -> massCancel(context);
+            case REPLACE -> replace(traderId, context);
+            case MASS_CANCEL -> massCancel(traderId);
         }
     }
 
@@ -101,8 +103,8 @@ final class TreeMatchingEngine implements StateMachine {
         return book;
     }
 
-    private void newOrder(InputContext context) {
-        OrderKey key = new OrderKey(context.clientId(), command.orderId());
+    private void newOrder(long traderId, InputContext context) {
+        OrderKey key = new OrderKey(traderId, command.orderId());
         if (rejects(checks.newOrder(key, context.timestampNanos()))) {
             return;
         }
@@ -137,8 +139,8 @@ final class TreeMatchingEngine implements StateMachine {
         results.reply(book.symbolId, filledLots, restingLots, cancelledLots);
     }
 
-    private void cancel(InputContext context) {
-        Order order = orders.find(new OrderKey(context.clientId(), command.orderId()));
+    private void cancel(long traderId) {
+        Order order = orders.find(new OrderKey(traderId, command.orderId()));
         if (order == null) {
             results.rejected(RejectCode.UNKNOWN_ORDER);
             return;
@@ -154,8 +156,8 @@ final class TreeMatchingEngine implements StateMachine {
         reply(order.book, 0, all ? 0 : order.leftLots, lots);
     }
 
-    private void replace(InputContext context) {
-        Order order = orders.find(new OrderKey(context.clientId(), command.orderId()));
+    private void replace(long traderId, InputContext context) {
+        Order order = orders.find(new OrderKey(traderId, command.orderId()));
         if (rejects(checks.replace(order, context.timestampNanos())) || order == null) {
             return;
         }
@@ -174,7 +176,7 @@ final class TreeMatchingEngine implements StateMachine {
         settleAndReply(book);
     }
 
-    private void massCancel(InputContext context) {
+    private void massCancel(long traderId) {
         boolean isOneSymbol = command.scope() != CancelScope.OWN;
         if (rejects(isOneSymbol ? checks.knownSymbol() : RejectCode.NONE)) {
             return;
@@ -183,8 +185,8 @@ final class TreeMatchingEngine implements StateMachine {
         boolean isAllClients = command.scope() == CancelScope.ALL_IN_SYMBOL;
         List<Order> inScope = booksInScope.stream()
                 .flatMap(book -> book.inOrder(book.orders()).stream())
-                .filter(order -> isAllClients || order.key.clientId() == context.clientId())
-                .limit(Limits.MAX_CANCELS_PER_INPUT + 1) // one more shows that orders remain
+                .filter(order -> isAllClients || order.key.clientId() == traderId)
+                .limit(results.maxCancels() + 1) // one more shows that orders remain
                 .toList();
         int cancelled = cancelFirst(inScope, CancelReason.MASS_CANCEL);
         feed.publish(results);
@@ -192,7 +194,7 @@ final class TreeMatchingEngine implements StateMachine {
     }
 
     private int cancelFirst(List<Order> inScope, CancelReason reason) {
-        int count = Math.min(inScope.size(), Limits.MAX_CANCELS_PER_INPUT);
+        int count = Math.min(inScope.size(), results.maxCancels());
         inScope.subList(0, count).forEach(order -> orders.cancel(order, reason));
         return count;
     }
@@ -240,7 +242,7 @@ final class TreeMatchingEngine implements StateMachine {
         if (book.terms.state() != SymbolState.CLOSED) {
             return 0;
         }
-        int cancelled = cancelFirst(book.inOrder(Limits.MAX_CANCELS_PER_INPUT), CancelReason.SYMBOL_CLOSED);
+        int cancelled = cancelFirst(book.inOrder(results.maxCancels()), CancelReason.SYMBOL_CLOSED);
         if (book.orders() > 0) {
             results.scheduleTimer(Matcher.timerId(book), nowNanos);
         }
@@ -249,7 +251,7 @@ final class TreeMatchingEngine implements StateMachine {
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
-        results.beginTimer(outputs);
+        results.beginTimer(context, outputs);
         matcher.begin(context.timestampNanos());
         Order order = orders.ofTimer(timerId);
         boolean isSymbolTimer = timerId < 0 && timerId >= -Integer.MAX_VALUE;
@@ -265,9 +267,19 @@ final class TreeMatchingEngine implements StateMachine {
 
     @Override
     public byte[] query(ByteBuffer bytes) {
-        return new Queries(books, orders)
-                .answer(Query.decode(bytes), counters())
+        return query("", bytes);
+    }
+
+    @Override
+    public byte[] query(String caller, ByteBuffer bytes) {
+        Query query = Query.decode(bytes);
+        return venue.answer(caller, query, new Queries(books, orders).answer(query, counters()))
                 .encode();
+    }
+
+    @Override
+    public void onActiveVersion(int version) {
+        venue.onActiveVersion(version);
     }
 
     Counters counters() {
@@ -277,18 +289,20 @@ final class TreeMatchingEngine implements StateMachine {
 
     @Override
     public void writeSnapshot(OutputStream out) throws IOException {
+        venue.writeSnapshot(out);
         SnapshotWriter writer = new SnapshotWriter(out);
-        writer.header(MatchingApplication.SPECIFICATION_VERSION, counters());
+        writer.header(Venue.BOOKS_VERSION, counters());
         for (Book book : books.values()) {
             Snapshots.write(book, writer);
         }
-        writer.end(digest());
+        writer.end(digest.value(counters()));
     }
 
     @Override
     public void restoreSnapshot(InputStream in) throws IOException {
+        venue.restoreSnapshot(in);
         SnapshotReader reader = new SnapshotReader(in);
-        Counters counters = reader.header(MatchingApplication.SPECIFICATION_VERSION, maxRestingOrders);
+        Counters counters = reader.header(Venue.BOOKS_VERSION, maxRestingOrders);
         books.clear();
         digest.clear();
         orders.clear(counters.placings());
@@ -301,11 +315,11 @@ final class TreeMatchingEngine implements StateMachine {
             Snapshots.readOrders(book, reader, orders);
         }
         feed.forget();
-        reader.end(digest());
+        reader.end(digest.value(counters()));
     }
 
     @Override
     public long digest() {
-        return digest.value(counters());
+        return venue.digest(digest.value(counters()));
     }
 }

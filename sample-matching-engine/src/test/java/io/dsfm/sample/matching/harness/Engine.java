@@ -104,6 +104,17 @@ public final class Engine {
         return new Engine(other, context, timers);
     }
 
+    /** Drives another machine independently, from the same sequence and time, and without timers. */
+    public Engine fork(StateMachine other) {
+        return new Engine(other, context.copy(), new Timers());
+    }
+
+    /** Sets the caller of the following commands. */
+    public Engine as(String caller) {
+        context.caller(caller);
+        return this;
+    }
+
     /** Asks a question. */
     public Answer ask(Query query) {
         return ask(query.encode());

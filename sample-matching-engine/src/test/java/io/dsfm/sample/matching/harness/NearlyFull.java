@@ -6,6 +6,7 @@ import io.dsfm.sample.matching.domain.SnapshotWriter;
 import io.dsfm.sample.matching.domain.StateDigest;
 import io.dsfm.sample.matching.domain.Statistics;
 import io.dsfm.sample.matching.domain.SymbolTerms;
+import io.dsfm.sample.matching.domain.Venue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,7 +35,8 @@ public final class NearlyFull {
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         SnapshotWriter writer = new SnapshotWriter(snapshot);
         try {
-            writer.header(MatchingApplication.SPECIFICATION_VERSION, counters);
+            new Venue(MatchingApplication.SPECIFICATION_VERSION).writeSnapshot(snapshot);
+            writer.header(Venue.BOOKS_VERSION, counters);
             writer.symbol(SYMBOL, NAME, SymbolTerms.INITIAL, statistics);
             for (int section = 0; section < 4; section++) {
                 writer.section(0);

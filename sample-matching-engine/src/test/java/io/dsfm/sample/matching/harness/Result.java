@@ -3,12 +3,18 @@ package io.dsfm.sample.matching.harness;
 import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.sample.matching.domain.Event;
 import io.dsfm.sample.matching.domain.Reply;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.Recipient;
+import io.dsfm.statemachine.VersionDifference;
+import io.dsfm.statemachine.internal.EventCodec;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** What an instance gave for one input, byte for byte and in order, its timer calls among it. */
 public final class Result implements Outputs {
@@ -21,6 +27,9 @@ public final class Result implements Outputs {
     private final Timers timers;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(128);
     private final List<int[]> typesAndEnds = new ArrayList<>(4);
+
+    /** By part; the events of version 2 have none. */
+    private final Map<Integer, Audience> audiences = new HashMap<>();
 
     Result(Timers timers) {
         this.timers = timers;
@@ -43,6 +52,24 @@ public final class Result implements Outputs {
         return events;
     }
 
+    /** The events with their audiences, and the reply, as a shadow compares them. */
+    public VersionDifference.Given given() {
+        List<VersionDifference.Event> events = new ArrayList<>();
+        byte[] reply = {};
+        for (int i = 0; i < typesAndEnds.size(); i++) {
+            int type = typesAndEnds.get(i)[0];
+            ByteBuffer part = bytesOf(i, type);
+            byte[] payload = new byte[part.remaining()];
+            part.get(payload);
+            if (type >= 0) {
+                events.add(new VersionDifference.Event(type, payload, audiences.get(i)));
+            } else if (type == REPLY) {
+                reply = payload;
+            }
+        }
+        return new VersionDifference.Given(reply, events, List.of());
+    }
+
     /** The types of the events, in order. */
     public List<Integer> types() {
         return typesAndEnds.stream()
@@ -62,12 +89,18 @@ public final class Result implements Outputs {
         for (int[] part : typesAndEnds) {
             counted += part[0] >= 0 ? 8 : part[0] == REPLY ? 0 : 1;
         }
+        for (Audience audience : audiences.values()) {
+            counted += audience.isEverybody() ? 0 : Integer.BYTES;
+            for (Recipient recipient : audience.recipients()) {
+                counted += EventCodec.recipientBytes(recipient.caller());
+            }
+        }
         return counted;
     }
 
     /** Whether another instance gave the same, in the same order. */
     public boolean isSameAs(Result other) {
-        if (typesAndEnds.size() != other.typesAndEnds.size()) {
+        if (typesAndEnds.size() != other.typesAndEnds.size() || !audiences.equals(other.audiences)) {
             return false;
         }
         for (int i = 0; i < typesAndEnds.size(); i++) {
@@ -91,7 +124,10 @@ public final class Result implements Outputs {
                 case CANCEL -> "cancel timer " + part.getLong();
                 default -> MatchingApplication.TEXT_FORMAT.formatEvent(type, part);
             };
-            text.append("  ").append(line).append('\n');
+            text.append("  ")
+                    .append(audiences.containsKey(i) ? audiences.get(i) + " " : "")
+                    .append(line)
+                    .append('\n');
         }
         return text.toString();
     }
@@ -120,6 +156,12 @@ public final class Result implements Outputs {
 
     @Override
     public void event(int type, byte[] given, int offset, int length) {
+        add(type, given, offset, length);
+    }
+
+    @Override
+    public void event(Audience audience, int type, byte[] given, int offset, int length) {
+        audiences.put(typesAndEnds.size(), audience);
         add(type, given, offset, length);
     }
 

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
  * <pre>
  * 11&gt; COMMAND     client 11 sends a command
  * ? QUERY         somebody asks
+ * as CALLER       commands and queries have this caller from now on; "as nobody" makes them anonymous
  * at NANOS        it is so late from now on
  * fire            all timers fire that are due, one after the other
  * # words         for the reader
@@ -29,6 +30,7 @@ public final class Script {
     private final StringBuilder played = new StringBuilder();
     private Engine engine;
     private long nowNanos = 1_000;
+    private String caller = "";
 
     private Script(Supplier<StateMachine> instances, Consumer<StateMachine> validation) {
         this.instances = instances;
@@ -56,16 +58,19 @@ public final class Script {
             return;
         } else if (line.startsWith("at ")) {
             nowNanos = Long.parseLong(line.substring(3));
+        } else if (line.startsWith("as ")) {
+            caller = line.equals("as nobody") ? "" : line.substring(3);
         } else if (line.equals("fire")) {
             fire();
         } else if (line.startsWith("? ")) {
             byte[] query = MatchingApplication.TEXT_FORMAT.parseQuery(line.substring(2));
-            byte[] answer = engine.machine().query(ByteBuffer.wrap(query).asReadOnlyBuffer());
+            byte[] answer =
+                    engine.machine().query(caller, ByteBuffer.wrap(query).asReadOnlyBuffer());
             String text = MatchingApplication.TEXT_FORMAT.formatAnswer(ByteBuffer.wrap(answer));
             text.lines().forEach(part -> played.append("  ").append(part).append('\n'));
         } else if (prompt > 0) {
             byte[] command = MatchingApplication.TEXT_FORMAT.parseInput(line.substring(prompt + 2));
-            played.append(engine.executeAt(Long.parseLong(line.substring(0, prompt)), nowNanos, command));
+            played.append(engine.as(caller).executeAt(Long.parseLong(line.substring(0, prompt)), nowNanos, command));
         } else {
             throw new IllegalArgumentException("not a line of a script: line='" + line + "'");
         }

@@ -10,6 +10,19 @@ public final class TestContext implements InputContext {
     private long sequence;
     private long clientId;
     private long nowNanos;
+    private String caller = "";
+
+    /** Sets the caller of the following commands. */
+    public void caller(String name) {
+        caller = name;
+    }
+
+    TestContext copy() {
+        TestContext copy = new TestContext();
+        copy.sequence = sequence;
+        copy.nowNanos = nowNanos;
+        return copy;
+    }
 
     /** The next input comes, from the given client, a little later. */
     public TestContext next(long client) {
@@ -37,6 +50,11 @@ public final class TestContext implements InputContext {
     @Override
     public long timestampNanos() {
         return nowNanos;
+    }
+
+    @Override
+    public String caller() {
+        return clientId == NO_CLIENT ? "" : caller;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.dsfm.sample.matching.harness;
 
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
@@ -95,6 +96,11 @@ public final class TimedEngine implements Outputs, InputContext {
     @Override
     public void event(int type, byte[] bytes, int offset, int length) {
         note("event " + type, bytes, offset, length);
+    }
+
+    @Override
+    public void event(Audience audience, int type, byte[] bytes, int offset, int length) {
+        note("event " + type + " " + audience, bytes, offset, length);
     }
 
     private void note(String what, byte[] bytes, int offset, int length) {

@@ -2,6 +2,7 @@ package io.dsfm.sample.matching.harness;
 
 import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.sample.matching.naive.NaiveProvider;
+import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,6 +13,12 @@ import java.util.ServiceLoader;
 public final class Variants {
 
     private Variants() {}
+
+    /** Makes a new instance run version 2. */
+    public static StateMachine atVersion2(StateMachine machine) {
+        machine.onActiveVersion(2);
+        return machine;
+    }
 
     /** All of them and the oracle, which is slow: for runs of some ten thousand inputs. */
     public static List<StateMachineProvider> withOracle() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.dsfm.sample.matching.flow.GeneratedFlow;
 import io.dsfm.sample.matching.harness.TestContext;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.Outputs;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -66,6 +67,12 @@ class AllocationTest {
 
         @Override
         public void event(int type, byte[] bytes, int offset, int length) {}
+
+        @Override
+        public void event(Audience audience, int type, byte[] bytes, int offset, int length) {}
+
+        @Override
+        public void eventFor(String caller, long clientId, int type, byte[] bytes, int offset, int length) {}
 
         @Override
         public void scheduleTimer(long timerId, long deadlineNanos) {}

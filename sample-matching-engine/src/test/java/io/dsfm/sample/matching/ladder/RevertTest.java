@@ -65,8 +65,9 @@ class RevertTest {
 
         machine.revertTo(1);
 
+        Engine reverted = other.fork(machine);
         for (byte[] command = flow.next(); command != null; command = flow.next()) {
-            assertThat(engine.execute(1, command).isSameAs(other.execute(1, command)))
+            assertThat(reverted.execute(1, command).isSameAs(other.execute(1, command)))
                     .isTrue();
             assertThat(engine.digest()).isEqualTo(other.digest());
         }

@@ -90,7 +90,7 @@ final class NaiveMatching {
                 return null;
             }
             NaiveOrder maker = makers.get(0);
-            if (ownMet == Limits.MAX_FILLS_PER_ORDER) {
+            if (ownMet == publisher.maxFills()) {
                 return CancelReason.FILL_LIMIT;
             }
             boolean isOwn = maker.key.clientId() == taker.key.clientId();
@@ -127,6 +127,7 @@ final class NaiveMatching {
         }
         publisher
                 .maker(maker.key.clientId(), maker.key.orderId(), maker.leftLots)
+                .takerLeft(taker.leftLots)
                 .filled(maker.priceTicks, lots, state.trades);
     }
 
@@ -141,7 +142,7 @@ final class NaiveMatching {
             List<NaiveOrder> makers = copy.resting(taker.side.opposite());
             if (makers.isEmpty()
                     || !taker.side.crosses(limitTicks, makers.get(0).priceTicks)
-                    || ownMet == Limits.MAX_FILLS_PER_ORDER) {
+                    || ownMet == publisher.maxFills()) {
                 return false;
             }
             NaiveOrder maker = makers.get(0);
@@ -182,7 +183,7 @@ final class NaiveMatching {
                 symbol.onSettled();
                 return;
             }
-            if (triggered == Limits.MAX_TRIGGERS_PER_INPUT || met >= Limits.MAX_FILLS_PER_ORDER) {
+            if (triggered == Limits.MAX_TRIGGERS_PER_INPUT || met >= publisher.maxFills()) {
                 publisher.scheduleTimer(-symbol.symbolId, nowNanos);
                 return;
             }
@@ -212,7 +213,7 @@ final class NaiveMatching {
 
     /** Cancels the first of these orders, as many as one input may; gives how many. */
     long cancelFirst(List<NaiveOrder> orders, CancelReason reason) {
-        List<NaiveOrder> first = orders.subList(0, Math.min(orders.size(), Limits.MAX_CANCELS_PER_INPUT));
+        List<NaiveOrder> first = orders.subList(0, Math.min(orders.size(), publisher.maxCancels()));
         for (NaiveOrder order : first) {
             NaiveSymbol symbol = state.symbols.get(order.symbolId);
             leave(Objects.requireNonNull(symbol), order);

@@ -1,5 +1,6 @@
 package io.dsfm.sample.matching.naive;
 
+import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.sample.matching.domain.CancelReason;
 import io.dsfm.sample.matching.domain.CommandDecoder;
 import io.dsfm.sample.matching.domain.Limits;
@@ -12,6 +13,7 @@ import io.dsfm.sample.matching.domain.Side;
 import io.dsfm.sample.matching.domain.SymbolState;
 import io.dsfm.sample.matching.domain.SymbolTerms;
 import io.dsfm.sample.matching.domain.TimeInForce;
+import io.dsfm.sample.matching.domain.Venue;
 import io.dsfm.sample.matching.naive.NaiveMatching.Outcome;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
@@ -33,7 +35,8 @@ public final class NaiveMatchingEngine implements StateMachine {
     private final int maxRestingOrders;
     private final NaiveState state = new NaiveState();
     private final CommandDecoder command = new CommandDecoder();
-    private final ResultPublisher publisher = new ResultPublisher(command);
+    private final Venue venue = new Venue(MatchingApplication.SPECIFICATION_VERSION);
+    private final ResultPublisher publisher = new ResultPublisher(command, venue);
 
     /** Creates an engine with the limit of the specification. */
     public NaiveMatchingEngine() {
@@ -48,8 +51,11 @@ public final class NaiveMatchingEngine implements StateMachine {
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         RejectCode code = command.decode(input);
-        publisher.begin(context.clientId(), outputs);
-        NaiveInput running = new NaiveInput(context.clientId(), context.timestampNanos());
+        long traderId = publisher.begin(context, outputs);
+        NaiveInput running = new NaiveInput(traderId, context.timestampNanos());
+        if (code == RejectCode.NONE) {
+            code = venue.checkSender(context, command.type());
+        }
         if (code == RejectCode.NONE) {
             code = running.check();
         }
@@ -62,7 +68,7 @@ public final class NaiveMatchingEngine implements StateMachine {
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
-        publisher.beginTimer(outputs);
+        publisher.beginTimer(context, outputs);
         NaiveFeed feed = new NaiveFeed(state);
         NaiveMatching matching = new NaiveMatching(state, publisher, context.timestampNanos());
         if (timerId > 0) {
@@ -89,23 +95,36 @@ public final class NaiveMatchingEngine implements StateMachine {
     }
 
     @Override
-    public byte[] query(ByteBuffer query) {
-        return NaiveQueries.answer(state, Query.decode(query)).encode();
+    public byte[] query(ByteBuffer bytes) {
+        return query("", bytes);
+    }
+
+    @Override
+    public byte[] query(String caller, ByteBuffer bytes) {
+        Query query = Query.decode(bytes);
+        return venue.answer(caller, query, NaiveQueries.answer(state, query)).encode();
+    }
+
+    @Override
+    public void onActiveVersion(int version) {
+        venue.onActiveVersion(version);
     }
 
     @Override
     public void writeSnapshot(OutputStream out) throws IOException {
+        venue.writeSnapshot(out);
         NaiveSnapshots.write(state, out);
     }
 
     @Override
     public void restoreSnapshot(InputStream in) throws IOException {
+        venue.restoreSnapshot(in);
         NaiveSnapshots.read(state, in, maxRestingOrders);
     }
 
     @Override
     public long digest() {
-        return state.digest();
+        return venue.digest(state.digest());
     }
 
     /** One command on its way. */

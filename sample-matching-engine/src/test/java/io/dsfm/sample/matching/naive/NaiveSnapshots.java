@@ -1,11 +1,11 @@
 package io.dsfm.sample.matching.naive;
 
-import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.sample.matching.domain.Counters;
 import io.dsfm.sample.matching.domain.OrderFlags;
 import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.SnapshotReader;
 import io.dsfm.sample.matching.domain.SnapshotWriter;
+import io.dsfm.sample.matching.domain.Venue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,7 +22,7 @@ final class NaiveSnapshots {
 
     static void write(NaiveState state, OutputStream out) throws IOException {
         SnapshotWriter writer = new SnapshotWriter(out);
-        writer.header(MatchingApplication.SPECIFICATION_VERSION, state.counters());
+        writer.header(Venue.BOOKS_VERSION, state.counters());
         for (NaiveSymbol symbol : state.symbols.values()) {
             writer.symbol(symbol.symbolId, symbol.name, symbol.terms, symbol.statistics);
             for (List<NaiveOrder> section : symbol.sections()) {
@@ -49,7 +49,7 @@ final class NaiveSnapshots {
     static void read(NaiveState state, InputStream in, int maxRestingOrders) throws IOException {
         state.clear();
         SnapshotReader reader = new SnapshotReader(in);
-        Counters counters = reader.header(MatchingApplication.SPECIFICATION_VERSION, maxRestingOrders);
+        Counters counters = reader.header(Venue.BOOKS_VERSION, maxRestingOrders);
         state.acceptedOrders = counters.acceptedOrders();
         state.trades = counters.trades();
         state.tradedLots = counters.tradedLots();

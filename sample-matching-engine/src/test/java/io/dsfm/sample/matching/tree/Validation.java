@@ -32,7 +32,10 @@ final class Validation {
             check(bid == null || ask == null || bid.priceTicks < ask.priceTicks, "a book is crossed", book.symbolId);
         }
         validate(engine.orders, walked);
-        check(computed.value(counters) == engine.digest(), "the digest does not match the state", counters);
+        check(
+                engine.venue.digest(computed.value(counters)) == engine.digest(),
+                "the digest does not match the state",
+                counters);
     }
 
     private static void validate(Order order) {

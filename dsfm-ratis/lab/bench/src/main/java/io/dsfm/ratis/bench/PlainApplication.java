@@ -42,7 +42,7 @@ final class PlainApplication {
         long clientId = entry.getLong();
         sequence++;
         InputContext context = new ResultCheck.Context(index, sequence, timestampNanos, clientId);
-        result.begin();
+        result.begin(context);
         machine.execute(context, entry.slice(), result);
         return result.encode(index, sequence, timestampNanos);
     }

@@ -1,7 +1,10 @@
 package io.dsfm.ratis.bench;
 
 import io.dsfm.ratis.client.Result;
+import io.dsfm.statemachine.Audience;
+import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.Recipient;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,10 +23,12 @@ public final class PlainResult implements Outputs {
 
     private byte[] reply = new byte[0];
     private int events;
+    private Recipient sender = Recipient.ANONYMOUS;
     private final ByteArrayOutputStream eventBytes = new ByteArrayOutputStream(512);
 
-    /** Discards the previous input's output. */
-    public void begin() {
+    /** Discards the previous input's output. The next result has only the events that its sender may see. */
+    public void begin(InputContext context) {
+        sender = Recipient.senderOf(context);
         reply = new byte[0];
         events = 0;
         eventBytes.reset();
@@ -39,6 +44,21 @@ public final class PlainResult implements Outputs {
         eventBytes.writeBytes(ByteBuffer.allocate(8).putInt(type).putInt(length).array());
         eventBytes.write(bytes, offset, length);
         events++;
+    }
+
+    @Override
+    public void event(Audience audience, int type, byte[] bytes, int offset, int length) {
+        if (audience.includes(sender)) {
+            event(type, bytes, offset, length);
+        }
+    }
+
+    /** Overridden because building an audience for each event would slow the baseline. */
+    @Override
+    public void eventFor(String caller, long clientId, int type, byte[] bytes, int offset, int length) {
+        if (sender.equals(new Recipient(caller, clientId))) {
+            event(type, bytes, offset, length);
+        }
     }
 
     @Override

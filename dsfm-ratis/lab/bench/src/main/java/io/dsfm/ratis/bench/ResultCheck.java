@@ -77,11 +77,9 @@ final class ResultCheck {
             throw new BenchException("missing or duplicate result: system=" + name + ", expectedSequence="
                     + (verified + 1) + ", found=" + result.sequence());
         }
-        expected.begin();
-        reference.execute(
-                new Context(result.index(), result.sequence(), result.timestampNanos(), one.clientId),
-                ByteBuffer.wrap(one.input).asReadOnlyBuffer(),
-                expected);
+        Context context = new Context(result.index(), result.sequence(), result.timestampNanos(), one.clientId);
+        expected.begin(context);
+        reference.execute(context, ByteBuffer.wrap(one.input).asReadOnlyBuffer(), expected);
         Result wanted = expected.result(result.index(), result.sequence(), result.timestampNanos());
         if (!Arrays.equals(wanted.reply(), result.reply()) || !events(wanted).equals(events(result))) {
             throw new BenchException("wrong result: system=" + name + ", sequence=" + result.sequence()

@@ -162,11 +162,10 @@ public final class Verifier {
     }
 
     private void replay(Journal journal, Result result, byte[] encoded, String name) throws IOException {
-        outputs.begin();
+        Context context = new Context(result.index(), result.sequence(), result.timestampNanos(), journal.clientId());
+        outputs.begin(context);
         model.execute(
-                new Context(result.index(), result.sequence(), result.timestampNanos(), journal.clientId()),
-                ByteBuffer.wrap(journal.input(result.requestNumber())).asReadOnlyBuffer(),
-                outputs);
+                context, ByteBuffer.wrap(journal.input(result.requestNumber())).asReadOnlyBuffer(), outputs);
         byte[] expected = ResultCodec.encode(result, outputs);
         if (!Arrays.equals(expected, encoded)) {
             violation(

@@ -57,6 +57,16 @@ public final class FaultyEngine implements StateMachine {
     }
 
     @Override
+    public byte[] query(String caller, ByteBuffer query) {
+        return engine.query(caller, query);
+    }
+
+    @Override
+    public void onActiveVersion(int version) {
+        engine.onActiveVersion(version);
+    }
+
+    @Override
     public void writeSnapshot(OutputStream out) throws IOException {
         engine.writeSnapshot(out);
     }

@@ -2,6 +2,7 @@ package io.dsfm.demo.next;
 
 import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.sample.matching.domain.EventType;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
@@ -14,8 +15,8 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Version 3 of the matching engine. It behaves like version 2, except that the taker of each trade pays a {@link Fee}
- * and the maker receives a rebate. A snapshot consists of the accounts followed by a version 2 snapshot.
+ * Version 4 of the matching engine. It behaves like version 3, except that the taker of each trade pays a {@link Fee}
+ * and the maker receives a rebate. A snapshot consists of the accounts followed by a version 3 snapshot.
  */
 final class FeeEngine implements StateMachine {
 
@@ -29,7 +30,7 @@ final class FeeEngine implements StateMachine {
         this.engine = engine;
     }
 
-    /** Adds a fee event after each trade. */
+    /** Adds a fee event after each trade. Like FILLED, it names both parties, so it has the same audience. */
     private record WithFees(Outputs outputs, Accounts accounts) implements Outputs {
 
         @Override
@@ -40,13 +41,18 @@ final class FeeEngine implements StateMachine {
         @Override
         public void event(int type, byte[] bytes, int offset, int length) {
             outputs.event(type, bytes, offset, length);
+        }
+
+        @Override
+        public void event(Audience audience, int type, byte[] bytes, int offset, int length) {
+            outputs.event(audience, type, bytes, offset, length);
             if (type == EventType.FILLED.code()) {
                 ByteBuffer trade = ByteBuffer.wrap(bytes);
                 long maker = trade.getLong(offset + MAKER_OFFSET);
                 long taker = trade.getLong(offset + TAKER_OFFSET);
                 accounts.add(taker, -Fee.TAKER_PAYS);
                 long makerBalance = accounts.add(maker, Fee.MAKER_GETS);
-                outputs.event(Fee.TYPE, new Fee(maker, makerBalance, taker, accounts.add(taker, 0)).encode());
+                outputs.event(audience, Fee.TYPE, new Fee(maker, makerBalance, taker, accounts.add(taker, 0)).encode());
             }
         }
 
@@ -77,6 +83,11 @@ final class FeeEngine implements StateMachine {
     }
 
     @Override
+    public byte[] query(String caller, ByteBuffer query) {
+        return engine.query(caller, query);
+    }
+
+    @Override
     public void writeSnapshot(OutputStream out) throws IOException {
         accounts.write(new DataOutputStream(out));
         engine.writeSnapshot(out);
@@ -94,7 +105,7 @@ final class FeeEngine implements StateMachine {
             throw new IOException("cannot restore a snapshot of version " + specificationVersion + "; accepted: "
                     + MatchingApplication.SPECIFICATION_VERSION);
         }
-        accounts.clear(); // version 2 charged no fees
+        accounts.clear(); // version 3 charged no fees
         engine.restoreSnapshot(in);
     }
 

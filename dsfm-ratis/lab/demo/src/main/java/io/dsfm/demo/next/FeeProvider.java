@@ -45,6 +45,11 @@ public abstract class FeeProvider implements MatchingProvider {
     }
 
     @Override
+    public int minSpecificationVersion() {
+        return VERSION;
+    }
+
+    @Override
     public boolean readsSnapshotsOf(int otherVersion) {
         return otherVersion == MatchingApplication.SPECIFICATION_VERSION;
     }

@@ -2,6 +2,7 @@ package io.dsfm.demo.jmh;
 
 import io.dsfm.sample.matching.domain.EventType;
 import io.dsfm.sample.matching.domain.Reply;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.Outputs;
 
 /** Looks at every result and keeps none. */
@@ -39,6 +40,16 @@ final class CountingOutputs implements Outputs {
         if (type == EventType.FILLED.code()) {
             trades++;
         }
+    }
+
+    @Override
+    public void event(Audience audience, int type, byte[] bytes, int offset, int length) {
+        event(type, bytes, offset, length);
+    }
+
+    @Override
+    public void eventFor(String caller, long clientId, int type, byte[] bytes, int offset, int length) {
+        event(type, bytes, offset, length);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.sample.matching.flow.GeneratedFlow;
 import io.dsfm.sample.matching.ladder.LadderProvider;
 import io.dsfm.sample.matching.tree.TreeProvider;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
@@ -29,7 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Version 3 is version 2 with fees, and takes over its state. */
+/** Version 4 is version 3 with fees, and takes over its state. */
 final class FeeProviderTest {
 
     private static final long SEED = 7;
@@ -64,6 +65,11 @@ final class FeeProviderTest {
         @Override
         public void event(int type, byte[] bytes, int offset, int length) {
             events.add(new Event(type, Arrays.copyOfRange(bytes, offset, offset + length)));
+        }
+
+        @Override
+        public void event(Audience audience, int type, byte[] bytes, int offset, int length) {
+            events.add(new Event(type, Arrays.copyOfRange(bytes, offset, offset + length), audience));
         }
 
         @Override
@@ -150,7 +156,7 @@ final class FeeProviderTest {
             Given later = execute(after, input);
             if (!earlier.equals(later)) {
                 different++;
-                assertThat(release.intentOf(new VersionDifference(2, false, 0, input, earlier, later)))
+                assertThat(release.intentOf(new VersionDifference(3, false, 0, input, earlier, later)))
                         .isEqualTo(Intent.INTENDED_AND_CONTAINED);
             }
         }
@@ -161,7 +167,7 @@ final class FeeProviderTest {
         assertThat(again.digest()).isEqualTo(after.digest());
         assertThat(snapshot(again)).isEqualTo(snapshot(after));
         assertThatThrownBy(() -> release.create().restoreSnapshot(1, new ByteArrayInputStream(snapshot(before))))
-                .hasMessageContaining("accepted: 2");
+                .hasMessageContaining("accepted: 3");
     }
 
     @Test
@@ -178,7 +184,7 @@ final class FeeProviderTest {
         Given earlier = execute(before, input);
         Given later = execute(after, input);
 
-        assertThat(new FeeProvider.First().intentOf(new VersionDifference(2, false, 0, input, earlier, later)))
+        assertThat(new FeeProvider.First().intentOf(new VersionDifference(3, false, 0, input, earlier, later)))
                 .isEqualTo(Intent.UNINTENDED);
     }
 }

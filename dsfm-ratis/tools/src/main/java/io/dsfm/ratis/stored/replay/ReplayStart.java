@@ -2,7 +2,6 @@ package io.dsfm.ratis.stored.replay;
 
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.replica.Replica;
-import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.stored.history.LogSurvey;
@@ -71,7 +70,7 @@ public record ReplayStart(
         List<String> damaged = new ArrayList<>();
         for (SnapshotName snapshot : startingPoints(data, range)) {
             if (snapshot == null) {
-                int version = data.log().firstVersion(Versions.ANY);
+                int version = data.log().firstVersion(data.identity().specificationVersion());
                 runs.forEach(run -> run.restart(version));
             } else {
                 try {

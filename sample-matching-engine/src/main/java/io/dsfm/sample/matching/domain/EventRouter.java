@@ -1,0 +1,72 @@
+package io.dsfm.sample.matching.domain;
+
+import io.dsfm.statemachine.Audience;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends each event of an input to its audience.
+ *
+ * <p>Threading: one thread. Reused across inputs.
+ */
+final class EventRouter {
+
+    private final Venue venue;
+    /** The current input, or null if its events have no audience, as in version 2. */
+    private @Nullable InputContext context;
+
+    private long senderId;
+
+    EventRouter(Venue venue) {
+        this.venue = venue;
+    }
+
+    void begin(InputContext input, long traderId) {
+        context = venue.hasAudiences() ? input : null;
+        senderId = traderId;
+    }
+
+    boolean hasAudiences() {
+        return context != null;
+    }
+
+    void send(Outputs outputs, EventType type, byte[] bytes, int length) {
+        InputContext input = context;
+        if (input != null) {
+            try {
+                address(input, outputs, type, bytes, length);
+                return;
+            } catch (UnsupportedOperationException e) {
+                if (isRunByDsfm(input)) {
+                    throw e; // a wrapper drops audiences, and must not make private events public
+                }
+                context = null; // a program for DSFM 1.0 calls the engine itself, and expects the events of version 2
+            }
+        }
+        outputs.event(type.code(), bytes, 0, length);
+    }
+
+    private void address(InputContext input, Outputs outputs, EventType type, byte[] bytes, int length) {
+        switch (type) {
+            case SYMBOL_ADDED, STATE_SET, CONFIGURED, DEPTH, TOP_OF_BOOK, PUBLIC_TRADE ->
+                outputs.event(Audience.EVERYBODY, type.code(), bytes, 0, length);
+            case ACCEPTED, CANCELLED, REJECTED, REPLACED, TRIGGERED, OWN_FILL -> {
+                long ownerId = BigEndian.getLong(bytes, 0); // every order report starts with its owner
+                // The sender is registered only once its command has been accepted.
+                String owner = ownerId == senderId ? input.caller() : venue.callerOf(ownerId);
+                outputs.eventFor(owner, ownerId, type.code(), bytes, 0, length);
+            }
+            default -> outputs.event(Audience.FOLLOWERS, type.code(), bytes, 0, length);
+        }
+    }
+
+    private static boolean isRunByDsfm(InputContext input) {
+        try {
+            input.activeVersion();
+            return true;
+        } catch (UnsupportedOperationException e) {
+            return false;
+        }
+    }
+}
