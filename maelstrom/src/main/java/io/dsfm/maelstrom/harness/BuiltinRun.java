@@ -55,6 +55,7 @@ public final class BuiltinRun {
     private Map<FaultKind, Integer> faults = Map.of();
     private Duration overtimeMax = Duration.ZERO;
     private int killed;
+    private Elections elections = Elections.UNKNOWN;
     private NetworkCounts messages = new NetworkCounts(0, 0, 0, 0, 0, 0, 0);
 
     /** Creates a test. With a null {@code checker}, the history is recorded but not checked. */
@@ -105,6 +106,7 @@ public final class BuiltinRun {
                 okCounts,
                 history.operations(),
                 faults,
+                elections,
                 killed,
                 Outage.longest(events),
                 messages,
@@ -192,6 +194,8 @@ public final class BuiltinRun {
         } finally {
             threads.shutdownNow();
         }
+        // Read before the nodes stop, because no client sees an election during the shutdown.
+        elections = Elections.read(cluster.logs());
         if (problems.isEmpty() && network.error() == null) {
             for (String node : cluster.stopAll()) {
                 problems.add(node + " did not exit when its standard input was closed");

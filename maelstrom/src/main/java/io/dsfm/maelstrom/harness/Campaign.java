@@ -126,6 +126,7 @@ final class Campaign {
                 progress.summary(),
                 result.outage().seconds(),
                 result.options().summary());
+        out.println("      " + RunReports.coverage(result));
         if (!result.isExpectedAndAvailable()) {
             RunReports.printFailure(out, result);
             out.printf(

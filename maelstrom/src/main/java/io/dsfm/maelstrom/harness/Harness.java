@@ -270,6 +270,7 @@ public final class Harness implements Callable<Integer> {
         RunResult result = new BuiltinRun(options, checker(workload)).run();
         out.println(result.verdict() + ": " + result.operations() + " operations, ok=" + result.okCounts() + ", faults="
                 + result.faults() + ", directory=" + result.directory());
+        out.println("      " + RunReports.coverage(result));
         if (!result.isExpected()) {
             RunReports.printFailure(out, result);
             return EXIT_UNEXPECTED;

@@ -29,6 +29,7 @@ record Matrix(Series series, Function<String, @Nullable Checker> checkers, Print
             RunResult result = new BuiltinRun(next, checkers.apply(next.workload())).run();
             results.add(result);
             out.println(line(results.size(), System.nanoTime() - runStart, result));
+            out.println("      " + RunReports.coverage(result));
             if (!result.isExpected()) {
                 RunReports.printFailure(out, result);
             }

@@ -58,6 +58,10 @@ final class RunDirectory {
         node.put("killed", result.killed())
                 .put("longestOutageMillis", result.outage().length().toMillis())
                 .put("longestOutageAfter", result.outage().after());
+        node.putObject("elections")
+                .put("won", result.elections().won())
+                .put("leaderChanges", result.elections().leaderChanges())
+                .put("failovers", result.elections().failovers());
         node.set("messages", Message.JSON.valueToTree(result.messages()));
         Files.writeString(result.directory().resolve("result.json"), ReportFiles.json(node));
         if (result.isExpectedAndAvailable()) {

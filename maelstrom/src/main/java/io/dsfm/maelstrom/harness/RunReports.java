@@ -20,6 +20,12 @@ final class RunReports {
 
     private RunReports() {}
 
+    /** What a run has tested: its effective faults and leader changes. It accompanies every verdict. */
+    static String coverage(RunResult result) {
+        return "effective faults: " + faultsText(List.of(result)) + "; "
+                + result.elections().summary();
+    }
+
     /** Prints the verdict, the run's directory, and the command that repeats the run. */
     static void printFailure(PrintStream out, RunResult result) {
         out.println("      " + result.verdict() + ": " + result.explanation());
@@ -27,7 +33,7 @@ final class RunReports {
         out.println("      repeat: " + result.repeatCommand());
     }
 
-    /** One row per workload and release level, followed by the number of faults of each kind. */
+    /** One row per workload and release level, followed by the number of faults of each kind and of failovers. */
     static String table(List<RunResult> results) {
         Table table = new Table(
                 "workload", "release", ">runs", ">ops", ">ok", ">valid", ">refuted, as documented", ">FAILED");
@@ -43,9 +49,22 @@ final class RunReports {
                         runs.get(0).options().release(),
                         runs));
         row(table, "all", "", results);
-        String faults =
-                faults(results).entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
-        return table.text() + "faults: " + (faults.isEmpty() ? "none" : faults) + "\n";
+        long withFailover =
+                results.stream().filter(run -> run.elections().failovers() > 0).count();
+        return table.text() + "faults: " + faultsText(results) + "\ntests with a failover: " + withFailover + " of "
+                + results.size() + "\n";
+    }
+
+    private static String faultsText(List<RunResult> runs) {
+        Map<String, Integer> counts = faults(runs);
+        int lostMessages = Math.toIntExact(
+                runs.stream().mapToLong(run -> run.messages().lost()).sum());
+        if (lostMessages > 0) {
+            counts.put("lost-messages", lostMessages);
+        }
+        return counts.isEmpty()
+                ? "none"
+                : counts.entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
     }
 
     private static void row(Table table, String workload, String release, List<RunResult> runs) {
@@ -79,6 +98,7 @@ final class RunReports {
         settings.put("operations per second", Numbers.plain(options.ratePerSecond()));
         settings.put("seconds", Numbers.plain(options.timeLimit().toMillis() / 1e3));
         settings.put("messages", result.messages().toString());
+        settings.put("coverage", coverage(result));
         settings.put("processes killed", Integer.toString(result.killed()));
         settings.put(
                 "longest outage with a quorum",
@@ -103,7 +123,8 @@ final class RunReports {
         List<RunReport.Entry> runs = new ArrayList<>();
         for (RunResult result : results) {
             String path = store.relativize(result.directory()).toString();
-            runs.add(new RunReport.Entry(path, result.options().summary(), result.verdict(), result.isExpected()));
+            String summary = result.options().summary() + "; " + coverage(result);
+            runs.add(new RunReport.Entry(path, summary, result.verdict(), result.isExpected()));
         }
         RunReport.writeIndex(store.resolve("index.html"), runs);
     }

@@ -13,7 +13,7 @@ import java.util.Map;
  * @param repeatCommand the shell command that repeats the test
  * @param okCounts successful operations per function
  * @param operations the number of invoked operations
- * @param faults the number of injected faults per kind
+ * @param faults the number of effective faults per kind
  * @param killed the number of processes killed
  * @param outage the longest outage with a quorum available
  * @param isTruncatedTail whether log truncation after results were released could explain every anomaly
@@ -27,6 +27,7 @@ public record RunResult(
         Map<String, Integer> okCounts,
         int operations,
         Map<FaultKind, Integer> faults,
+        Elections elections,
         int killed,
         Outage outage,
         NetworkCounts messages,
@@ -76,9 +77,12 @@ public record RunResult(
                 && mayHaveLostLeader();
     }
 
-    /** Counts the faults that were injected. A selected fault can be missing from a short run or a single node. */
+    /** Requires an effective fault, and a new term unless the elections are unknown. */
     private boolean mayHaveLostLeader() {
-        boolean hasLossyLinks = options.nodeCount() > 1 && options.network().loss() > 0;
+        if (elections.isSingleTerm()) {
+            return false;
+        }
+        boolean hasLossyLinks = messages.lost() > 0;
         return hasLossyLinks || faults.keySet().stream().anyMatch(fault -> fault != FaultKind.CLOCK);
     }
 

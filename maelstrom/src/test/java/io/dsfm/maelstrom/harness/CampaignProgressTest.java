@@ -54,6 +54,7 @@ final class CampaignProgressTest {
                 Map.of(),
                 1,
                 Map.of(kind, count),
+                Elections.UNKNOWN,
                 0,
                 Outage.NONE,
                 new NetworkCounts(0, 0, 0, 0, 0, 0, 0),

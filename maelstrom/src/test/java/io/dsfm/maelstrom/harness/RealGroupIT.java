@@ -139,6 +139,9 @@ final class RealGroupIT {
                         .sum())
                 .as("faults that struck: %s, folder=%s", result.faults(), result.directory())
                 .isPositive();
+        softly.assertThat(result.elections().won())
+                .as("elections in the node logs, folder=%s", result.directory())
+                .isPositive();
     }
 
     private static Latency exponential(double meanMillis) {

@@ -16,6 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which refutations are what the documentation says. */
 final class RunResultTest {
 
+    private static final Elections FAILOVER = new Elections(2, 1, 1);
+
     @ParameterizedTest
     @CsvSource({
         "lin-kv, local, PARTITION, true, true",
@@ -28,7 +30,7 @@ final class RunResultTest {
     })
     void atLocalWhatACutTailExplainsIsExpected(
             String workload, String release, FaultKind fault, boolean isTruncatedTail, boolean isExpected) {
-        RunResult result = refuted(workload, release, fault, Map.of(fault, 1), isTruncatedTail);
+        RunResult result = refuted(workload, release, fault, Map.of(fault, 1), FAILOVER, isTruncatedTail);
 
         assertThat(result.isExpected()).isEqualTo(isExpected);
         assertThat(result.verdict()).isEqualTo(isExpected ? "refuted, as documented" : "REFUTED");
@@ -36,10 +38,20 @@ final class RunResultTest {
 
     @Test
     void aFaultThatWasSelectedButNeverInjectedExplainsNothing() {
-        RunResult result = refuted("lin-kv", "local", FaultKind.PARTITION, Map.of(), true);
+        RunResult result = refuted("lin-kv", "local", FaultKind.PARTITION, Map.of(), FAILOVER, true);
 
         assertThat(result.isExpected()).isFalse();
         assertThat(result.verdict()).isEqualTo("REFUTED");
+    }
+
+    @Test
+    void aFaultThatCausedNoElectionExplainsNothing() {
+        RunResult result =
+                refuted("lin-kv", "local", FaultKind.KILL, Map.of(FaultKind.KILL, 2), new Elections(1, 0, 0), true);
+
+        assertThat(result.verdict()).isEqualTo("REFUTED");
+        assertThat(RunReports.coverage(result))
+                .isEqualTo("effective faults: kill=2; leader changes: 0; no failover was tested");
     }
 
     private static RunResult refuted(
@@ -47,6 +59,7 @@ final class RunResultTest {
             String release,
             FaultKind fault,
             Map<FaultKind, Integer> injected,
+            Elections elections,
             boolean isTruncatedTail) {
         RunOptions options = new RunOptions(
                 workload,
@@ -71,6 +84,7 @@ final class RunResultTest {
                 Map.of(),
                 1,
                 injected,
+                elections,
                 0,
                 Outage.NONE,
                 new NetworkCounts(0, 0, 0, 0, 0, 0, 0),

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The script {@code maelstrom/run} in a folder of its own, with a program in Maelstrom's place that writes down how it was
@@ -34,6 +35,15 @@ final class RunScriptTest {
             + " :duplicated-count 1, :valid? false}, :valid? false}";
     private static final String UNAVAILABLE =
             "{:availability {:valid? false, :ok-fraction 0.5}, :workload {:valid? false}, :valid? false}";
+    private static final String PARTITION = """
+            {:type :info, :process :nemesis, :f :start-partition, :value :one}
+            {:type :info, :process :nemesis, :f :start-partition, :value [:isolated {"n0" #{"n1"}, "n1" #{"n0"}}]}
+            {:type :info, :process :nemesis, :f :stop-partition, :value :network-healed}
+            """;
+    private static final String EMPTY_PARTITION = """
+            {:type :info, :process :nemesis, :f :start-partition, :value :minority-third}
+            {:type :info, :process :nemesis, :f :start-partition, :value [:isolated {"n0" #{}, "n1" #{}}]}
+            """;
     private static final long PATIENCE_SECONDS = 60;
 
     @TempDir
@@ -74,14 +84,19 @@ final class RunScriptTest {
     }
 
     private void standIn(String results, String ending) throws IOException {
+        standIn(results, PARTITION, ending);
+    }
+
+    private void standIn(String results, String partitions, String ending) throws IOException {
         program(maelstrom.resolve("maelstrom"), """
                 echo "$DSFM_WORKLOAD ${DSFM_RELEASE:-} in $PWD: $*" >>calls
                 echo "$DSFM_WORKLOAD: ${DSFM_DEADLINE_MS:-its own}" >>deadlines
                 mkdir -p store/the-run
                 echo '%s' >store/the-run/results.edn
+                case $* in *--nemesis?partition*) echo '%s' ;; esac >store/the-run/history.edn
                 ln -sfn the-run store/latest
                 %s
-                """.formatted(results, ending));
+                """.formatted(results, partitions, ending));
     }
 
     private static void program(Path path, String text) throws IOException {
@@ -196,6 +211,8 @@ final class RunScriptTest {
                 "--seed",
                 "1");
         assertThat(local.output()).contains("refuted, as documented", "20 tests, 0 not as expected");
+        assertThat(local.output())
+                .contains("effective faults: none", "1 of 1 partitions", "tests with a failover: 0 of 20");
         assertThat(local.exitCode()).isZero();
         assertThat(Files.readAllLines(module.resolve("calls"))).hasSize(20).allMatch(call -> call.endsWith("--seed 1"));
 
@@ -221,7 +238,7 @@ final class RunScriptTest {
 
     @Test
     void aSingleRunAtLocalIsRefutedAsDocumentedAfterAPartition() throws Exception {
-        standIn(REFUTED, "echo '{:process :nemesis, :f :start-partition}' >store/latest/history.edn; exit 1");
+        standIn(REFUTED, "exit 1");
         assertDocumented(run(local(), "lin-kv", "--nemesis", "partition"));
         assertDocumented(run(local(), "kafka", "--nemesis=partition"));
         assertDocumented(run(local(), "stale-read"));
@@ -236,16 +253,32 @@ final class RunScriptTest {
         assertNotValid(run(here(), "lin-kv", "--nemesis", "partition"));
         assertNotValid(run(local(), "lin-kv"));
         assertNotValid(run(local(), "echo", "--nemesis", "partition"));
-        assertNotValid(run(local(), "stale-read", "--node-count", "1"));
-        assertNotValid(run(local(), "lin-kv", "--nemesis", "partition", "--nodes", "n1"));
 
         for (String unexplained : List.of(STATS_ONLY, ABORTED_READ, TWICE, UNAVAILABLE)) {
             standIn(unexplained, "exit 1");
             assertNotValid(run(local(), "g-set", "--nemesis", "partition"));
         }
 
-        standIn(REFUTED, "echo '{:process 0, :f :read}' >store/latest/history.edn; exit 1");
+        for (String history :
+                List.of("{:process 0, :f :read}", "{:f :start-partition, :value :one}", EMPTY_PARTITION)) {
+            standIn(REFUTED, history, "exit 1");
+            assertNotValid(run(local(), "lin-kv", "--nemesis", "partition"));
+        }
+
+        standIn(REFUTED, "rm store/latest/history.edn; exit 1");
         assertNotValid(run(local(), "lin-kv", "--nemesis", "partition"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.dsfm.maelstrom.harness.ElectionsTest#logs")
+    void aVerdictComesWithItsCoverageAndOnlyANewTermRevokesResults(ElectionsTest.Logs logs) throws Exception {
+        logs.write(module.resolve("store/the-run/node-logs"));
+        standIn(REFUTED, PARTITION + EMPTY_PARTITION + PARTITION, "exit 1");
+
+        Run run = run(local(), "lin-kv", "--nemesis", "partition");
+
+        assertThat(run.output()).contains("effective faults: 2 of 3 partitions cut a link; " + logs.summary());
+        assertThat(run.exitCode()).isEqualTo(logs.isSingleTerm() ? 1 : 0);
     }
 
     private static void assertDocumented(Run run) {

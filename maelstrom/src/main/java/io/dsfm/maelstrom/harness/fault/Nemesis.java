@@ -107,7 +107,10 @@ public final class Nemesis {
 
     /** Lets an injected fault last, and heals it. */
     private void endure(FaultKind kind, Healer healer) throws IOException, InterruptedException {
-        counts.merge(kind, 1, Integer::sum);
+        // In a group that has shrunk, a network fault may affect only the links of removed nodes.
+        if (kind.group() != FaultKind.Group.LINKS || roster.hasLink(network::impairs)) {
+            counts.merge(kind, 1, Integer::sum);
+        }
         boolean hasQuorum = roster.hasQuorum(
                 (one, other) -> cluster.isRunning(one) && cluster.isRunning(other) && network.connects(one, other));
         if (!hasQuorum) {
@@ -160,7 +163,7 @@ public final class Nemesis {
         stopped.countDown();
     }
 
-    /** The injected faults per kind. Call after {@link #run} has returned. */
+    /** The effective faults per kind. Call after {@link #run} has returned. */
     public Map<FaultKind, Integer> counts() {
         return Collections.unmodifiableMap(counts);
     }

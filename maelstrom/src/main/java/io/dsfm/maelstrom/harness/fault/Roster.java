@@ -56,6 +56,14 @@ final class Roster {
         voters = nextVoters;
     }
 
+    /** Whether a link between two nodes of the group matches. A voter counts until its removal has committed. */
+    boolean hasLink(BiPredicate<String, String> matches) {
+        List<String> nodes =
+                Stream.concat(members.stream(), voters.stream()).distinct().toList();
+        return nodes.stream()
+                .anyMatch(one -> nodes.stream().anyMatch(other -> !one.equals(other) && matches.test(one, other)));
+    }
+
     /** Whether some voter reaches a quorum. {@code reaches} must be true for a running node and itself. */
     boolean hasQuorum(BiPredicate<String, String> reaches) {
         return voters.stream()

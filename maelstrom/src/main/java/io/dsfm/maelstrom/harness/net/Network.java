@@ -120,6 +120,11 @@ public final class Network implements AutoCloseable {
         return !partition.cuts(one, other) && !partition.cuts(other, one);
     }
 
+    /** Whether a link between two nodes is cut or slow. */
+    public synchronized boolean impairs(String one, String other) {
+        return !connects(one, other) || slowLinks.delayNanos(one, other) > 0;
+    }
+
     private boolean isPartitionActive() {
         return flapNanos == 0 || (System.nanoTime() - partitionedNanos) / flapNanos % 2 == 0;
     }

@@ -218,6 +218,11 @@ public final class NodeCluster implements AutoCloseable {
         return killed.get();
     }
 
+    /** The log of each node, across its restarts. */
+    public List<Path> logs() {
+        return options.nodes().stream().map(options::log).toList();
+    }
+
     /** Sends SIGKILL. The data directory keeps everything that the process wrote, fsynced or not. */
     public void kill(List<String> nodes) throws IOException, InterruptedException {
         forAll(nodes, this::stop);

@@ -3,6 +3,7 @@ package io.dsfm.maelstrom.harness.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.maelstrom.harness.fault.MemberFaults.Action;
+import io.dsfm.ratis.harness.fault.Partition;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -46,5 +47,17 @@ final class RosterTest {
 
     private boolean hasQuorum(String... connected) {
         return roster.hasQuorum((one, other) -> List.of(connected).containsAll(List.of(one, other)));
+    }
+
+    @Test
+    void theLinksOfARemovedNodeAreNotLinksOfTheGroup() {
+        Roster shrinking = new Roster(List.of("n0", "n1", "n2"));
+        Partition partition = Partition.around(List.of("n2"), shrinking.members());
+
+        shrinking.begin(MemberFaults.Action.REMOVE, "n2");
+        assertThat(shrinking.hasLink(partition::cuts)).isTrue();
+
+        shrinking.commit();
+        assertThat(shrinking.hasLink(partition::cuts)).isFalse();
     }
 }

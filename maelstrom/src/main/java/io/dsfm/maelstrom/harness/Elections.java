@@ -1,0 +1,79 @@
+package io.dsfm.maelstrom.harness;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The elections of a run, according to the nodes' logs. {@code maelstrom/run} reads the same lines under Maelstrom.
+ *
+ * @param won the terms that had a leader, including the first
+ * @param leaderChanges the elections won by a node other than the previous leader
+ * @param failovers the leader changes for which the previous leader had not begun a leadership transfer
+ */
+public record Elections(int won, int leaderChanges, int failovers) {
+
+    /** The logs name no leader, as with another node program or a log level above INFO. */
+    static final Elections UNKNOWN = new Elections(0, 0, 0);
+
+    private static final Pattern LEADS = Pattern.compile("this node leads: .* term=(\\d+)");
+    private static final String TRANSFERS = "to=TRANSFERRING";
+
+    private record Term(long number, Path leaderLog, boolean hasTransfer) {}
+
+    /** Takes one log per node. */
+    static Elections read(List<Path> logs) throws IOException {
+        List<Term> terms = new ArrayList<>();
+        for (Path log : logs) {
+            terms.addAll(termsLed(log));
+        }
+        terms.sort(Comparator.comparingLong(Term::number));
+        int leaderChanges = 0;
+        int failovers = 0;
+        for (int i = 1; i < terms.size(); i++) {
+            Term previous = terms.get(i - 1);
+            if (!previous.leaderLog().equals(terms.get(i).leaderLog())) {
+                leaderChanges++;
+                failovers += previous.hasTransfer() ? 0 : 1;
+            }
+        }
+        return new Elections(terms.size(), leaderChanges, failovers);
+    }
+
+    private static List<Term> termsLed(Path log) throws IOException {
+        List<Term> terms = new ArrayList<>();
+        // This charset accepts any bytes, such as half a character from a killed node.
+        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+            lines.forEachOrdered(line -> {
+                Matcher leads = LEADS.matcher(line);
+                if (leads.find()) {
+                    terms.add(new Term(Long.parseLong(leads.group(1)), log, false));
+                } else if (line.contains(TRANSFERS) && !terms.isEmpty()) {
+                    int last = terms.size() - 1;
+                    terms.set(last, new Term(terms.get(last).number(), log, true));
+                }
+            });
+        }
+        return terms;
+    }
+
+    /** Whether one term lasted for the whole run, so that no log was truncated. */
+    boolean isSingleTerm() {
+        return won == 1;
+    }
+
+    String summary() {
+        if (won == 0) {
+            return "leader changes: unknown, because the node logs name no leader";
+        }
+        return "leader changes: " + leaderChanges + "; "
+                + (failovers == 0 ? "no failover was tested" : "failovers: " + failovers);
+    }
+}
