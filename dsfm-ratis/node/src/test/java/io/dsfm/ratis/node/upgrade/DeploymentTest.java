@@ -30,6 +30,7 @@ final class DeploymentTest extends JarFixture {
     private static final int NOTHING_STAGED = 0;
 
     private volatile boolean isCaughtUp = true;
+    private volatile boolean isReturning;
     private Snapshots snapshots;
     private Deployment deployment;
 
@@ -46,7 +47,7 @@ final class DeploymentTest extends JarFixture {
                 index -> {},
                 new SnapshotProblems(),
                 () -> {});
-        deployment = new Deployment(config, keeper, snapshots, () -> isCaughtUp, () -> false);
+        deployment = new Deployment(config, keeper, snapshots, () -> isCaughtUp, () -> isReturning);
     }
 
     @AfterEach
@@ -75,7 +76,7 @@ final class DeploymentTest extends JarFixture {
     /** Replaces the deployment with one that has only its files, and returns after that one's first tick. */
     private void resumeAndTick() throws InterruptedException {
         deployment.stop();
-        deployment = new Deployment(config, keeper, snapshots, () -> isCaughtUp, () -> false);
+        deployment = new Deployment(config, keeper, snapshots, () -> isCaughtUp, () -> isReturning);
         deployment.start(Shadows.start(config, List.of(), List.of(), running.feed, () -> 0, keeper.snapshots));
         send(DeployAction.DEPLOY_STATUS); // queues behind the tick
     }
@@ -135,6 +136,16 @@ final class DeploymentTest extends JarFixture {
 
         assertThat(deployment.jarFor(NEXT_VERSION, false)).isEqualTo(jar);
         assertThat(deployment.isShadowPending(NEXT_VERSION)).isTrue();
+    }
+
+    @Test
+    void aDeployWaitsForTheShadowOfANodeThatHasJustStartedButNotOfOneThatStaysBehind() throws IOException {
+        isCaughtUp = false;
+        isReturning = true;
+        assertThat(deploy(jar(NEXT_VERSION, ""), true).getComparing()).isTrue();
+
+        isReturning = false;
+        assertThat(send(DeployAction.DEPLOY_STATUS).getComparing()).isFalse();
     }
 
     @Test

@@ -27,9 +27,8 @@ public final class CatchUpProtocol {
     private final Execution execution;
     private final LeaderLease lease;
     private final Duration tolerance;
-    /** Used only under its own lock. */
-    private final long createdNanos = System.nanoTime();
 
+    /** Used only under its own lock. */
     private final CatchUpTracker tracker;
 
     private final long startNanos = System.nanoTime();
@@ -74,7 +73,7 @@ public final class CatchUpProtocol {
 
     /** Whether this node has just started, and may still learn what happened while it was down. */
     public boolean isReturning() {
-        return !isCaughtUp() && System.nanoTime() - createdNanos < tolerance().toNanos();
+        return !isCaughtUp() && System.nanoTime() - startNanos < tolerance().toNanos();
     }
 
     public long lagNanos() {
