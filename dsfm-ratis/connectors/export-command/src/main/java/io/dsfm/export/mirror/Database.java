@@ -39,6 +39,9 @@ final class Database {
             + " SET CONSTRAINTS ALL DEFERRED; SET LOCAL statement_timeout = 0; SET LOCAL lock_timeout = '2s';"
             + " SET LOCAL idle_in_transaction_session_timeout = '60s'";
 
+    /** {@link TimedConnection#TRANSACTION_ID} for a row of {@code pg_stat_activity}. */
+    private static final String ACTIVITY_TRANSACTION_ID = "pid || '/' || extract(epoch FROM xact_start)";
+
     private static final String LOCK_TIMEOUT = "55P03";
 
     /** A unique index or an exclusion constraint is violated. */
@@ -64,7 +67,11 @@ final class Database {
     /** Whether other shards write the same tables, and so may resolve a violated constraint. */
     private final boolean isShared;
 
-    Database(JdbcSink.Connector connector, Supplier<String> password, boolean isShared) {
+    /** The latest transaction of each open connection of this exporter. All its threads share the set. */
+    private final Set<String> ownTransactions;
+
+    Database(JdbcSink.Connector connector, Supplier<String> password, boolean isShared, Set<String> ownTransactions) {
+        this.ownTransactions = ownTransactions;
         this.isShared = isShared;
         this.connector = connector;
         this.password = password;
@@ -72,6 +79,7 @@ final class Database {
 
     /** Starts a transaction, and connects if necessary. */
     void begin() throws SinkException {
+        ownTransactions.remove(transaction);
         transaction = "";
         boolean isNew = connection == null;
         if (isNew) {
@@ -83,6 +91,7 @@ final class Database {
         });
         execute(SETTINGS);
         transaction = query("SELECT " + TimedConnection.TRANSACTION_ID).get(0).get(0);
+        ownTransactions.add(transaction);
         if (isNew) {
             inspect();
         }
@@ -121,6 +130,27 @@ final class Database {
     /** Lets one transaction at a time create or change the tables that shards share. */
     void lockSchema() throws SinkException {
         execute("SELECT pg_advisory_xact_lock(hashtext('dsfm_mirror'), hashtext(current_schema()))");
+    }
+
+    /**
+     * Ends the session of an exporter that has locked the row with this name. Spares this exporter's open connections,
+     * because a shard sometimes locks the rows of all shards. A row's {@code xmax} is the transaction that has locked it.
+     */
+    void terminateLockHolder(String qualified, String name) throws SinkException {
+        List<List<String>> holders = query(
+                "SELECT " + ACTIVITY_TRANSACTION_ID + " FROM pg_stat_activity WHERE usename = session_user"
+                        + " AND application_name = current_setting('application_name')"
+                        + " AND backend_xid = (SELECT xmax FROM " + qualified + " WHERE name = ?)",
+                name);
+        for (List<String> holder : holders) {
+            if (!ownTransactions.contains(holder.get(0))) {
+                execute("SELECT pg_stat_clear_snapshot()"); // the session may have begun its next transaction
+                execute(
+                        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE " + ACTIVITY_TRANSACTION_ID
+                                + " = ?",
+                        holder.get(0));
+            }
+        }
     }
 
     /** New readers queue behind the exclusive lock that this needs, so it gives up quickly. */
@@ -184,6 +214,7 @@ final class Database {
     }
 
     void disconnect() {
+        ownTransactions.remove(transaction);
         TimedConnection open = connection;
         connection = null;
         if (open != null) {

@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -69,12 +71,13 @@ public final class Mirror {
                 leaseSink, id, List.copyOf(progress.values()), finished, LeaseKeeper.RESIGNATION_MILLIS);
         GroupMirror.Shared shared = new GroupMirror.Shared(name, id, selection, lease, databases, stopped);
         AtomicReference<Origin> firstShard = new AtomicReference<>(Origin.UNKNOWN);
+        Set<String> transactions = ConcurrentHashMap.newKeySet();
         for (Source source : sources) {
             MirrorProgress own = progress.get(source.positionName(name));
             GroupViews views = new GroupViews(source, new SourceIdentity(source, firstShard), selection, own);
             groups.add(new GroupMirror(shared, views, own));
             if (databases.size() < CONNECTIONS_MAX) {
-                databases.add(new Database(connector, password, source.sharesTables()));
+                databases.add(new Database(connector, password, source.sharesTables(), transactions));
             }
         }
     }

@@ -101,7 +101,7 @@ final class MirrorRow {
 
     /**
      * If this exporter has the lease, creates the table and the rows that are missing. It also ends the session of any
-     * exporter that is frozen or cut off within a transaction. A row's {@code xmax} is the transaction that has locked it.
+     * exporter that is frozen or cut off within a transaction.
      */
     void prepare(Origin origin) throws SinkException {
         requireLease();
@@ -114,11 +114,7 @@ final class MirrorRow {
         if (database.isUnlogged(TABLE)) {
             throw SqlErrors.unlogged(table());
         }
-        database.execute(
-                "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = session_user"
-                        + " AND application_name = current_setting('application_name') AND pid <> pg_backend_pid()"
-                        + " AND backend_xid = (SELECT xmax FROM " + table() + " WHERE name = ?)",
-                name);
+        database.terminateLockHolder(table(), name);
         migrate();
         // A shard that is down gets its row too, so that readers see that it is missing.
         for (String shard : source.allShards()) {
