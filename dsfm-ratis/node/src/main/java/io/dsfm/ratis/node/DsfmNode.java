@@ -9,6 +9,7 @@ import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.lifecycle.NodeState;
 import io.dsfm.ratis.node.preflight.CallLimitCheck;
 import io.dsfm.ratis.node.preflight.ExposureCheck;
+import io.dsfm.ratis.node.preflight.IsolationCheck;
 import io.dsfm.ratis.node.preflight.ListenCheck;
 import io.dsfm.ratis.node.preflight.PermissionCheck;
 import io.dsfm.ratis.node.preflight.ProcessorCheck;
@@ -150,6 +151,7 @@ public final class DsfmNode implements AutoCloseable {
         ApiPorts.check(config);
         if (surroundings.clients().usesSockets()) {
             CallLimitCheck.warn(config, chosen);
+            IsolationCheck.warn(config, chosen);
             ExposureCheck.requireSafeDeploy(config);
             ListenCheck.check(config); // fail before creating anything that needs closing
         }

@@ -29,7 +29,8 @@ public final class StateMachineCatalog {
      */
     public static StateMachineCatalog load() throws NodeStartException {
         try {
-            return new StateMachineCatalog(Variants.all());
+            return new StateMachineCatalog(
+                    Variants.all().stream().map(Variants::isolateIfBundled).toList());
         } catch (ServiceConfigurationError | LinkageError e) {
             throw new NodeStartException(
                     Kind.CONFIGURATION,

@@ -10,7 +10,7 @@ public enum Mistake {
             "Fields are not in snapshots, and are not rolled back. Keep the state in a table."),
     STATIC_FIELD(
             "the state machine keeps state in a static field",
-            "Instances in one JVM share it, and a restart resets it. Keep it in the instance, its snapshot and its digest."),
+            "A restart or a rebuild resets it. Keep it in the instance, its snapshot and its digest."),
     SNAPSHOT(
             "the snapshot omits a part of the state, or restores it wrongly",
             "Every field that can affect an output must be in writeSnapshot, restoreSnapshot and digest."),

@@ -16,7 +16,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * One build of an application, in a class loader of its own.
+ * One build of an application, in a class loader of its own. Unlike on a node, its machines share that loader, so that a
+ * second replay reveals state in static fields.
  *
  * @param classPath where its classes are
  * @param variants the variants to check, which are not empty
@@ -30,6 +31,7 @@ public record Build(List<Path> classPath, ClassLoader loader, List<StateMachineP
             ApplicationClassPath loaded = new ApplicationClassPath(joined);
             List<StateMachineProvider> own = Variants.all(loaded).stream()
                     .filter(VariantJar.class::isInstance) // the others are DSFM's samples
+                    .map(variant -> ((VariantJar) variant).withSharedStatics())
                     .toList();
             if (own.isEmpty()) {
                 throw CommandException.usage(

@@ -2,22 +2,27 @@ package io.dsfm.ratis.application.jar;
 
 import io.dsfm.statemachine.ClassTransformer;
 import java.io.IOException;
-import java.lang.reflect.Constructor;
+import java.io.InputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.security.CodeSigner;
-import java.security.CodeSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.ServiceLoader;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the classes of one build through its {@link ClassTransformer}s, and remembers their names, which predict the
- * classes that the next build will need.
+ * classes that the next build will need. These classes serve the provider and its text format. Each instance
+ * runs a copy of them in an {@link InstanceLoader}.
  *
  * <p>Threading: thread-safe.
  */
@@ -28,20 +33,42 @@ abstract class BuildLoader extends URLClassLoader {
      */
     static final Pattern LOGGING = Pattern.compile("(org\\.slf4j|ch\\.qos\\.logback)\\..*");
 
+    /** RocksDB's native library cannot be unloaded, so a build's instances share its classes. */
+    private static final Pattern ROCKS_DB = Pattern.compile("org\\.rocksdb\\..*");
+
+    /**
+     * These libraries are thread-safe and hold no application state. They are most of the code that a service loads and
+     * compiles. Protobuf's bindings for Kotlin and Scala are left out, because they expose their language's library.
+     */
+    private static final Pattern SERVICE_RUNTIME =
+            Pattern.compile("io\\.dsfm\\.service\\..*|com\\.google\\.protobuf\\.(util\\.)?(?!.*Kt)[^.]*");
+
+    /** Joined at run time, because a constant would be relocated. */
+    private static final String PROTOBUF_CLASS = String.join("/", "com", "google", "protobuf", "Descriptors.class");
+
     static {
         registerAsParallelCapable();
     }
 
     private final Queue<String> defined = new ConcurrentLinkedQueue<>();
     private final ClassFiles files = new ClassFiles();
+    /** Kept in memory, so that a rebuilt instance runs the same code even if a build tool has overwritten the files. */
+    private final Map<String, ClassFiles.ClassFile> filesToCopy = new ConcurrentHashMap<>();
+    /** Kept for the same reason. Guarded by itself. */
+    private final Map<String, List<URL>> providerLists = new HashMap<>();
+    /** False if the build has relocated Protobuf, whose types occur in the service library's signatures. */
+    private final boolean sharesServiceRuntime;
+
     private volatile List<ClassTransformer> transformers = List.of();
 
     BuildLoader(String name, URL[] classPath, ClassLoader parent) {
         super(name, classPath, parent);
+        sharesServiceRuntime = findResource(PROTOBUF_CLASS) != null;
     }
 
     /** Finds the build's transformers. Call it once, before the first class is loaded. */
     final void findTransformers() {
+        openJars();
         transformers = Stream.concat(
                         Stream.of(new OlderBudgets()),
                         ServiceLoader.load(ClassTransformer.class, this).stream()
@@ -49,48 +76,119 @@ abstract class BuildLoader extends URLClassLoader {
                 .toList();
     }
 
+    /** Opens the libraries now, since they may be replaced on disk before their first class is needed. */
+    private void openJars() {
+        try {
+            for (URL manifest : Collections.list(findResources(JarFile.MANIFEST_NAME))) {
+                files.open(manifest).close();
+            }
+        } catch (IOException | SecurityException e) {
+            // Reported when a class of that jar is needed.
+        }
+    }
+
     final boolean transforms(String name) {
         return transformers.stream().anyMatch(each -> each.accepts(name));
     }
 
-    @Override
-    protected final Class<?> findClass(String name) throws ClassNotFoundException {
-        Class<?> transformed = tryTransform(name);
-        Class<?> found = transformed == null ? super.findClass(name) : transformed;
-        defined.add(name);
-        return found;
+    /** Whether all instances of this build use one copy of a class that the build contains. */
+    private boolean isSharedByInstances(String name) {
+        return ROCKS_DB.matcher(name).matches()
+                || (sharesServiceRuntime && SERVICE_RUNTIME.matcher(name).matches());
     }
 
-    /** Returns null if no transformer accepts the class. */
-    private @Nullable Class<?> tryTransform(String name) throws ClassNotFoundException {
-        List<ClassTransformer> accepting =
-                transformers.stream().filter(each -> each.accepts(name)).toList();
+    /** Returns the file of a loaded class, or null if instances share the class. */
+    final ClassFiles.@Nullable ClassFile fileToCopy(String name) {
+        return filesToCopy.get(name);
+    }
+
+    final List<String> definedNames() {
+        return List.copyOf(defined);
+    }
+
+    /** Returns the resources with this name, as the first instance saw them. */
+    final List<URL> providerLists(String name) throws IOException {
+        synchronized (providerLists) {
+            List<URL> lists = providerLists.get(name);
+            if (lists == null) {
+                lists = new ArrayList<>();
+                for (URL url : Collections.list(findResources(name))) {
+                    lists.add(files.inMemory(url));
+                }
+                providerLists.put(name, lists);
+            }
+            return lists;
+        }
+    }
+
+    @Override
+    public final @Nullable InputStream getResourceAsStream(String name) {
+        URL own = findResource(name);
+        try {
+            return own == null ? super.getResourceAsStream(name) : files.open(own);
+        } catch (IOException e) {
+            return null; // as ClassLoader specifies
+        }
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        if (!name.equals(NativeCalls.TARGET)) {
+            return super.loadClass(name, resolve);
+        }
+        synchronized (getClassLoadingLock(name)) {
+            Class<?> loaded = findLoadedClass(name);
+            return loaded == null ? define(name, NativeCalls.targetFile(getURLs()[0])) : loaded;
+        }
+    }
+
+    @Override
+    protected final Class<?> findClass(String name) throws ClassNotFoundException {
         String path = name.replace('.', '/') + ".class";
-        URL url = accepting.isEmpty() ? null : findResource(path);
+        URL url = findResource(path);
         if (url == null) {
-            return null;
+            throw new ClassNotFoundException(name);
         }
         ClassFiles.ClassFile file;
-        byte[] bytes;
         try {
             file = files.read(url, path);
-            bytes = file.bytes();
-            for (ClassTransformer transformer : accepting) {
-                bytes = transformer.transform(bytes);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
+        return define(
+                name, new ClassFiles.ClassFile(transform(name, url, file.bytes()), file.source(), file.manifest()));
+    }
+
+    private byte[] transform(String name, URL url, byte[] original) {
+        byte[] bytes = original;
+        try {
+            for (ClassTransformer transformer : transformers) {
+                if (transformer.accepts(name)) {
+                    bytes = transformer.transform(bytes);
+                }
             }
-        } catch (IOException | RuntimeException e) {
+            return isSharedByInstances(name) ? bytes : NativeCalls.redirect(bytes);
+        } catch (RuntimeException e) {
             throw new LinkageError("cannot transform a class: class=" + name + ", url=" + url + ", " + e, e);
         }
+    }
+
+    private Class<?> define(String name, ClassFiles.ClassFile file) {
+        if (!isSharedByInstances(name)) {
+            filesToCopy.put(name, file);
+        }
         definePackageOf(name, file);
-        return defineClass(name, bytes, 0, bytes.length, new CodeSource(file.location(), (CodeSigner[]) null));
+        Class<?> type = defineClass(name, file.bytes(), 0, file.bytes().length, file.source());
+        defined.add(name);
+        return type;
     }
 
     private void definePackageOf(String className, ClassFiles.ClassFile file) {
         String name = className.substring(0, Math.max(0, className.lastIndexOf('.')));
         if (file.manifest() != null && !name.isEmpty()) {
-            synchronized (files) { // no other code defines a package whose classes are transformed
+            synchronized (files) {
                 if (getDefinedPackage(name) == null) {
-                    definePackage(name, file.manifest(), file.location());
+                    definePackage(name, file.manifest(), file.source().getLocation());
                 }
             }
         }
@@ -100,19 +198,6 @@ abstract class BuildLoader extends URLClassLoader {
     public final void close() throws IOException {
         try (files) {
             super.close();
-        }
-    }
-
-    /** Loads and links the classes with the names that another build has loaded. Initializes none. */
-    final void preloadLike(BuildLoader other) {
-        for (String name : other.defined) {
-            try {
-                // Reflection links a class, which includes its verification.
-                Class<?> loaded = Class.forName(name, false, this);
-                Constructor<?>[] unused = loaded.getDeclaredConstructors();
-            } catch (ClassNotFoundException | LinkageError e) {
-                // This build does not have the class, or lacks an optional dependency of it.
-            }
         }
     }
 }

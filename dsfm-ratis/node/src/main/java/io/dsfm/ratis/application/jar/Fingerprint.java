@@ -44,7 +44,7 @@ public final class Fingerprint {
                 .distinct();
     }
 
-    private static Path pathOf(URL location) {
+    static Path pathOf(URL location) {
         try {
             return Path.of(URI.create(location.toString()));
         } catch (IllegalArgumentException e) {
@@ -83,8 +83,8 @@ public final class Fingerprint {
     }
 
     private static Stream<URL> locations(StateMachineProvider build) {
-        if (build instanceof VariantJar jar && jar.loader() instanceof BuildLoader loader) {
-            return Stream.of(loader.getURLs());
+        if (build instanceof VariantJar jar) {
+            return Stream.of(jar.loader().getURLs());
         }
         CodeSource source = build.hostedClass().getProtectionDomain().getCodeSource();
         return Stream.ofNullable(source == null ? null : source.getLocation());

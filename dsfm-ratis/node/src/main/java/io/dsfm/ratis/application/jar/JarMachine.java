@@ -172,8 +172,14 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
 
     @Override
     public void close() throws Exception {
-        if (machine instanceof AutoCloseable closeable) {
-            contextLoader.run(closeable::close);
+        try {
+            if (machine instanceof AutoCloseable closeable) {
+                contextLoader.run(closeable::close);
+            }
+        } finally {
+            if (contextLoader.loader() instanceof InstanceLoader loader) {
+                contextLoader.run(loader::removeThreadLocals);
+            }
         }
     }
 

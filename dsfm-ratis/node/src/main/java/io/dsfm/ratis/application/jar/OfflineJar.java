@@ -28,8 +28,8 @@ public final class OfflineJar {
         }
         Map<Integer, StoredJar> kept = new HashMap<>();
         for (StateMachineProvider build : builds) {
-            boolean isEmbedded = !(build instanceof VariantJar)
-                    && build.hostedClass().getClassLoader() == OfflineJar.class.getClassLoader();
+            boolean isEmbedded = !Variants.isFromSource(build)
+                    && Variants.unwrap(build).hostedClass().getClassLoader() == OfflineJar.class.getClassLoader();
             List<Path> files = isEmbedded
                     ? List.of()
                     : List.copyOf(Fingerprint.ofContents(build).keySet());

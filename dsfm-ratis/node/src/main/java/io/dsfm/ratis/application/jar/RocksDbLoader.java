@@ -87,7 +87,7 @@ final class RocksDbLoader extends ClassLoader {
     @Override
     public @Nullable InputStream getResourceAsStream(String name) {
         return name.startsWith(NATIVE_PREFIX)
-                        && Thread.currentThread().getContextClassLoader() instanceof VariantLoader build
+                        && Thread.currentThread().getContextClassLoader() instanceof URLClassLoader build
                 ? build.getResourceAsStream(name)
                 : super.getResourceAsStream(name);
     }

@@ -14,24 +14,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.function.Function;
 import java.util.jar.JarFile;
+import java.util.stream.Stream;
 
 /**
- * A variant loaded from its own jar. Each {@link #open} creates a new class loader with separate static state, which is
- * unloaded once the variant is unreachable. Variants on the {@link ApplicationClassPath} get the same wrapper.
+ * A variant loaded from its own jar. Variants on the {@link ApplicationClassPath} get the same wrapper. Each machine that
+ * it creates has a new {@link InstanceLoader}, so it shares no static fields with the provider or another machine. A loader is
+ * unloaded once it is unreachable.
  *
  * <p>Threading: thread-safe.
  */
 public final class VariantJar implements StateMachineProvider {
 
     private final StateMachineProvider provider;
+    private final BuildLoader loader;
     private final ContextLoader contextLoader;
     private final boolean isFromSource;
     private volatile boolean isDeployed;
+    private volatile boolean sharesStatics;
 
-    VariantJar(StateMachineProvider provider, ContextLoader contextLoader, boolean isFromSource) {
+    VariantJar(StateMachineProvider provider, BuildLoader loader, boolean isFromSource) {
         this.provider = provider;
-        this.contextLoader = contextLoader;
+        this.loader = loader;
+        this.contextLoader = new ContextLoader(loader);
         this.isFromSource = isFromSource;
     }
 
@@ -72,6 +78,13 @@ public final class VariantJar implements StateMachineProvider {
         return jar;
     }
 
+    /** Returns this variant with all its machines in the provider's class loader, to find state that is kept in static fields. */
+    public StateMachineProvider withSharedStatics() {
+        VariantJar sharing = new VariantJar(provider, loader, isFromSource);
+        sharing.sharesStatics = true;
+        return sharing;
+    }
+
     public static boolean isDeployed(StateMachineProvider build) {
         return build instanceof VariantJar jar && jar.isDeployed;
     }
@@ -87,14 +100,14 @@ public final class VariantJar implements StateMachineProvider {
         }
     }
 
-    private static VariantJar find(Path path, ClassLoader loader, String application, String variant)
+    private static VariantJar find(Path path, BuildLoader loader, String application, String variant)
             throws IOException {
         List<VariantJar> found = new ArrayList<>();
         for (StateMachineProvider each : ServiceLoader.load(StateMachineProvider.class, loader)) {
-            found.add(new VariantJar(each, new ContextLoader(loader), false));
+            found.add(new VariantJar(each, loader, false));
         }
         for (StateMachineProvider each : VariantSources.variants(loader)) {
-            found.add(new VariantJar(each, new ContextLoader(loader), true));
+            found.add(new VariantJar(each, loader, true));
         }
         List<String> all = found.stream().map(Variants::nameOf).toList();
         found.removeIf(each -> !each.application().equals(application)
@@ -114,8 +127,8 @@ public final class VariantJar implements StateMachineProvider {
         return isFromSource;
     }
 
-    ClassLoader loader() {
-        return contextLoader.loader();
+    BuildLoader loader() {
+        return loader;
     }
 
     StateMachineProvider provider() {
@@ -184,12 +197,36 @@ public final class VariantJar implements StateMachineProvider {
 
     @Override
     public StateMachine create() {
-        return contextLoader.call(() -> JarMachine.of(provider.create(), contextLoader));
+        return createWith(StateMachineProvider::create);
     }
 
     @Override
     public StateMachine create(Map<String, String> settings) {
-        return contextLoader.call(() -> JarMachine.of(provider.create(settings), contextLoader));
+        return createWith(copy -> copy.create(settings));
+    }
+
+    private StateMachine createWith(Function<StateMachineProvider, StateMachine> factory) {
+        if (sharesStatics) {
+            return contextLoader.call(() -> JarMachine.of(factory.apply(provider), contextLoader));
+        }
+        ContextLoader own = new ContextLoader(new InstanceLoader(loader));
+        return own.call(() -> JarMachine.of(factory.apply(providerIn(own.loader())), own));
+    }
+
+    private StateMachineProvider providerIn(ClassLoader instance) {
+        String name = Variants.nameOf(provider);
+        Stream<StateMachineProvider> copies = isFromSource
+                ? VariantSources.variants(instance).stream()
+                        .filter(copy -> Variants.nameOf(copy).equals(name))
+                : ServiceLoader.load(StateMachineProvider.class, instance).stream()
+                        .filter(listed -> listed.type()
+                                .getName()
+                                .equals(provider.getClass().getName()))
+                        .map(ServiceLoader.Provider::get);
+        return copies.filter(copy -> copy.specificationVersion() == specificationVersion())
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        "the build no longer lists its variant; restore its files, or restart: variant=" + name));
     }
 
     @Override

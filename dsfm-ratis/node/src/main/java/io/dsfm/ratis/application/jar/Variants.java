@@ -1,8 +1,10 @@
 package io.dsfm.ratis.application.jar;
 
+import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.VariantSource;
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,6 +16,11 @@ import java.util.stream.Collectors;
 
 /** Finds the variants that are installed. */
 public final class Variants {
+
+    /** Set by the launcher, and inherited by the nodes that its commands start. */
+    private static final String HOME_PROPERTY = "dsfm.home";
+
+    private static final String SAMPLE_PREFIX = "io.dsfm.sample.";
 
     private Variants() {}
 
@@ -35,18 +42,18 @@ public final class Variants {
     /** Like {@link #all()}, for another class path. The application's variants are {@link VariantJar}s. */
     public static List<StateMachineProvider> all(ApplicationClassPath application) {
         OlderBudgets.requireValid();
-        ClassLoader own = application.loader().orElse(null);
+        BuildLoader own = (BuildLoader) application.loader().orElse(null);
         List<StateMachineProvider> all = new ArrayList<>();
         for (StateMachineProvider provider : application.services(StateMachineProvider.class)) {
             all.add(
                     own != null && own.equals(provider.getClass().getClassLoader())
-                            ? new VariantJar(provider, new ContextLoader(own), false)
+                            ? new VariantJar(provider, own, false)
                             : provider);
         }
         Set<String> ofApplication = new HashSet<>();
         if (own != null) {
             for (StateMachineProvider provider : VariantSources.variants(own)) {
-                all.add(new VariantJar(provider, new ContextLoader(own), true));
+                all.add(new VariantJar(provider, own, true));
                 ofApplication.add(nameOf(provider));
             }
         }
@@ -75,6 +82,27 @@ public final class Variants {
                 .toList();
     }
 
+    /**
+     * Gives each instance of the launcher's bundled sample its own class loader, and returns any other provider unchanged. A
+     * program that embeds DSFM may rely on sharing static fields with the classes on its class path.
+     */
+    public static StateMachineProvider isolateIfBundled(StateMachineProvider provider) {
+        if (System.getProperty(HOME_PROPERTY) == null
+                || !provider.getClass().getName().startsWith(SAMPLE_PREFIX)) {
+            return provider;
+        }
+        URL jar = provider.getClass().getProtectionDomain().getCodeSource().getLocation();
+        return new VariantJar(provider, new VariantLoader(jar), false);
+    }
+
+    /** Whether each instance of a variant has its own copy of the application's classes. */
+    public static boolean isIsolated(StateMachineProvider provider) {
+        // A source can list a class that the JVM's class path supplies.
+        return provider instanceof VariantJar jar
+                && (!jar.isFromSource()
+                        || jar.loader().equals(jar.provider().hostedClass().getClassLoader()));
+    }
+
     static String nameOf(StateMachineProvider provider) {
         return provider.application() + "/" + provider.variant();
     }
@@ -88,15 +116,14 @@ public final class Variants {
     }
 
     /**
-     * Loads those classes of a build that the running build has needed so far, so that its first inputs do not wait for
+     * Loads those classes of a machine that the running build has needed so far, so that its first inputs do not wait for
      * them. Does nothing unless both come from a jar or from the application's class path.
      */
-    public static void preload(StateMachineProvider next, StateMachineProvider running) {
-        if (next instanceof VariantJar target
-                && running instanceof VariantJar model
-                && target.loader() instanceof BuildLoader loader
-                && model.loader() instanceof BuildLoader other) {
-            loader.preloadLike(other);
+    public static void preload(StateMachine next, StateMachineProvider running) {
+        if (next instanceof JarMachine target
+                && target.contextLoader.loader() instanceof InstanceLoader loader
+                && running instanceof VariantJar model) {
+            loader.preloadLike(model.loader());
         }
     }
 

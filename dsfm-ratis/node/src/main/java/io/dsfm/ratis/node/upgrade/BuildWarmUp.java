@@ -1,7 +1,6 @@
 package io.dsfm.ratis.node.upgrade;
 
 import io.dsfm.ratis.application.jar.Machines;
-import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.application.version.CallTimer;
 import io.dsfm.ratis.application.version.Handover;
 import io.dsfm.ratis.application.version.TrialFile;
@@ -23,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads and compiles the code of a build before it takes over, since results would otherwise wait for that. It
  * runs the handover between two empty machines, and executes the log's latest inputs on the new one. No copy of
- * the state is needed, but code that only a real state reaches is loaded and not compiled.
+ * the state is needed, but code that only a real state reaches is not compiled. The machine that takes over has its own
+ * class loader, so it gains only from the code that a build's instances share: the service library, Protobuf and the JDK.
  *
  * <p>Threading: the trial's thread; single use.
  */
@@ -59,7 +59,7 @@ final class BuildWarmUp {
             source = running.machine(from);
             target = next.machine(to);
             Handover.run(source, from, next.provider(), target, to);
-            Variants.preload(next.provider(), running.provider());
+
             timer.watch(next.provider(), target);
             timer.start(() -> sequence);
             execute(target, to, latestEntries());

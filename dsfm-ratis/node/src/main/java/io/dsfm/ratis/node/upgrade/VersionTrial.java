@@ -4,6 +4,7 @@ import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.jar.JarMachine;
 import io.dsfm.ratis.application.jar.Machines;
+import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.application.version.Handover;
 import io.dsfm.ratis.application.version.TrialFile;
 import io.dsfm.ratis.core.base.log.DeployedJars;
@@ -219,6 +220,7 @@ public final class VersionTrial {
             new BuildWarmUp(request.feed(), request.finalIndex().getAsLong(), live.outputBytesMax(), this::onStep)
                     .run(copies.of(live.of(from).build()), from, copies.of(target), request.version());
             prepared = copies.of(target).machine(request.version());
+            Variants.preload(prepared, live.of(from).provider());
             Takeover takeover = planOnInstance(prepared);
             if (takeover != Takeover.UNSUPPORTED) {
                 Result planned = takeover == Takeover.INSTANT ? new Result(true, 0) : migrateCopy();

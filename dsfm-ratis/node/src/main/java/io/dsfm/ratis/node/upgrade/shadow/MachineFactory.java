@@ -2,20 +2,18 @@ package io.dsfm.ratis.node.upgrade.shadow;
 
 import io.dsfm.ratis.application.host.RemoteMachines;
 import io.dsfm.ratis.application.jar.Build;
-import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the successive state machines of one build for a shadow. They run either in a host process or in the node,
- * where each has its own thread and, if it comes from a jar, its own class loader.
+ * where each has its own thread.
  *
  * <p>Threading: one thread creates and uses the machines; any thread may close the factory or ask about the process.
  */
@@ -58,18 +56,8 @@ final class MachineFactory {
         }
         ThreadedMachine next = new ThreadedMachine(profile.label(), timeout);
         threaded = next;
-        StateMachineProvider reloaded = reload();
-        return next.begin(() -> reloaded.create(profile.settings()));
-    }
 
-    /** Reloads the jar, so that static state from the previous machine cannot affect the next one. */
-    private StateMachineProvider reload() {
-        Path jar = profile.jar();
-        try {
-            return jar == null ? provider : VariantJar.open(jar, provider.application(), provider.variant());
-        } catch (IOException e) {
-            throw new MachineLostException("cannot reload the jar: " + e.getMessage(), e);
-        }
+        return next.begin(() -> provider.create(profile.settings()));
     }
 
     /** Returns the host's heap usage in percent. Only for the thread that uses the machines. */

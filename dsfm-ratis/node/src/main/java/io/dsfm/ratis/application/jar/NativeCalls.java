@@ -1,0 +1,215 @@
+package io.dsfm.ratis.application.jar;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.CodeSigner;
+import java.security.CodeSource;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Redirects a class's calls of {@code load} and {@code loadLibrary}, in {@link System} and {@link Runtime}, to
+ * {@link NativeLibraries}. A class loader has no hook for {@code load}.
+ *
+ * <p>No instruction moves, so this needs no bytecode library, which would reject the class files of later Java versions.
+ *
+ * <p>Source: The Java Virtual Machine Specification, chapters 4 and 6.
+ */
+final class NativeCalls {
+
+    static final String TARGET = NativeLibraries.class.getName();
+
+    private static final Pattern LOAD_METHOD = Pattern.compile("java/lang/(System|Runtime)\\.load(Library)?");
+    private static final int POOL_COUNT_OFFSET = 8;
+
+    // Tags in the constant pool.
+    private static final int UTF8 = 1;
+    private static final int LONG = 5;
+    private static final int DOUBLE = 6;
+    private static final int CLASS = 7;
+    private static final int STRING = 8;
+    private static final int METHOD = 10;
+    private static final int NAME_AND_TYPE = 12;
+    private static final int METHOD_HANDLE = 15;
+    private static final int METHOD_TYPE = 16;
+
+    private static final byte STATIC_HANDLE = 6;
+
+    // Opcodes.
+    private static final int IINC = 132;
+    private static final int TABLESWITCH = 170;
+    private static final int LOOKUPSWITCH = 171;
+    private static final int INVOKEVIRTUAL = 182;
+    private static final int INVOKESTATIC = 184;
+    private static final int WIDE = 196;
+
+    /** The length of each instruction by opcode, 50 to a line; 0 if it varies. */
+    private static final String LENGTHS =
+            "11111111111111112323322222111111111111111111111111" + "11112222211111111111111111111111111111111111111111"
+                    + "11111111111111111111111111111111311111111111111111"
+                    + "11133333333333333332001111113333333553231133110433" + "55";
+
+    private final ByteBuffer file;
+    /** The offset of each constant's tag; 0 for an unused index. */
+    private final int[] constants;
+
+    private final int poolEnd;
+    private final Set<Integer> redirected = new HashSet<>();
+    private final ByteArrayOutputStream added = new ByteArrayOutputStream();
+    private int nextConstant;
+
+    private NativeCalls(byte[] classFile) {
+        file = ByteBuffer.wrap(classFile.clone());
+        nextConstant = file.getChar(POOL_COUNT_OFFSET);
+        constants = new int[nextConstant];
+        int offset = POOL_COUNT_OFFSET + 2;
+        int index = 1;
+        while (index < constants.length) {
+            constants[index] = offset;
+            int tag = file.get(offset);
+            offset += switch (tag) {
+                case UTF8 -> 3 + file.getChar(offset + 1);
+                case CLASS, STRING, METHOD_TYPE -> 3;
+                case METHOD_HANDLE -> 4;
+                case LONG, DOUBLE -> 9;
+                default -> 5;
+            };
+            index += tag == LONG || tag == DOUBLE ? 2 : 1;
+        }
+        poolEnd = offset;
+    }
+
+    /** Returns the class file of {@link #TARGET}, as if it came from {@code location}. */
+    static ClassFiles.ClassFile targetFile(URL location) throws ClassNotFoundException {
+        try (InputStream in = NativeLibraries.class.getResourceAsStream("NativeLibraries.class")) {
+            return new ClassFiles.ClassFile(in.readAllBytes(), new CodeSource(location, (CodeSigner[]) null), null);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(TARGET, e);
+        }
+    }
+
+    static byte[] redirect(byte[] classFile) {
+        String text = new String(classFile, StandardCharsets.ISO_8859_1);
+        boolean mayLoad =
+                text.contains("load") && (text.contains("java/lang/System") || text.contains("java/lang/Runtime"));
+        return mayLoad ? new NativeCalls(classFile).rewrite() : classFile;
+    }
+
+    private byte[] rewrite() {
+        for (int index = 1; index < constants.length; index++) {
+            if (file.get(constants[index]) == METHOD) {
+                redirectIfLoad(index);
+            }
+        }
+        if (redirected.isEmpty()) {
+            return file.array();
+        }
+        makeHandlesStatic();
+        file.position(poolEnd + 6); // after the access flags, the class and its superclass
+        skip(2 * file.getChar()); // interfaces
+        visitMembers(); // fields
+        visitMembers(); // methods
+        return ByteBuffer.allocate(file.capacity() + added.size())
+                .put(file.array(), 0, poolEnd)
+                .put(added.toByteArray())
+                .put(file.array(), poolEnd, file.capacity() - poolEnd)
+                .putChar(POOL_COUNT_OFFSET, (char) nextConstant)
+                .array();
+    }
+
+    private void redirectIfLoad(int method) {
+        String owner = text(reference(reference(method, 0), 0));
+        int name = reference(reference(method, 1), 0);
+        if (!LOAD_METHOD.matcher(owner + "." + text(name)).matches()) {
+            return;
+        }
+        String receiver = owner.endsWith("Runtime") ? "Ljava/lang/Runtime;" : "";
+        int type = addText("(" + receiver + "Ljava/lang/String;)V");
+        file.putChar(constants[method] + 1, (char) add(CLASS, addText(TARGET.replace('.', '/'))));
+        file.putChar(constants[method] + 3, (char) add(NAME_AND_TYPE, name, type));
+        redirected.add(method);
+    }
+
+    private void makeHandlesStatic() {
+        for (int offset : constants) {
+            if (file.get(offset) == METHOD_HANDLE && isRedirected(offset + 2)) {
+                file.put(offset + 1, STATIC_HANDLE);
+            }
+        }
+    }
+
+    private void visitMembers() {
+        for (int members = file.getChar(); members > 0; members--) {
+            skip(6); // access flags, name and type
+            for (int attributes = file.getChar(); attributes > 0; attributes--) {
+                String name = text(file.getChar());
+                int length = file.getInt();
+                if (name.equals("Code")) {
+                    makeCallsStatic(file.position() + 8, file.getInt(file.position() + 4));
+                }
+                skip(length);
+            }
+        }
+    }
+
+    private void makeCallsStatic(int codeStart, int codeLength) {
+        for (int offset = codeStart; offset < codeStart + codeLength; offset = nextInstruction(codeStart, offset)) {
+            if (opcode(offset) == INVOKEVIRTUAL && isRedirected(offset + 1)) {
+                file.put(offset, (byte) INVOKESTATIC);
+            }
+        }
+    }
+
+    private int nextInstruction(int codeStart, int offset) {
+        int aligned = offset + 4 - (offset - codeStart) % 4;
+        return switch (opcode(offset)) {
+            case TABLESWITCH -> aligned + 12 + 4 * (file.getInt(aligned + 8) - file.getInt(aligned + 4) + 1);
+            case LOOKUPSWITCH -> aligned + 8 + 8 * file.getInt(aligned + 4);
+            case WIDE -> offset + (opcode(offset + 1) == IINC ? 6 : 4);
+            default -> offset + LENGTHS.charAt(opcode(offset)) - '0';
+        };
+    }
+
+    private int opcode(int offset) {
+        return Byte.toUnsignedInt(file.get(offset));
+    }
+
+    private boolean isRedirected(int offset) {
+        return redirected.contains((int) file.getChar(offset));
+    }
+
+    private void skip(int bytes) {
+        file.position(file.position() + bytes);
+    }
+
+    /** Returns the first or second constant that a constant refers to. */
+    private int reference(int constant, int ordinal) {
+        return file.getChar(constants[constant] + 1 + 2 * ordinal);
+    }
+
+    private String text(int constant) {
+        int offset = constants[constant];
+        return new String(file.array(), offset + 3, file.getChar(offset + 1), StandardCharsets.ISO_8859_1);
+    }
+
+    private int addText(String text) {
+        int index = add(UTF8, text.length());
+        added.writeBytes(text.getBytes(StandardCharsets.US_ASCII));
+        return index;
+    }
+
+    /** Appends a constant with two-byte operands, and returns its index. */
+    private int add(int tag, int... operands) {
+        added.write(tag);
+        for (int operand : operands) {
+            added.write(operand >> Byte.SIZE);
+            added.write(operand);
+        }
+        return nextConstant++;
+    }
+}
