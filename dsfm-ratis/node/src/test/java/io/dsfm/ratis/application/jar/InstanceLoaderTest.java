@@ -195,10 +195,10 @@ final class InstanceLoaderTest {
 
     /** The library finds a dependency in its own directory. */
     private Path compileLibrary() throws Exception {
-        gcc("step", "int step() { return 1; }");
+        gcc("step", "int increment() { return 1; }");
         return gcc(
                 "calls",
-                "int step(); static char calls; char Java_calls_Machine_next() { return calls += step(); }",
+                "int increment(); static char calls; char Java_calls_Machine_next() { return calls += increment(); }",
                 "-L.",
                 "-lstep",
                 "-Wl,-rpath,$ORIGIN");
