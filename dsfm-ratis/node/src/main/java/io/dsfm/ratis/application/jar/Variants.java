@@ -92,7 +92,7 @@ public final class Variants {
             return provider;
         }
         URL jar = provider.getClass().getProtectionDomain().getCodeSource().getLocation();
-        return new VariantJar(provider, new VariantLoader(jar), false);
+        return new VariantJar(provider, new ApplicationLoader(new URL[] {jar}, Variants.class.getClassLoader()), false);
     }
 
     /** Whether each instance of a variant has its own copy of the application's classes. */
