@@ -1,6 +1,7 @@
 package io.dsfm.service;
 
 import com.google.protobuf.Message;
+import io.dsfm.statemachine.Audience;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.random.RandomGenerator;
@@ -64,11 +65,22 @@ public interface Context {
     Logger log();
 
     /**
-     * Publishes an event to the subscribers of the result stream.
+     * Publishes an event without an audience. The caller can read it, and so can every client with the right {@code follow}.
      *
      * @param event a message from the service's .proto file, or from a file that it imports
      */
     void emit(Message event);
+
+    /**
+     * Publishes an event that only its audience and the clients with the right {@code follow} can read. Name recipients as
+     * {@link #caller} does. Do not use {@link #clientId}, which all callers on one API port share.
+     *
+     * @param audience {@link Audience#named}, {@link Audience#EVERYBODY}, or {@link Audience#FOLLOWERS} for a worker
+     * @param event a message from the service's .proto file, or from a file that it imports
+     */
+    default void emit(Audience audience, Message event) {
+        throw new UnsupportedOperationException("this context does not implement audiences: " + getClass());
+    }
 
     /**
      * Schedules a call of the {@link OnTimer} handler for the message's type. The timer fires once, as an input of its

@@ -4,10 +4,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.google.protobuf.Message;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.dsfm.statemachine.Audience;
 
 /** Which package of the library may know which. */
 @AnalyzeClasses(packages = "io.dsfm.service", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -22,8 +24,9 @@ final class ArchitectureTest {
             .and()
             .doNotBelongToAnyOf(Services.class)
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", "org.jspecify..", "org.slf4j", "com.google.protobuf", API);
+            .onlyDependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
+                            "java..", "org.jspecify..", "org.slf4j", "com.google.protobuf", API)
+                    .or(JavaClass.Predicates.equivalentTo(Audience.class)));
 
     @ArchTest
     static final ArchRule storeKnowsOnlyTheJdk = classes()

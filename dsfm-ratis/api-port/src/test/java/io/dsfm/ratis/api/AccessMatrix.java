@@ -77,6 +77,7 @@ final class AccessMatrix {
         dsfm.v1.Group/Query      | query: @Store    | query   |
         dsfm.v1.Group/Query      | query: @Audit    |         |
         dsfm.v1.Group/Subscribe  | from_sequence: 1 | follow  | reply event rejection
+        dsfm.v1.Group/Subscribe  | from_sequence: 1 own_events: true | submit query follow |
         dsfm.v1.Group/ListTables |                  | inspect |
         dsfm.v1.Group/ReadTable  | table: 'rows'    | inspect | row
         dsfm.v1.Group/CloseView  | view: 9          | inspect |

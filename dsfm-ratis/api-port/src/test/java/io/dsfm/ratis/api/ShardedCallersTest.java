@@ -2,7 +2,10 @@ package io.dsfm.ratis.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Int64Value;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import com.google.protobuf.StringValue;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -14,6 +17,8 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.dsfm.ratis.api.v1.SubmitRequest;
+import io.dsfm.ratis.api.v1.SubmitResponse;
 import io.dsfm.ratis.cluster.Certificates;
 import io.dsfm.ratis.config.NodeConfig;
 import io.grpc.TlsChannelCredentials;
@@ -22,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -72,6 +78,15 @@ final class ShardedCallersTest {
         assertThat(call(1, "ann", "Visit", key)).isEqualTo("till-1 1 ann");
         assertThat(call(1, "token:ann", "Visit", key)).isEqualTo("till-1 2 token:ann");
         assertThat(call(0, "token:eve", "Read", key)).isEqualTo("till-1 2 token:eve");
+
+        SubmitRequest visit = SubmitRequest.newBuilder()
+                .setInput(ByteString.copyFrom(LockerNodes.call("Visit", key)))
+                .build();
+        for (String caller : List.of("ann", "token:ann")) {
+            String response =
+                    call(0, caller, "dsfm.v1.Group/Submit", visit, SubmitResponse.parser(), SubmitResponse::toString);
+            assertThat(response).contains("receipt").doesNotContain("code");
+        }
     }
 
     @Test
@@ -98,6 +113,12 @@ final class ShardedCallersTest {
 
     /** Calls with a certificate or token, always under the same idempotency key. Returns the reply or the failure. */
     private String call(int node, String caller, String method, Int64Value key) throws Exception {
+        return call(node, caller, "Till/" + method, key, StringValue.parser(), StringValue::getValue);
+    }
+
+    private <M> String call(
+            int node, String caller, String method, Message request, Parser<M> parser, Function<M, String> text)
+            throws Exception {
         List<String> headers = new ArrayList<>(List.of("idempotency-key", "k"));
         String certificate = caller;
         if (caller.startsWith("token:")) {
@@ -110,9 +131,9 @@ final class ShardedCallersTest {
                         certificates.certificate(certificate).toFile(),
                         certificates.key(certificate).toFile());
         try (Stub stub = new Stub(shards.api(node), credentials.build())) {
-            Stub.Call call = stub.call("Till/" + method, key, headers.toArray(String[]::new));
-            StringValue reply = call.poll(StringValue.parser());
-            return reply == null ? call.end() : reply.getValue();
+            Stub.Call call = stub.call(method, request, headers.toArray(String[]::new));
+            M reply = call.poll(parser);
+            return reply == null ? call.end() : text.apply(reply);
         }
     }
 

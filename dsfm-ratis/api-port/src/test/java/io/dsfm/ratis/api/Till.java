@@ -16,6 +16,7 @@ import io.dsfm.service.Service;
 import io.dsfm.service.ShardKey;
 import io.dsfm.service.State;
 import io.dsfm.service.Table;
+import io.dsfm.statemachine.Audience;
 import java.util.List;
 
 /** A sharded service that counts the visits of each key. Its second version replaces the method Old with Fresh. */
@@ -31,6 +32,10 @@ public abstract class Till {
     @ShardKey("value")
     public StringValue visit(Int64Value key, Context context) {
         visits.put(key.getValue(), Int64Value.of(visitsOf(key) + 1));
+        if (context.caller().endsWith("ann")) {
+            context.emit(Audience.named(context.caller()), StringValue.of("receipt"));
+            context.emit(Audience.FOLLOWERS, StringValue.of("code"));
+        }
         return read(key, context);
     }
 

@@ -85,6 +85,10 @@ final class VaultNode implements AutoCloseable {
     }
 
     String token(String subject) throws JOSEException {
+        return token(key, subject);
+    }
+
+    static String token(ECKey key, String subject) throws JOSEException {
         JWTClaimsSet claims = new JWTClaimsSet.Builder()
                 .issuer("i")
                 .audience("a")

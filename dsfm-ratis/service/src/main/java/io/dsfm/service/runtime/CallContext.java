@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.dsfm.service.Context;
 import io.dsfm.service.wire.Canonical;
 import io.dsfm.service.wire.Envelope;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.InputContext;
 import java.time.Duration;
@@ -149,13 +150,26 @@ final class CallContext implements Context {
 
     @Override
     public void emit(Message event) {
+        addEvent(null, event);
+    }
+
+    @Override
+    public void emit(Audience audience, Message event) {
+        addEvent(Objects.requireNonNull(audience, "the audience is null"), event);
+    }
+
+    private void addEvent(@Nullable Audience audience, Message event) {
         requireCall();
         String name = Objects.requireNonNull(event, "the event is null")
                 .getDescriptorForType()
                 .getFullName();
         int type = eventType(name);
         byte[] bytes = new Envelope(name, Canonical.encode(event)).encode();
-        effects.event(type, bytes);
+        if (audience == null) {
+            effects.event(type, bytes);
+        } else {
+            effects.event(audience, type, bytes);
+        }
     }
 
     @Override

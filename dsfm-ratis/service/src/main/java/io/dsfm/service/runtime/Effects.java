@@ -3,7 +3,10 @@ package io.dsfm.service.runtime;
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.wire.SentCall;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.Recipient;
+import io.dsfm.statemachine.internal.EventCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -38,6 +41,14 @@ final class Effects {
 
     void event(int type, byte[] bytes) {
         add(outputs -> outputs.event(type, bytes), EVENT_HEADER_BYTES + (long) bytes.length);
+    }
+
+    void event(Audience audience, int type, byte[] bytes) {
+        long audienceBytes = audience.isEverybody() ? 0 : Integer.BYTES;
+        for (Recipient recipient : audience.recipients()) {
+            audienceBytes += EventCodec.recipientBytes(recipient.caller());
+        }
+        add(outputs -> outputs.event(audience, type, bytes), EVENT_HEADER_BYTES + audienceBytes + bytes.length);
     }
 
     void schedule(long timerId, long deadlineNanos) {

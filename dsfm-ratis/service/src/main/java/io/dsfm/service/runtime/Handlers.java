@@ -9,6 +9,7 @@ import io.dsfm.service.Migration;
 import io.dsfm.service.MigrationContext;
 import io.dsfm.service.OnReply;
 import io.dsfm.service.OnTimer;
+import io.dsfm.service.schema.Audiences;
 import io.dsfm.service.schema.Schema;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -58,6 +59,9 @@ final class Handlers {
         bindTimers(methods.stream().filter(isTimer).toList());
         replies = new ReplyHandlers(service, methods, problems);
         migration = bindMigration(methods.stream().filter(isMigration).toList());
+        if (!Audiences.ARE_SUPPORTED && new SendingCode(methods).emitsToAudience()) {
+            problems.add("this version of dsfm has no audiences for events; upgrade the node");
+        }
     }
 
     /** One line for each handler that is missing, mistyped or duplicate. */

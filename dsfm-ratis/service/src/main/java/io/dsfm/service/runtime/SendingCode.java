@@ -16,10 +16,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What the constant pools of a service's classes show about its calls. It covers the service class, and every class that
+ * What the constant pools of a service's classes show about its calls and events. It covers the service class, and every class that
  * is passed a {@link Context} from there.
  *
- * <p>It only serves reply handlers that name no rpc. Their rpc cannot be recorded in a row at the first call, because that would
+ * <p>It mainly serves reply handlers that name no rpc. Their rpc cannot be recorded in a row at the first call, because that would
  * change the state digests of existing logs.
  *
  * <p>Source: The Java Virtual Machine Specification, §4.4.
@@ -48,6 +48,7 @@ final class SendingCode {
     private boolean sendsToOwner;
     private boolean sendsToGroup;
     private boolean readsCaller;
+    private boolean emitsToAudience;
 
     SendingCode(List<Method> methods) {
         for (Method method : methods) {
@@ -76,6 +77,10 @@ final class SendingCode {
         return readsCaller;
     }
 
+    boolean emitsToAudience() {
+        return emitsToAudience;
+    }
+
     private void visit(Class<?> origin, String name) {
         if (!visited.add(name)) {
             return;
@@ -102,6 +107,7 @@ final class SendingCode {
         boolean hasGroup = descriptor.startsWith("(Ljava/lang/String;Ljava/lang/String;");
         sendsToOwner |= name.equals("send") && !hasGroup;
         sendsToGroup |= name.equals("send") && hasGroup;
+        emitsToAudience |= name.equals("emit") && descriptor.contains("/Audience;");
         readsCaller |= name.equals("caller") || name.equals("requireCaller");
     }
 

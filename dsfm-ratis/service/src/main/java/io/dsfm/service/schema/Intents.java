@@ -10,6 +10,7 @@ import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Fields;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.VersionDifference;
+import io.dsfm.statemachine.VersionDifference.Event;
 import io.dsfm.statemachine.VersionDifference.Given;
 import io.dsfm.statemachine.VersionDifference.Intent;
 import io.dsfm.statemachine.VersionDifference.TimerChange;
@@ -87,22 +88,31 @@ public final class Intents {
     }
 
     private static boolean haveEqualEvents(Given before, Given after, SharedFields shared) {
-        List<Envelope> ones = sharedEvents(before, shared.earlier(), shared.later());
-        List<Envelope> others = sharedEvents(after, shared.later(), shared.earlier());
+        List<Event> ones = sharedEvents(before, shared.earlier(), shared.later());
+        List<Event> others = sharedEvents(after, shared.later(), shared.earlier());
         return ones.size() == others.size()
-                && IntStream.range(0, ones.size())
-                        .allMatch(i -> ones.get(i).name().equals(others.get(i).name())
-                                && shared.areEqual(
-                                        ones.get(i).name(),
-                                        ones.get(i).body(),
-                                        others.get(i).body()));
+                && IntStream.range(0, ones.size()).allMatch(i -> areEqual(ones.get(i), others.get(i), shared));
     }
 
-    private static List<Envelope> sharedEvents(Given output, Schema own, Schema other) {
+    private static boolean areEqual(Event before, Event after, SharedFields shared) {
+        Envelope one = envelope(before);
+        Envelope other = envelope(after);
+        return one.name().equals(other.name())
+                && Audiences.areEqual(before, after)
+                && shared.areEqual(one.name(), one.body(), other.body());
+    }
+
+    private static List<Event> sharedEvents(Given output, Schema own, Schema other) {
         return output.events().stream()
-                .map(event -> Envelope.decode(ByteBuffer.wrap(event.bytes())))
-                .filter(event -> own.message(event.name()) == null || other.message(event.name()) != null)
+                .filter(event -> {
+                    String name = envelope(event).name();
+                    return own.message(name) == null || other.message(name) != null;
+                })
                 .toList();
+    }
+
+    private static Envelope envelope(Event event) {
+        return Envelope.decode(ByteBuffer.wrap(event.bytes()));
     }
 
     /**

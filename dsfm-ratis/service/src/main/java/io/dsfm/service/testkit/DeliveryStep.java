@@ -5,6 +5,7 @@ import io.dsfm.service.wire.CallMessages.EncodedOutcome;
 import io.dsfm.service.wire.CallMessages.Receipt;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
@@ -115,6 +116,11 @@ enum DeliveryStep {
         @Override
         public void event(int type, byte[] bytes, int offset, int length) {
             outputs.event(type, bytes, offset, length);
+        }
+
+        @Override
+        public void event(Audience audience, int type, byte[] bytes, int offset, int length) {
+            outputs.event(audience, type, bytes, offset, length);
         }
 
         @Override

@@ -49,7 +49,7 @@ final class Network {
     }
 
     void clearEvents() {
-        members.values().forEach(member -> member.driver().events().clear());
+        members.values().forEach(member -> member.driver().clearEvents());
     }
 
     /** Delivers calls and replies, including those that their handlers send, until none can move. */

@@ -10,8 +10,10 @@ import io.dsfm.service.schema.Schema;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.GeneratedTypes;
 import io.dsfm.service.wire.Reply;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.Recipient;
 import io.dsfm.statemachine.testkit.InputSource;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -35,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceDriver implements AutoCloseable {
 
+    private record Emitted(Message message, @Nullable Audience audience) {}
+
     private record Timer(long deadlineNanos, long id) {}
 
     private record Input(
@@ -47,7 +51,7 @@ final class ServiceDriver implements AutoCloseable {
     private final Map<Long, Timer> timersById = new HashMap<>();
     private final TreeSet<Timer> timers =
             new TreeSet<>(Comparator.comparingLong(Timer::deadlineNanos).thenComparingLong(Timer::id));
-    private final List<Message> events = new ArrayList<>();
+    private final List<Emitted> events = new ArrayList<>();
     private ServiceProvider provider;
     private GeneratedTypes types;
     private ServiceMachine machine;
@@ -72,9 +76,20 @@ final class ServiceDriver implements AutoCloseable {
         return nowNanos;
     }
 
-    /** The events so far; the caller clears the list. */
+    /** The events since {@link #clearEvents}. */
     List<Message> events() {
-        return events;
+        return events.stream().map(Emitted::message).toList();
+    }
+
+    List<Message> eventsFor(Recipient recipient) {
+        return events.stream()
+                .filter(event -> event.audience() != null && event.audience().includes(recipient))
+                .map(Emitted::message)
+                .toList();
+    }
+
+    void clearEvents() {
+        events.clear();
     }
 
     int timerCount() {
@@ -198,9 +213,14 @@ final class ServiceDriver implements AutoCloseable {
 
         @Override
         public void event(int type, byte[] bytes, int offset, int length) {
+            event(null, type, bytes, offset, length);
+        }
+
+        @Override
+        public void event(@Nullable Audience audience, int type, byte[] bytes, int offset, int length) {
             Envelope event = Envelope.decode(ByteBuffer.wrap(bytes, offset, length));
             Descriptor declared = provider.model().message(event.name());
-            events.add(parse(Objects.requireNonNull(declared, event.name()), event.body()));
+            events.add(new Emitted(parse(Objects.requireNonNull(declared, event.name()), event.body()), audience));
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.dsfm.service.runtime.ServiceProvider;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.wire.CallMessages.EncodedOutcome;
 import io.dsfm.service.wire.Reply;
+import io.dsfm.statemachine.Recipient;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -182,12 +183,17 @@ public final class ServiceTester implements AutoCloseable {
 
     /** The events of the last command, {@link #advance} or {@link #reply}, and of the calls that it has caused, in order. */
     public List<Message> events() {
-        return List.copyOf(driver.events());
+        return driver.events();
     }
 
     /** The {@link #events()} of one type. */
     public <E extends Message> List<E> events(Class<E> type) {
         return driver.events().stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    /** The {@link #events()} that a subscriber without the right {@code follow} gets: those for this caller or for everybody. */
+    public List<Message> eventsFor(String name) {
+        return driver.eventsFor(Recipient.named(name));
     }
 
     /** The number of timers that are scheduled. */

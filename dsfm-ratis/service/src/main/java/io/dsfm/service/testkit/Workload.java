@@ -112,7 +112,7 @@ final class Workload {
             commands.add(new Call(step.encode(), clientId, "", 0));
             record("input 1 0 " + clientId + " " + HexFormat.of().formatHex(step.encode()));
             watch(() -> driver.deliver(step, clientId), step.encode());
-            driver.events().clear();
+            driver.clearEvents();
         }
     }
 
@@ -174,7 +174,7 @@ final class Workload {
             successes.merge(method.getName(), 1L, Long::sum);
             generator.onSuccess(choice, driver.parse(method.getOutputType(), reply.response()), driver.events());
         }
-        driver.events().clear();
+        driver.clearEvents();
     }
 
     /** Runs a call, or a timer if {@code call} is null, and checks that no field changes. */

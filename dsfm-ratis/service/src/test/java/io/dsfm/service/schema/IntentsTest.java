@@ -14,6 +14,7 @@ import io.dsfm.service.wire.CallMessages.Receipt;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.service.wire.SentCall;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.VersionDifference;
 import io.dsfm.statemachine.VersionDifference.Event;
 import io.dsfm.statemachine.VersionDifference.Given;
@@ -72,6 +73,15 @@ final class IntentsTest {
         assertThat(intent("Put", replied("", "R "), replied("", "R ", "R "))).isEqualTo(UNINTENDED);
         assertThat(intent("Put", replied("", "R ", "T "), replied("", "T ", "R ")))
                 .isEqualTo(UNINTENDED);
+    }
+
+    @Test
+    void noSchemaExplainsAnotherAudience() {
+        Given plain = replied("", "R ");
+        Event event = plain.events().get(0);
+        Given published = new Given(
+                plain.reply(), List.of(new Event(event.type(), event.bytes(), Audience.EVERYBODY)), List.of());
+        assertThat(intent("Put", plain, published)).isEqualTo(UNINTENDED);
     }
 
     @Test

@@ -10,7 +10,9 @@ import io.dsfm.ratis.api.method.MethodTable;
 import io.dsfm.ratis.api.v1.SubscribeRequest;
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.network.api.ApiHost;
+import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.wire.Transport;
+import io.dsfm.statemachine.Recipient;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -22,6 +24,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
@@ -37,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcServices extends HandlerRegistry {
 
     private static final int SUBSCRIBERS_MAX = 256;
+    private static final int SUBSCRIBERS_RESERVED = 16;
+    private static final int SUBSCRIBERS_PER_RECIPIENT_MAX = 16;
     private static final int REFLECTIONS_MAX = 256;
 
     private final ApiHost host;
@@ -112,14 +117,37 @@ public final class GrpcServices extends HandlerRegistry {
         List.of(watches, subscribers, reflections).forEach(OpenStreams::drain);
     }
 
+    /** Keeps one end user from locking out the others, and all of them from locking out a worker. */
+    private void requireShare(Recipient recipient) throws Refusal {
+        if (subscribers.count() >= SUBSCRIBERS_MAX - SUBSCRIBERS_RESERVED) {
+            throw new Refusal(
+                    Status.Code.RESOURCE_EXHAUSTED,
+                    "too many subscribers on this node: accepted without the right 'follow': up to "
+                            + (SUBSCRIBERS_MAX - SUBSCRIBERS_RESERVED));
+        }
+        if (subscribers.count(stream -> stream instanceof ResultFeed feed && feed.isFor(recipient))
+                >= SUBSCRIBERS_PER_RECIPIENT_MAX) {
+            throw new Refusal(
+                    Status.Code.RESOURCE_EXHAUSTED,
+                    "too many subscriptions of one caller on this node: accepted: up to "
+                            + SUBSCRIBERS_PER_RECIPIENT_MAX);
+        }
+    }
+
     private ResultFeed subscribe(ServerCall<byte[], byte[]> call, Metadata headers, byte[] request) throws Refusal {
-        Checks.requireRight(host, UnaryHandler.caller(call), Right.FOLLOW);
+        Caller caller = UnaryHandler.caller(call);
+        SubscribeRequest wanted = Checks.parse(SubscribeRequest.getDefaultInstance(), request);
+        if (!wanted.getOwnEvents() || !caller.mayReceive()) {
+            Checks.requireRight(host, caller, Right.FOLLOW);
+        }
+        if (!caller.may(Right.FOLLOW)) {
+            requireShare(Recipient.named(caller.identity()));
+        }
         OwnShard shard = OwnShard.of(host.config());
         if (shard != null) {
             shard.requireNamed(CallOptions.shardOf(name -> UnaryHandler.values(headers, name)));
         }
-        Selection selection =
-                Selection.of(Checks.parse(SubscribeRequest.getDefaultInstance(), request), methods.schema());
+        Selection selection = Selection.of(wanted, caller, methods.schema());
         return new ResultFeed(
                 call,
                 selection,

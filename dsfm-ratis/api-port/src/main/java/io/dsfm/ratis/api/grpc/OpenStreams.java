@@ -11,6 +11,7 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,10 @@ final class OpenStreams implements ServerInterceptor {
 
     int count() {
         return streams.size();
+    }
+
+    long count(Predicate<EndableCall<?, ?>> isCounted) {
+        return streams.stream().filter(isCounted).count();
     }
 
     private void requireRoom() throws Refusal {

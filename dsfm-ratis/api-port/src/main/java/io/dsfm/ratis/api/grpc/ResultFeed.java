@@ -9,6 +9,7 @@ import io.dsfm.ratis.client.StreamEndedException;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.wire.Transport;
+import io.dsfm.statemachine.Recipient;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -61,6 +62,10 @@ final class ResultFeed extends EndableCall<byte[], byte[]> {
                 .windowBytes(WINDOW_BYTES)
                 .build();
         this.stream = ResultStream.open(options, transport, selection.chainDigest(), this::pump);
+    }
+
+    boolean isFor(Recipient recipient) {
+        return recipient.equals(selection.recipient());
     }
 
     /** The headers wait for the first position, because a caller may take them as the signal to submit. */

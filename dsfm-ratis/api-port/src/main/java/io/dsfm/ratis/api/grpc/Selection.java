@@ -11,9 +11,12 @@ import io.dsfm.ratis.api.v1.SubscribeRequest;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.ratis.tls.Caller;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.wire.Envelope;
+import io.dsfm.statemachine.Audience;
+import io.dsfm.statemachine.Recipient;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Locale;
@@ -29,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param clients the client ids; empty for all
  * @param types the event types that were asked for by number
  * @param names the events that were asked for by name
+ * @param recipient the subscriber, if it has asked for its own events; null for complete results
  */
 record Selection(
         long from,
@@ -36,13 +40,18 @@ record Selection(
         @Nullable Long chainDigest,
         Set<Long> clients,
         Set<Integer> types,
-        Set<String> names) {
+        Set<String> names,
+        @Nullable Recipient recipient) {
 
     private static final int TYPE_MAX = 0xffff;
     private static final String TYPE_URL_PREFIX = "type.googleapis.com/";
 
     /** Validates a request; {@code schema} is null unless the state machine is a service. */
-    static Selection of(SubscribeRequest request, @Nullable Schema schema) throws Refusal {
+    static Selection of(SubscribeRequest request, Caller caller, @Nullable Schema schema) throws Refusal {
+        boolean isOwn = request.getOwnEvents();
+        if (isOwn && (request.getClientIdsCount() > 0 || request.getAfter().hasChainDigest())) {
+            throw Refusal.invalid("own_events cannot be combined with client_ids or after.chain_digest");
+        }
         int events = request.getEventTypesCount() + request.getEventNamesCount();
         if (Math.max(events, request.getClientIdsCount()) > ResultFilter.NAMES_MAX) {
             throw Refusal.invalid("filter too large: clients=" + request.getClientIdsCount() + ", events=" + events
@@ -75,7 +84,8 @@ record Selection(
                 after.hasChainDigest() ? after.getChainDigest() : null,
                 Set.copyOf(request.getClientIdsList()),
                 Set.copyOf(request.getEventTypesList()),
-                Set.copyOf(request.getEventNamesList()));
+                Set.copyOf(request.getEventNamesList()),
+                isOwn ? Recipient.named(caller.identity()) : null);
     }
 
     private static long from(SubscribeRequest request) throws Refusal {
@@ -104,7 +114,7 @@ record Selection(
     ResultFilter filter() {
         Set<Integer> all = new HashSet<>(types);
         names.forEach(name -> all.add(Envelope.eventType(name)));
-        return new ResultFilter(clients, all);
+        return new ResultFilter(clients, all, recipient);
     }
 
     /** Converts a result that has passed {@link #filter}. Returns null if none of its events was asked for after all. */
@@ -128,10 +138,24 @@ record Selection(
                             .setTypeUrl(TYPE_URL_PREFIX + envelope.name())
                             .setValue(unsafeWrap(envelope.body())));
                 }
+                if (event.audience() != null) {
+                    describe(event.audience(), added);
+                }
                 converted.addEvents(added);
             }
         }
         return names.isEmpty() || converted.getEventsCount() > 0 ? converted.build() : null;
+    }
+
+    private static void describe(Audience audience, Event.Builder event) {
+        var described = event.getAudienceBuilder().setEverybody(audience.isEverybody());
+        for (Recipient each : audience.recipients()) {
+            if (each.caller().isEmpty()) {
+                described.addClientIds(each.clientId());
+            } else {
+                described.addCallers(each.caller());
+            }
+        }
     }
 
     /** Returns null for an event from a version that was not a service yet. */

@@ -9,6 +9,7 @@ import io.dsfm.ratis.api.v1.Result;
 import io.dsfm.ratis.api.v1.SubscribeRequest;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.ratis.tls.Caller;
 import io.dsfm.service.wire.Envelope;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class SelectionTest {
 
     private static Selection of(SubscribeRequest.Builder request) throws Refusal {
-        return Selection.of(request.build(), null);
+        return Selection.of(request.build(), Caller.ANYBODY, null);
     }
 
     private static SubscribeRequest.Builder request() {
@@ -61,7 +62,7 @@ final class SelectionTest {
                 .filter(name -> Envelope.eventType(name) == type)
                 .findFirst()
                 .orElseThrow();
-        Selection selection = new Selection(1, "", null, Set.of(), Set.of(), Set.of("a.B"));
+        Selection selection = new Selection(1, "", null, Set.of(), Set.of(), Set.of("a.B"), null);
 
         Result wanted = selection.convert(withEvent(type, new Envelope("a.B", new byte[0]).encode()), true);
 

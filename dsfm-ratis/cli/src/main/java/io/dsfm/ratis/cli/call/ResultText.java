@@ -60,7 +60,7 @@ record ResultText(Formats formats, boolean json) {
         OutputJson output = new OutputJson(format);
         output.putReply(node, result.reply());
         ArrayNode events = node.putArray("events");
-        result.events().forEach(event -> output.addEvent(events, event.type(), event.payload()));
+        result.events().forEach(event -> output.addEvent(events, event.type(), event.payload(), null));
         return node;
     }
 }

@@ -12,6 +12,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.wire.IdempotencyKeys;
+import io.dsfm.statemachine.Recipient;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -68,6 +69,18 @@ public final class TailCommand extends GroupCommand {
                     "Only results with events of these types, and only those events. A type is a number or a name that the application defines.")
     private List<String> events = List.of();
 
+    @Option(
+            names = "--own",
+            description =
+                    "Only the events for your certificate or token, or for everybody. Does not need the right follow.")
+    private boolean isOwn;
+
+    @Option(
+            names = "--for",
+            paramLabel = "NAME",
+            description = "Like --own, for another caller, or '#ID' for an anonymous client. Needs the right follow.")
+    private @Nullable String recipientName;
+
     @Option(names = "--count", paramLabel = "N", description = "Stop after N results.")
     private @Nullable Long count;
 
@@ -113,6 +126,13 @@ public final class TailCommand extends GroupCommand {
         if (key == null && keyOwner != null) {
             throw usageError("--key-owner needs --key");
         }
+        if (isOwn && recipientName != null) {
+            throw usageError("--own cannot be combined with --for");
+        }
+        boolean needsSenders = showsRequests || key != null || !clients.isEmpty();
+        if (recipient() != null && needsSenders) {
+            throw usageError("--own and --for cannot be combined with --client, --requests or --key");
+        }
         String problem = key == null ? null : IdempotencyKeys.problem(key, "");
         if (problem != null) {
             throw usageError("--key: " + problem);
@@ -123,10 +143,29 @@ public final class TailCommand extends GroupCommand {
         }
     }
 
+    /** Returns whose events to print, or null for complete results. */
+    private @Nullable Recipient recipient() {
+        if (recipientName == null) {
+            return isOwn ? Recipient.ANONYMOUS : null;
+        }
+        if (recipientName.matches("#[1-9][0-9]*")) {
+            try {
+                return new Recipient("", Long.parseLong(recipientName.substring(1)));
+            } catch (NumberFormatException e) {
+                throw usageError(
+                        "--for: found " + recipientName + "; accepted: a client id up to " + Long.MAX_VALUE, e);
+            }
+        }
+        if (recipientName.isEmpty()) {
+            throw usageError("--for: found ''; accepted: a caller's name, or '#ID'");
+        }
+        return Recipient.named(recipientName);
+    }
+
     private void tail(Formats formats) throws Exception {
         StreamOptions options = group.streamOptions()
                 .from(from)
-                .filter(new ResultFilter(Set.copyOf(clients), eventTypes(formats)))
+                .filter(new ResultFilter(Set.copyOf(clients), eventTypes(formats), recipient()))
                 .source(source)
                 .build();
         group.left(); // starts the deadline
@@ -148,6 +187,7 @@ public final class TailCommand extends GroupCommand {
     private void show(ResultStream stream, Formats formats, PrintWriter out, OutputStream bytes)
             throws IOException, InterruptedException, CommandException, ConfigException {
         boolean isColoured = !text.json() && Ansi.AUTO.enabled();
+        boolean isForRecipient = recipient() != null;
         long left = count == null ? Long.MAX_VALUE : count;
         KeySearch search = key == null ? null : new KeySearch(key, keyOwner, err());
         try (LoggedRequests requests = showsRequests || search != null ? new LoggedRequests(group) : null) {
@@ -170,7 +210,8 @@ public final class TailCommand extends GroupCommand {
                     }
                     request = request.toBuilder().setKey(key).build(); // the log may have only its hash
                 }
-                out.println(new TailText(formats.at(result.index()), text.json(), isColoured, request).lines(result));
+                out.println(new TailText(formats.at(result.index()), text.json(), isColoured, isForRecipient, request)
+                        .lines(result));
                 if (search != null) {
                     out.flush(); // the search may not be idle again for a long time
                 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.dsfm.ratis.application.version.OutputText;
 import io.dsfm.ratis.cli.common.OutputJson;
 import io.dsfm.ratis.proto.LoggedInput;
 import io.dsfm.ratis.stream.StreamResult;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Formats a result of the stream, either as a line with the reply followed by one line per event, or as one line of
- * JSON.
+ * JSON. A recipient's result has only events.
  *
  * <p>Threading: immutable.
  */
@@ -26,6 +27,7 @@ record TailText(
         TextFormat format,
         boolean isJson,
         boolean isColoured,
+        boolean isForRecipient,
         @Nullable LoggedInput request) {
 
     private static final DateTimeFormatter TIME =
@@ -46,14 +48,16 @@ record TailText(
         String time = TIME.format(Instant.ofEpochSecond(0, result.timestampNanos()));
 
         String sequence = coloured(BOLD, String.format(Locale.ROOT, "%12d", result.sequence()));
-        StringBuilder lines = new StringBuilder(sequence + "  " + time + "  " + headline(result));
+        StringBuilder lines =
+                new StringBuilder(sequence + "  " + time + (isForRecipient ? "" : "  " + headline(result)));
         if (request != null) {
             lines.append(System.lineSeparator()).append(EVENT_INDENT).append(coloured(YELLOW, describe(request)));
         }
         for (StreamResult.Event event : result.events()) {
             lines.append(System.lineSeparator())
                     .append(EVENT_INDENT)
-                    .append(coloured(CYAN, format.formatEvent(event.type(), ByteBuffer.wrap(event.payload()))));
+                    .append(coloured(CYAN, format.formatEvent(event.type(), ByteBuffer.wrap(event.payload()))))
+                    .append(OutputText.audience(event.audience()));
         }
         return lines.toString();
     }
@@ -107,6 +111,15 @@ record TailText(
                 .put("sequence", result.sequence())
                 .put("index", result.index())
                 .put("timestampNanos", result.timestampNanos());
+        if (!isForRecipient) {
+            putCall(node, result, output);
+        }
+        ArrayNode events = node.putArray("events");
+        result.events().forEach(event -> output.addEvent(events, event.type(), event.payload(), event.audience()));
+        return node;
+    }
+
+    private void putCall(ObjectNode node, StreamResult result, OutputJson output) {
         if (result.isTimer()) {
             node.put("timerId", result.number());
         } else {
@@ -131,8 +144,5 @@ record TailText(
             output.putReply(node, result.reply());
         }
         node.put("chainDigest", HexFormat.of().toHexDigits(result.chainDigest()));
-        ArrayNode events = node.putArray("events");
-        result.events().forEach(event -> output.addEvent(events, event.type(), event.payload()));
-        return node;
     }
 }

@@ -4,12 +4,15 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.ratis.application.version.TimersAndCalls;
+import io.dsfm.statemachine.Audience;
+import io.dsfm.statemachine.Recipient;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.VersionDifference.Given;
 import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Adds replies, answers and events to JSON output: as text, as bytes, and as fields if the application has any. */
 public record OutputJson(TextFormat format) {
@@ -34,7 +37,7 @@ public record OutputJson(TextFormat format) {
     public void putOutput(ObjectNode node, Given output) {
         putReply(node, output.reply());
         ArrayNode events = node.putArray("events");
-        output.events().forEach(event -> addEvent(events, event.type(), event.bytes()));
+        output.events().forEach(event -> addEvent(events, event.type(), event.bytes(), event.audience()));
         ArrayNode timers = node.putArray("timers");
         TimersAndCalls changes = TimersAndCalls.of(output, format);
         if (!changes.sentCalls().isEmpty()) {
@@ -59,13 +62,29 @@ public record OutputJson(TextFormat format) {
         putFields(node, "answerFields", format.answerFields(ByteBuffer.wrap(answer)));
     }
 
-    public void addEvent(ArrayNode events, int type, byte[] payload) {
+    public void addEvent(ArrayNode events, int type, byte[] payload, @Nullable Audience audience) {
         ObjectNode event = events.addObject()
                 .put("type", type)
                 .put("name", format.formatEventType(type))
                 .put("text", format.formatEvent(type, ByteBuffer.wrap(payload)))
                 .put("hex", HexFormat.of().formatHex(payload));
         putFields(event, "fields", format.eventFields(type, ByteBuffer.wrap(payload)));
+        if (audience != null) {
+            putAudience(event.putObject("audience"), audience);
+        }
+    }
+
+    private static void putAudience(ObjectNode node, Audience audience) {
+        node.put("everybody", audience.isEverybody());
+        ArrayNode callers = node.putArray("callers");
+        ArrayNode clientIds = node.putArray("clientIds");
+        for (Recipient each : audience.recipients()) {
+            if (each.caller().isEmpty()) {
+                clientIds.add(each.clientId());
+            } else {
+                callers.add(each.caller());
+            }
+        }
     }
 
     private static void putFields(ObjectNode node, String name, Map<String, Object> fields) {

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.cli.data;
 
 import io.dsfm.ratis.application.version.OutputParts;
+import io.dsfm.ratis.application.version.OutputText;
 import io.dsfm.ratis.application.version.TimersAndCalls;
 import io.dsfm.ratis.cli.common.ByteProgress;
 import io.dsfm.ratis.stored.directory.DataIdentity;
@@ -159,7 +160,8 @@ final class ReplayText implements ReplayListener {
                 + format.formatReply(ByteBuffer.wrap(output.reply())));
         for (Event event : output.events()) {
             out.println("    event " + event.type() + " " + HEX.formatHex(event.bytes()) + "  "
-                    + format.formatEvent(event.type(), ByteBuffer.wrap(event.bytes())));
+                    + format.formatEvent(event.type(), ByteBuffer.wrap(event.bytes()))
+                    + OutputText.audience(event.audience()));
         }
         TimersAndCalls changes = TimersAndCalls.of(output, format);
         changes.callLines().forEach(call -> out.println("    " + call));

@@ -13,6 +13,7 @@ import io.dsfm.service.Rejection;
 import io.dsfm.service.Service;
 import io.dsfm.service.State;
 import io.dsfm.service.Table;
+import io.dsfm.statemachine.Audience;
 import java.time.Duration;
 
 /** The service of the guide to side effects, which quotes it. */
@@ -42,7 +43,7 @@ public final class Payouts {
     public void askBank(PayoutId payout, Context context) {
         PayoutRequested request = pending.get(payout.getId());
         if (request != null) {
-            context.emit(request);
+            context.emit(Audience.FOLLOWERS, request);
             context.schedule(RETRY, payout);
         }
     }

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.application.version;
 
 import io.dsfm.ratis.proto.VersionOutput;
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.VersionDifference.Event;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Renders inputs and outputs with the application's text format, as single lines of bounded length. */
 public final class OutputText {
@@ -39,7 +41,7 @@ public final class OutputText {
             output.setReply(line(() -> format.formatReply(view(given.reply()))));
         }
         for (Event event : given.events().stream().limit(PARTS_MAX).toList()) {
-            String audience = event.audience() == null ? "" : " for " + event.audience();
+            String audience = audience(event.audience());
             output.addEvents(line(() -> format.formatEvent(event.type(), view(event.bytes())) + audience));
         }
         if (given.events().size() > PARTS_MAX) {
@@ -58,6 +60,11 @@ public final class OutputText {
             output.addTimers(TimersAndCalls.SENT_CALL + "s: " + (calls.size() - PARTS_MAX) + " more");
         }
         return output.build();
+    }
+
+    /** Returns what follows the text of an event. Names may come from a client's input, so they are kept on one line. */
+    public static String audience(@Nullable Audience audience) {
+        return audience == null ? "" : " for " + line(audience::toString);
     }
 
     static VersionOutput ofFailure(String failure) {
