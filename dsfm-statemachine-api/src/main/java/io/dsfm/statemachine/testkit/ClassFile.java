@@ -18,8 +18,8 @@ import java.util.List;
  */
 record ClassFile(String name, List<String> supertypes, List<Method> methods) {
 
-    /** A method, and the members that its code calls, instantiates or reads. */
-    record Method(String name, String descriptor, List<Reference> references) {}
+    /** A method, and the members that its code calls, instantiates or reads, and the static fields that it assigns. */
+    record Method(String name, String descriptor, List<Reference> references, List<Reference> assigned) {}
 
     /**
      * A reference to a member.
@@ -40,6 +40,7 @@ record ClassFile(String name, List<String> supertypes, List<Method> methods) {
     private static final class Reader {
 
         private static final int MAGIC = 0xcafebabe;
+        private static final int PUTSTATIC = 179;
         private static final int NEW = 187;
 
         private final DataInputStream in;
@@ -85,7 +86,8 @@ record ClassFile(String name, List<String> supertypes, List<Method> methods) {
             readAttributes();
             List<Method> methods = new ArrayList<>();
             for (int i = 0; i < names.size(); i++) {
-                methods.add(new Method(names.get(i)[0], names.get(i)[1], references(codes.get(i))));
+                methods.add(
+                        new Method(names.get(i)[0], names.get(i)[1], references(codes.get(i)), assigned(codes.get(i))));
             }
             return new ClassFile(name, supertypes, methods);
         }
@@ -155,6 +157,16 @@ record ClassFile(String name, List<String> supertypes, List<Method> methods) {
                 }
             }
             return references;
+        }
+
+        private List<Reference> assigned(byte[] code) {
+            List<Reference> fields = new ArrayList<>();
+            for (int at = 0; at < code.length; at += Opcodes.length(code, at)) {
+                if ((code[at] & 0xff) == PUTSTATIC) {
+                    fields.add(member(Opcodes.index(code, at), false));
+                }
+            }
+            return fields;
         }
 
         /** Adds the targets of a lambda or method reference. */

@@ -106,6 +106,7 @@ final class CodeScan {
 
     private final List<Finding> findings = new ArrayList<>();
     private final Set<Reference> used = new LinkedHashSet<>();
+    private final Set<Reference> assigned = new LinkedHashSet<>();
     private boolean isHosted;
 
     private CodeScan(Class<?> provider, Class<?> machine, List<String> allowed) {
@@ -149,6 +150,11 @@ final class CodeScan {
                 .toList();
     }
 
+    /** The static fields that the code assigns outside class initialization. */
+    Set<Reference> assigned() {
+        return assigned;
+    }
+
     /** The host may call any instance method. */
     private void startHosted(Class<?> hosted) {
         isHosted = true;
@@ -188,6 +194,9 @@ final class CodeScan {
 
     private void visit(Node node, Method method) {
         method.references().forEach(reference -> use(node, reference));
+        if (!method.assigned().isEmpty() && path(node).stream().noneMatch(caller -> caller.endsWith(INITIALIZER))) {
+            assigned.addAll(method.assigned());
+        }
         if (isHosted && !node.isSetup() && libraries.isApplication(node.owner())) {
             HashIteration.find(method)
                     .filter(collection -> !isAllowed(collection.toString()))

@@ -4,6 +4,7 @@ import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.testkit.ClassFile.Reference;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,8 +16,13 @@ public final class ReachableCode {
 
     /** Returns the static fields of the application's classes that the variant's code can read or write. */
     public static List<Field> staticFields(StateMachineProvider provider) {
+        return staticFields(provider, CodeScan.of(provider, List.of()).applicationMembers());
+    }
+
+    /** Returns the static fields among the members. */
+    static List<Field> staticFields(StateMachineProvider provider, Collection<Reference> members) {
         Set<Field> fields = new LinkedHashSet<>();
-        for (Reference member : CodeScan.of(provider, List.of()).applicationMembers()) {
+        for (Reference member : members) {
             if (!member.descriptor().isEmpty() && !member.descriptor().startsWith("(")) {
                 addIfStatic(member, provider.hostedClass().getClassLoader(), fields);
             }

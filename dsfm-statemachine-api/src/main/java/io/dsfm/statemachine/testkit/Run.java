@@ -41,19 +41,53 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
 
     TestKitReport execute() {
         checkProviders();
-        TestKitReport report = checkSteps();
+        StaticFields fields = new StaticFields(providers, options.allowed());
+        try {
+            return checkAll(fields);
+        } catch (TestKitFailure failure) {
+            List<String> mutable = fields.mutable();
+            throw mutable.isEmpty()
+                    ? failure
+                    : failure.withHint(
+                            "mutable static state: " + String.join(", ", mutable)
+                                    + "; if results depend on a static field, move it into the instance, its snapshot and its digest");
+        }
+    }
+
+    private TestKitReport checkAll(StaticFields fields) {
+        FirstRun first = new FirstRun(fields);
+        TestKitReport report = checkSteps(trial.observedBy(first));
         if (options.recording().size() == 0) {
             checkOddInputs();
+        }
+        if (!fields.mutable().isEmpty()) {
+            checkStaticState(first);
         }
         List<String> notes =
                 options.isInThisProcessOnly() ? List.of("nothing was run in child JVMs") : checkInOtherProcesses();
         checkReplay();
-        return report.withNotes(notes);
+        return report.with(notes, fields.warnings());
+    }
+
+    /** Fails if a static field carries anything that matters from one call to a later one. A scratch buffer does not. */
+    private void checkStaticState(FirstRun first) {
+        List<Step> steps = first.steps();
+        for (StateMachineProvider provider : providers) {
+            RepeatCheck comparison = RepeatCheck.besideNeighbour(new Variant(provider));
+            int at = comparison.firstDifference(steps);
+            if (at != Shrinker.NO_FAILURE) {
+                throw shrunk(comparison, steps.subList(0, at + 1), steps.size());
+            }
+        }
+        Execution.Extent extent = options.recording().size() == 0 ? Execution.Extent.SAMPLED : Execution.Extent.ALL;
+        first.repeat(trial, extent).ifPresent(found -> {
+            throw text.failure(found, found.check(), steps.subList(0, found.step() + 1), steps.size(), false);
+        });
     }
 
     /** Runs the checks that apply to variants at an earlier version. */
     void executeEarlier() {
-        checkSteps();
+        checkSteps(trial);
         checkReplay();
         if (options.recording().size() > 0) {
             return;
@@ -99,8 +133,8 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
         }
     }
 
-    private TestKitReport checkSteps() {
-        return executeAll(options.plan(), MAX_STEPS_TO_SHRINK, new ArrayDeque<>());
+    private TestKitReport checkSteps(Trial observed) {
+        return executeAll(observed, options.plan(), MAX_STEPS_TO_SHRINK, new ArrayDeque<>());
     }
 
     /** Uses a separate run, so that the state is small and frequent snapshots are cheap. */
@@ -114,7 +148,7 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
     }
 
     /** Executes the plan or the recording, and leaves the last steps in {@code kept}. */
-    private TestKitReport executeAll(StepSource.Plan plan, int mostKept, ArrayDeque<Step> kept) {
+    private TestKitReport executeAll(Trial observed, StepSource.Plan plan, int mostKept, ArrayDeque<Step> kept) {
         Consumer<Step> keep = step -> {
             kept.add(step);
             if (kept.size() > mostKept) {
@@ -122,7 +156,8 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
             }
         };
         List<Step> recorded = options.recording().steps();
-        Trial.End end = recorded.isEmpty() ? trial.run(plan, keep) : trial.run(recorded, Execution.Extent.ALL, keep);
+        Trial.End end =
+                recorded.isEmpty() ? observed.run(plan, keep) : observed.run(recorded, Execution.Extent.ALL, keep);
         if (end.found().isPresent()) {
             throw failure(end.found().get(), new ArrayList<>(kept), end.steps());
         }
@@ -164,7 +199,7 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
     /** Returns the steps for the checks that execute them several times. */
     private List<Step> firstSteps() {
         ArrayDeque<Step> kept = new ArrayDeque<>();
-        executeAll(options.plan().atMost(MAX_IN_OTHER_PROCESSES), Integer.MAX_VALUE, kept);
+        executeAll(trial, options.plan().atMost(MAX_IN_OTHER_PROCESSES), Integer.MAX_VALUE, kept);
         return new ArrayList<>(kept);
     }
 

@@ -179,7 +179,8 @@ public final class StateMachineTestKit implements TestKit {
     /**
      * Exempts a member, class or package from the bytecode scan, such as {@code java.lang.System.nanoTime} or
      * {@code com.example.metrics}. Code outside the JDK may then also use files, sockets and threads in the child JVMs. Explain
-     * in the test why it cannot affect results.
+     * in the test why it cannot affect results. An allowed static field causes no warning, but still fails the test if
+     * results depend on it.
      *
      * @param prefix a prefix of the qualified name of the caller or the callee
      */
@@ -242,7 +243,7 @@ public final class StateMachineTestKit implements TestKit {
     }
 
     /**
-     * Runs the test.
+     * Runs the test. Prints a warning to standard error for each mutable static field that does not affect results.
      *
      * @return counts of what was checked
      * @throws TestKitFailure if a variant breaks the contract, or the variants disagree
@@ -257,6 +258,8 @@ public final class StateMachineTestKit implements TestKit {
         }
         variants.set(0, variants.get(0).checking(invariants));
         TestKitReport report = prepare(variants, isInThisProcessOnly).execute();
+        // Not a logger, because many tests have no logging backend, and would discard the line.
+        report.warnings().forEach(warning -> System.err.println("WARNING: " + warning));
         if (previous.isEmpty() && previousJars.isEmpty()) {
             int oldest = providers.get(0).minSpecificationVersion();
             if (oldest < providers.get(0).specificationVersion()) {

@@ -84,6 +84,14 @@ public final class TestKitFailure extends AssertionError {
         this.recording = recording;
     }
 
+    /** Returns a copy whose message has the hint as its second line. */
+    TestKitFailure withHint(String hint) {
+        int end = getMessage().indexOf('\n');
+        String message =
+                getMessage().substring(0, end) + "\n  " + hint + getMessage().substring(end);
+        return new TestKitFailure(check, variant, sequence, recording, message, getCause());
+    }
+
     /** The property that was violated. */
     public Check check() {
         return check;

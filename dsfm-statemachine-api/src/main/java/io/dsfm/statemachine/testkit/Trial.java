@@ -6,14 +6,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 
 /**
  * Executes lists of steps on new instances.
  *
  * @param isRejection identifies replies that must leave the state unchanged
+ * @param afterStep receives each step, and a digest of its outcome
  */
-record Trial(List<Variant> variants, Predicate<byte[]> isRejection) {
+record Trial(List<Variant> variants, Predicate<byte[]> isRejection, ObjLongConsumer<Step> afterStep) {
+
+    Trial(List<Variant> variants, Predicate<byte[]> isRejection) {
+        this(variants, isRejection, (step, digest) -> {});
+    }
+
+    Trial observedBy(ObjLongConsumer<Step> observer) {
+        return new Trial(variants, isRejection, observer);
+    }
 
     /**
      * A mismatch, and where it occurred.
@@ -65,7 +75,7 @@ record Trial(List<Variant> variants, Predicate<byte[]> isRejection) {
             while ((step = source.apply(execution.position().timestampNanos)) != null) {
                 steps++;
                 beforeStep.accept(step);
-                execution.execute(step);
+                afterStep.accept(step, execution.execute(step));
             }
             return new End(execution.report(), null, steps, execution.position());
         } catch (Mismatch mismatch) {

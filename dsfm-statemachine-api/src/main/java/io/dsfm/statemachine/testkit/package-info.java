@@ -19,7 +19,7 @@
  * io.dsfm.statemachine.testkit.Recording}. A single variant is compared with itself. The kit checks:
  *
  * <ul>
- *   <li><b>Agreement.</b> Replies, events, timers and digests are equal after every input.
+ *   <li><b>Agreement.</b> Replies, events with their audiences, timers and digests are equal after every input.
  *   <li><b>Snapshots.</b> All variants write the same bytes. A restored instance has the same digest, behaves the same
  *       from then on, and has no old rollback points. Digests and snapshots map one to one. Snapshots are sampled less
  *       often as the state and the run grow.
@@ -37,6 +37,7 @@
  *       environment. Child JVMs repeat the first 20,000 inputs with different locales, time zones, charsets and identity
  *       hash codes, and record the use of files and threads. More JVMs are used if the code calls {@code Set.of} or
  *       {@code Map.of}, whose order differs between JVMs. Reflection and native code are caught only by their effects.
+ *   <li><b>Static state.</b> A mutable static field is a warning, and a failure if results depend on it.
  *   <li><b>Libraries</b> are scanned too, except for their class initializers. Logging is exempt, and the internals of
  *       Protobuf and Jackson are checked only by their effects.
  *   <li><b>Replay.</b> Nothing depends on {@link io.dsfm.statemachine.InputContext#isReplay}.

@@ -23,6 +23,7 @@ import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.testkit.StateMachineTestKit;
 import io.dsfm.statemachine.testkit.TestKitFailure;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
+import io.dsfm.statemachine.testkit.TestKitReport;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.File;
@@ -54,7 +55,10 @@ final class KitWithLibrariesTest {
 
     @Test
     void acceptsProtobufAgronaJacksonAndLogging() {
-        assertThat(kit(new Ordinary()).run().notes()).isEmpty();
+        TestKitReport report = kit(new Ordinary()).run();
+
+        assertThat(report.notes()).isEmpty();
+        assertThat(report.warnings()).isEmpty();
     }
 
     @Test

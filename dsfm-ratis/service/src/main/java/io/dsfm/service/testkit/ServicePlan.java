@@ -5,6 +5,7 @@ import io.dsfm.service.runtime.ServiceProvider;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.internal.CallSource;
 import io.dsfm.statemachine.internal.CheckPlan;
+import io.dsfm.statemachine.internal.FieldDigest;
 import io.dsfm.statemachine.testkit.ReachableCode;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,6 @@ record ServicePlan(ServiceProvider provider, CallGenerator.Settings settings, Ch
     public Supplier<Optional<String>> watchFields(StateMachine machine) {
         FieldWatch fields =
                 new FieldWatch(((ServiceMachine) machine).service(), ReachableCode.staticFields(provider), allowed());
-        return () -> fields.changed().map(FieldWatch::name);
+        return () -> fields.changed().map(FieldDigest::name);
     }
 }

@@ -5,6 +5,7 @@ import io.dsfm.service.runtime.ServiceProvider;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.testkit.CallGenerator.Choice;
 import io.dsfm.service.wire.Reply;
+import io.dsfm.statemachine.internal.FieldDigest;
 import io.dsfm.statemachine.testkit.InputSource;
 import io.dsfm.statemachine.testkit.ReachableCode;
 import io.dsfm.statemachine.testkit.Recording;
@@ -188,7 +189,7 @@ final class Workload {
         }
         Optional<Field> changed = fields.changed();
         if (changed.isPresent()) {
-            String name = FieldWatch.name(changed.get());
+            String name = FieldDigest.name(changed.get());
             throw new AssertionError("state outside the tables: the "
                     + (Modifier.isStatic(changed.get().getModifiers()) ? "static field " : "field ") + name + " changed"
                     + "\n  call: " + text(call)

@@ -38,6 +38,7 @@ class ServiceTestKitTest {
         assertThat(report.checks().restores()).isPositive();
         assertThat(report.checks().reverts()).isPositive();
         assertThat(report.checks().notes()).isEmpty();
+        assertThat(report.checks().warnings()).isEmpty();
     }
 
     @Test
