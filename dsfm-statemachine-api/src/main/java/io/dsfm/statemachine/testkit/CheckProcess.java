@@ -24,11 +24,16 @@ final class CheckProcess {
 
     static void run(Class<?> check, List<String> options) {
         Path testClasses = location(check);
+        List<Path> tests = Stream.concat(
+                        Stream.of(testClasses), classPath().filter(entry -> isGradleTestOutput(entry, testClasses)))
+                .distinct()
+                .toList();
         List<String> command = new ArrayList<>(List.of(program(), "check", "--class", check.getName()));
-        command.addAll(List.of("--test-classpath", testClasses.toString()));
+        command.addAll(List.of("--test-classpath", join(tests.stream())));
         command.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("DSFM_CLASSPATH", applicationClassPath(testClasses));
+        // Leaves out the tests, which may register variants that exist only for them.
+        builder.environment().put("DSFM_CLASSPATH", join(classPath().filter(entry -> !tests.contains(entry))));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Process process;
         try {
@@ -64,15 +69,24 @@ final class CheckProcess {
         return Files.isRegularFile(Path.of("dsfm")) ? "./dsfm" : "dsfm";
     }
 
-    /** Leaves out the test classes, which may register variants that exist only for tests. */
-    private static String applicationClassPath(Path testClasses) {
+    /** Gradle splits the tests into {@code classes/LANGUAGE/test} and {@code resources/test}. */
+    private static boolean isGradleTestOutput(Path entry, Path testClasses) {
+        return testClasses.resolve("../..").normalize().endsWith("classes")
+                && !testClasses.endsWith("main")
+                && entry.startsWith(testClasses.resolve("../../..").normalize())
+                && entry.endsWith(testClasses.getFileName());
+    }
+
+    private static Stream<Path> classPath() {
         return Stream.of(System.getProperty("java.class.path"), System.getProperty("jdk.module.path", ""))
                 .flatMap(path -> Stream.of(path.split(File.pathSeparator, -1)))
                 .filter(entry -> !entry.isEmpty())
                 .map(entry -> Path.of(entry).toAbsolutePath().normalize())
-                .filter(entry -> Files.exists(entry) && !entry.equals(testClasses))
-                .map(Path::toString)
-                .collect(Collectors.joining(File.pathSeparator));
+                .filter(Files::exists);
+    }
+
+    private static String join(Stream<Path> entries) {
+        return entries.map(Path::toString).collect(Collectors.joining(File.pathSeparator));
     }
 
     private static Path location(Class<?> type) {

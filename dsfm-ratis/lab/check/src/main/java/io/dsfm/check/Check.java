@@ -48,7 +48,7 @@ record Check(Application application, Calls calls, Schedule schedule, Path direc
         Observations observed = new FaultRun(application, calls, schedule, directory, progress).run();
         Logs.Log log;
         try {
-            log = Logs.newest(observed.dataDirectories());
+            log = Logs.newest(observed.completeDirectories());
         } catch (Logs.DamagedException e) {
             return Judge.ofDamagedLogs(application, observed, e);
         }

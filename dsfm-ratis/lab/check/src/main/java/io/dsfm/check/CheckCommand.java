@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         name = "check",
         description = {
             "Checks your application on three real nodes under faults.",
-            "Run it in the project's folder, after 'mvn package'. Several clients call the group while nodes are killed, paused and cut off. Every reply must then equal that of a sequential replay of the log, and all variants must agree. A FaultCheck among the test classes supplies the calls and your invariants; a service needs none.",
+            "Run it in the project's folder, after 'mvn package' or 'gradle build'. Several clients call the group while nodes are killed, paused and cut off. Every reply must then equal that of a sequential replay of the log, and all variants must agree. A FaultCheck among the test classes supplies the calls and your invariants; a service needs none.",
             "Takes about a minute. Exits with 5 if it finds a fault, and with 1 if it cannot reach a verdict."
         })
 final class CheckCommand extends DsfmCommand {
@@ -54,7 +54,8 @@ final class CheckCommand extends DsfmCommand {
     @Option(
             names = "--test-classpath",
             paramLabel = "PATH",
-            description = "The FaultCheck's classes and libraries (default: test-classes beside the jar).")
+            description =
+                    "The FaultCheck's classes and libraries (default: the tests of the jar's Maven or Gradle build).")
     private String testClassPath = "";
 
     @Option(
@@ -109,9 +110,12 @@ final class CheckCommand extends DsfmCommand {
     private ExitCode check() throws CommandException, IOException, InterruptedException {
         long chosenSeed = seed == null ? new Random().nextInt(SEEDS) : seed;
         Schedule schedule = Schedule.of(chosenSeed, Fault.parseAll(faults), rounds, from != null);
-        Project project = Project.find(jar, testClassPath);
-        project.warnings().forEach(warning -> printError("warning: " + warning));
+        Project project = Project.find(jar, testClassPath, this::printWarning);
+        project.warnings().forEach(this::printWarning);
         Application subject = Application.load(project, application, variants, checkClass, from);
+        if (subject.planName().isEmpty()) {
+            printWarning(project.missingCheck());
+        }
         Calls source = calls == null ? Calls.generated(subject, chosenSeed) : Calls.fromFile(subject, calls);
         Path runDirectory = RunDirectory.create(directory, chosenSeed);
 
@@ -123,6 +127,10 @@ final class CheckCommand extends DsfmCommand {
             case FAILED -> ExitCode.DIVERGENCE;
             case INCONCLUSIVE -> ExitCode.FAILED;
         };
+    }
+
+    private void printWarning(String warning) {
+        printError("warning: " + warning);
     }
 
     private String repeatCommand(long chosenSeed) {

@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -60,6 +61,7 @@ public final class LocalCluster implements AutoCloseable {
     private static final int PORTS = 3;
 
     private final ClusterOptions options;
+    private final Function<String, List<String>> nodeFlags;
     private final List<NodeDeath> deaths = new CopyOnWriteArrayList<>();
     private final List<NodeProcess> nodes;
     private final ExecutorService statusExecutor;
@@ -71,8 +73,9 @@ public final class LocalCluster implements AutoCloseable {
     private volatile Consumer<NodeDeath> listener = death -> {};
     private volatile boolean closing;
 
-    private LocalCluster(ClusterOptions options) {
+    private LocalCluster(ClusterOptions options, Function<String, List<String>> nodeFlags) {
         this.options = options;
+        this.nodeFlags = nodeFlags;
         this.nodes = new CopyOnWriteArrayList<>(prepare());
         this.statusExecutor = Executors.newCachedThreadPool(Daemons.named("dsfm-cluster-status"));
         Runtime.getRuntime().addShutdownHook(hook);
@@ -85,8 +88,14 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Like {@link #start(ClusterOptions)}, with a choice of when the nodes warm up. */
     public static LocalCluster start(ClusterOptions options, WarmUpMode warmUp) {
+        return start(options, warmUp, node -> List.of());
+    }
+
+    /** Internal: like {@link #start(ClusterOptions, WarmUpMode)}, with further JVM flags for each node id. */
+    public static LocalCluster start(
+            ClusterOptions options, WarmUpMode warmUp, Function<String, List<String>> nodeFlags) {
         for (int attempt = 1; ; attempt++) {
-            LocalCluster cluster = new LocalCluster(options);
+            LocalCluster cluster = new LocalCluster(options, nodeFlags);
             try {
                 cluster.startAll(warmUp);
                 return cluster;
@@ -356,7 +365,9 @@ public final class LocalCluster implements AutoCloseable {
                         NodeConfig.Limits.DEFAULT,
                         NodeConfig.Snapshots.DEFAULT,
                         NodeConfig.SessionLimits.DEFAULT));
-        NodeProcess node = new NodeProcess(config, isJoining, directory, options, this::died);
+        List<String> flags = new ArrayList<>(options.flags());
+        flags.addAll(nodeFlags.apply(id));
+        NodeProcess node = new NodeProcess(config, isJoining, directory, options.withFlags(flags), this::died);
         try {
             if (Files.exists(directory)) {
                 throw new ClusterException("directory already contains a cluster: directory=" + directory);

@@ -56,6 +56,7 @@ final class CheckIT {
         assertThat(test.output())
                 .containsPattern("PASSED: [\\d,]+ calls under 7 faults .* all 3 instances")
                 .containsPattern("invariants +'no overdraft'")
+                .containsPattern("snapshot transfer +n. lost its data, and installed")
                 .containsPattern("(?m)^Transfer +[1-9]")
                 .doesNotContain("warning:");
         assertThat(timeline(ledger, test)).content().contains("PASSED", "power cut on all nodes", "class=\"op ok\"");
@@ -64,10 +65,12 @@ final class CheckIT {
     @Test
     void theMatchingEnginePassesWithBothVariants() throws Exception {
         Run check = counter.check(
-                "--jar", library(home, "sample-matching-engine").toString(), "--faults", "partition,power");
+                "--jar", library(home, "sample-matching-engine").toString(), "--faults", "partition,power,snapshot");
 
         assertThat(check.exitCode()).as(check.output()).isZero();
-        assertThat(check.output()).contains("all 6 instances").containsPattern("(?m)^cancel +[1-9]");
+        assertThat(check.output())
+                .contains("all 6 instances", "installed the leader's snapshot")
+                .containsPattern("(?m)^cancel +[1-9]");
     }
 
     /** The project has the same application and variant names as the engine in {@code lib/}. */

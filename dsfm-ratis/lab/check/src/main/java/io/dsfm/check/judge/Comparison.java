@@ -16,6 +16,8 @@ import java.util.stream.Stream;
  */
 record Comparison(String expectedLabel, String actualLabel, Culprits culprits) {
 
+    static final String SAME_TEXT = "other bytes, which the text does not show";
+
     /**
      * Where two replays part.
      *
@@ -94,8 +96,7 @@ record Comparison(String expectedLabel, String actualLabel, Culprits culprits) {
     private Optional<Difference> difference(long sequence, Finding.Culprit culprit, String one, String other) {
         List<Finding.Evidence> evidence = new ArrayList<>();
         evidence.add(new Finding.Evidence(expectedLabel, one));
-        evidence.add(new Finding.Evidence(
-                actualLabel, other.equals(one) ? "other bytes, which the text does not show" : other));
+        evidence.add(new Finding.Evidence(actualLabel, other.equals(one) ? SAME_TEXT : other));
         return Optional.of(new Difference(sequence, culprit, evidence));
     }
 

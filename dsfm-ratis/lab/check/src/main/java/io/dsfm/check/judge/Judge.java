@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -28,6 +29,9 @@ public final class Judge {
 
     /** Twice the time after which a node considers an instance stalled. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
+
+    /** This JVM's own time zone, locale or charset can cause these. */
+    private static final Set<Mistake> MAY_BE_DEFAULTS = Set.of(Mistake.VARIANT, Mistake.SNAPSHOT);
 
     private final Application application;
     private final Observations observed;
@@ -95,6 +99,12 @@ public final class Judge {
         Transcript.Stop stop = plain.stop();
         if (stop == null || stop.cause() != Transcript.Cause.HANG) {
             Optional<Finding> mistake = new ReplayTrials(application, replays, culprits, progress).firstMistake(plain);
+            if (mistake.isEmpty() || MAY_BE_DEFAULTS.contains(mistake.get().mistake())) {
+                progress.accept("replaying with the defaults of each node");
+                new DefaultsTrial(ChildReplay.of(application, replays), observed, plain, culprits)
+                        .firstMistake()
+                        .ifPresent(findings::add);
+            }
             mistake.ifPresent(findings::add);
             if (mistake.filter(found -> found.mistake() == Mistake.HANG).isEmpty()) {
                 checkPlan(plain);

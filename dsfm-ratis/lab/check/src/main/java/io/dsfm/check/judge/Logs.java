@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.history.History;
 import java.io.IOException;
+import java.io.Serializable;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,9 +15,9 @@ import java.util.TreeMap;
 /** Chooses the log to replay. */
 public final class Logs {
 
-    /** Opens the same history as often as needed. */
+    /** Opens the same history as often as needed, also in a {@link ChildReplay}. */
     @FunctionalInterface
-    public interface Log {
+    public interface Log extends Serializable {
         History open() throws IOException, ConfigException, DamagedDataException;
     }
 
@@ -52,7 +53,8 @@ public final class Logs {
                 new TreeMap<>(Comparator.comparingLong(End::term).thenComparingLong(End::index));
         List<String> unreadable = new ArrayList<>();
         for (Path directory : directories) {
-            Log log = () -> History.open(directory.toString(), null, RestorePoint.END);
+            String path = directory.toString();
+            Log log = () -> History.open(path, null, RestorePoint.END);
             try {
                 byEnd.put(end(log), log);
             } catch (IOException | ConfigException | DamagedDataException e) {

@@ -5,6 +5,15 @@ public enum Mistake {
     NONDETERMINISM(
             "the code reads the clock, random numbers or something else outside its input",
             "Take the time from the call's context, and derive everything else from the state and the input."),
+    TIME_ZONE(
+            "the code uses the machine's time zone",
+            "Name a zone, such as ZoneOffset.UTC. Look for ZoneId.systemDefault, Calendar, Date and SimpleDateFormat."),
+    LOCALE(
+            "the code uses the machine's locale",
+            "Pass Locale.ROOT. Look for String.format, formatted, toUpperCase, toLowerCase, and number and date formats."),
+    CHARSET(
+            "the code uses the machine's charset",
+            "Pass UTF_8. Look for getBytes, new String, and readers and writers without a charset."),
     FIELD(
             "the service keeps state in a field",
             "Fields are not in snapshots, and are not rolled back. Keep the state in a table."),

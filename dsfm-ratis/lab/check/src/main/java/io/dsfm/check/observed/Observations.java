@@ -2,6 +2,8 @@ package io.dsfm.check.observed;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that a run has recorded.
@@ -10,6 +12,8 @@ import java.util.List;
  * @param calls in the order in which they were sent
  * @param problems what the nodes reported, or failed to do. The first one ends the run
  * @param instances the committed state of each instance at the end; empty if there was a problem
+ * @param defaults those of each node
+ * @param transfer null if the run attempted none
  */
 public record Observations(
         List<String> columns,
@@ -17,7 +21,23 @@ public record Observations(
         List<InjectedFault> faults,
         List<Problem> problems,
         List<InstanceState> instances,
-        List<Path> dataDirectories) {
+        List<Path> dataDirectories,
+        List<JvmDefaults> defaults,
+        @Nullable Transfer transfer) {
+
+    /** Returns the data directories whose logs start at the first entry. Each quorum includes one of them. */
+    public List<Path> completeDirectories() {
+        return dataDirectories.stream()
+                .filter(data -> transfer == null || !data.equals(transfer.directory()))
+                .toList();
+    }
+
+    /**
+     * A snapshot transfer to a node whose data directory was deleted.
+     *
+     * @param index that of the installed snapshot; empty if the transfer failed, which is also a {@link Problem}
+     */
+    public record Transfer(String receiver, Path directory, OptionalLong index) {}
 
     /**
      * Something that went wrong in the group.

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 public record Build(List<Path> classPath, ClassLoader loader, List<StateMachineProvider> variants) {
 
     /** Loads every variant of every application on the class path. */
-    static Build load(List<Path> classPath) throws CommandException {
+    public static Build load(List<Path> classPath) throws CommandException {
         String joined = Project.join(classPath);
         try {
             ApplicationClassPath loaded = new ApplicationClassPath(joined);
@@ -50,7 +50,7 @@ public record Build(List<Path> classPath, ClassLoader loader, List<StateMachineP
      * @param application empty for the only one
      * @param names empty for all
      */
-    Build select(String application, List<String> names) throws CommandException {
+    public Build select(String application, List<String> names) throws CommandException {
         Set<String> applications = new TreeSet<>();
         variants.forEach(variant -> applications.add(variant.application()));
         if (application.isEmpty() && applications.size() > 1) {

@@ -31,10 +31,14 @@ public final class CallText {
         if (!isQuery || isService) {
             return OutputText.input(ByteBuffer.wrap(call), format);
         }
-        // A text format can parse a query, but not show one.
-        String text = new String(call, StandardCharsets.ISO_8859_1);
-        return OutputText.line(() -> QUERY + " "
-                + (text.matches("\\p{Print}*") ? text : HexFormat.of().formatHex(call)));
+        return OutputText.line(() -> QUERY + " " + query(call));
+    }
+
+    /** A format may not implement formatQuery. Printable bytes then read better than its hexadecimal. */
+    private String query(byte[] query) {
+        String formatted = format.formatQuery(ByteBuffer.wrap(query).asReadOnlyBuffer());
+        String raw = new String(query, StandardCharsets.ISO_8859_1);
+        return formatted.equals(HexFormat.of().formatHex(query)) && raw.matches("\\p{Print}*") ? raw : formatted;
     }
 
     /** Returns the reply, the events and the timer changes. */

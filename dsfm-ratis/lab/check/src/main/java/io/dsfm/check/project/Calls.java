@@ -33,7 +33,7 @@ public record Calls(CallSource source, String origin, Set<String> callers) {
             if (sample.isEmpty()) {
                 throw CommandException.usage("no calls for this state machine; set --calls to a file, or "
                         + (name.isEmpty()
-                                ? "add a FaultCheck whose kit has inputs() to the tests, and run 'mvn package'"
+                                ? "add a FaultCheck whose kit has inputs() to the tests, and compile them"
                                 : "give the kit of " + name + " its inputs()")
                         + " (see docs/guides/check.md)");
             }

@@ -13,7 +13,6 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,8 +23,6 @@ import java.util.regex.Pattern;
 final class CheckClasses {
 
     private static final String SUFFIX = ".class";
-    /** Occurs in the class file of every class that implements the interface itself. */
-    private static final String MENTION = FaultCheck.class.getName().replace('.', '/');
 
     private CheckClasses() {}
 
@@ -39,7 +36,7 @@ final class CheckClasses {
         if (name.contains(".")) {
             return Optional.of(create(name, loader));
         }
-        List<String> all = implementations(classPath, loader);
+        List<String> all = List.copyOf(implementations(FaultCheck.class, classPath, loader));
         List<String> chosen = all.stream()
                 .filter(each -> name.isEmpty() || each.matches("(.*[.$])?" + Pattern.quote(name)))
                 .toList();
@@ -70,8 +67,7 @@ final class CheckClasses {
             constructor.setAccessible(true); // like a JUnit test, it need not be public
             return new Found(name, constructor.newInstance().kit().plan());
         } catch (ClassNotFoundException e) {
-            throw CommandException.usage(
-                    "no class '" + name + "'; run 'mvn package' to compile it, or set --test-classpath", e);
+            throw CommandException.usage("no class '" + name + "'; compile the tests, or set --test-classpath", e);
         } catch (NoSuchMethodException e) {
             throw CommandException.usage(name + " needs a constructor without arguments", e);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError | AssertionError e) {
@@ -80,23 +76,30 @@ final class CheckClasses {
         }
     }
 
-    private static List<String> implementations(List<Path> classPath, ClassLoader loader)
+    private static Set<String> implementations(Class<?> base, List<Path> classPath, ClassLoader loader)
             throws CommandException, IOException {
+        // Occurs in the class file of every direct subtype.
+        String mention = base.getName().replace('.', '/');
         Set<String> mentioning = new TreeSet<>();
         for (Path entry : classPath) {
             if (Files.isDirectory(entry)) {
-                addMentioning(entry, mentioning);
+                addMentioning(entry, mention, mentioning);
             } else {
                 try (FileSystem jar = FileSystems.newFileSystem(entry)) {
-                    addMentioning(jar.getPath("/"), mentioning);
+                    addMentioning(jar.getPath("/"), mention, mentioning);
                 }
             }
         }
-        List<String> found = new ArrayList<>();
+        Set<String> found = new TreeSet<>();
         for (String name : mentioning) {
             try {
                 Class<?> type = Class.forName(name, false, loader);
-                if (FaultCheck.class.isAssignableFrom(type) && !Modifier.isAbstract(type.getModifiers())) {
+                if (type.equals(base) || !base.isAssignableFrom(type)) {
+                    continue;
+                }
+                if (Modifier.isAbstract(type.getModifiers())) {
+                    found.addAll(implementations(type, classPath, loader));
+                } else {
                     found.add(name);
                 }
             } catch (ClassNotFoundException | LinkageError e) {
@@ -107,11 +110,11 @@ final class CheckClasses {
         return found;
     }
 
-    private static void addMentioning(Path root, Set<String> names) throws IOException {
+    private static void addMentioning(Path root, String mention, Set<String> names) throws IOException {
         for (Path file : FileTree.files(root)) {
             String path = root.relativize(file).toString();
             if (path.endsWith(SUFFIX)
-                    && Files.readString(file, StandardCharsets.ISO_8859_1).contains(MENTION)) {
+                    && Files.readString(file, StandardCharsets.ISO_8859_1).contains(mention)) {
                 names.add(path.substring(0, path.length() - SUFFIX.length()).replace('/', '.'));
             }
         }

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -32,9 +34,10 @@ public record Project(List<Path> classPath, List<Path> testClassPath) {
      * Finds the project.
      *
      * @param jar null for {@code DSFM_CLASSPATH}, or else the jar that the working directory's build has made
-     * @param tests in the syntax of {@code java -cp}; empty for the test classes beside the application
+     * @param tests in the syntax of {@code java -cp}; empty for the tests of the application's Maven or Gradle build
      */
-    public static Project find(@Nullable Path jar, String tests) throws CommandException, IOException {
+    public static Project find(@Nullable Path jar, String tests, Consumer<String> warnings)
+            throws CommandException, IOException, InterruptedException {
         List<Path> classPath = jar == null ? ApplicationClassPath.ofProcess().entries() : List.of(jar.toAbsolutePath());
         if (classPath.isEmpty()) {
             classPath = List.of(builtJar().toAbsolutePath());
@@ -46,11 +49,26 @@ public record Project(List<Path> classPath, List<Path> testClassPath) {
         for (Path entry : testClassPath) {
             requireClasses("--test-classpath", entry);
         }
-        Path beside = classPath.get(0).resolveSibling("test-classes");
-        if (tests.isEmpty() && Files.isDirectory(beside)) {
-            testClassPath = List.of(beside);
+        return new Project(classPath, tests.isEmpty() ? builtTests(classPath.get(0), warnings) : testClassPath);
+    }
+
+    private static List<Path> builtTests(Path application, Consumer<String> warnings)
+            throws IOException, InterruptedException {
+        Path ofMaven = application.resolveSibling("test-classes");
+        if (Files.isDirectory(ofMaven)) {
+            return List.of(ofMaven);
         }
-        return new Project(classPath, testClassPath);
+        Optional<GradleBuild> gradle = GradleBuild.of(application);
+        return gradle.isPresent() ? gradle.get().testClassPath(warnings) : List.of();
+    }
+
+    /** Returns the warning for a project without a {@link FaultCheck}. */
+    public String missingCheck() {
+        List<Path> searched = Stream.concat(
+                        Stream.of(classPath.get(0)), testClassPath.stream().filter(Files::isDirectory))
+                .toList();
+        return "found no FaultCheck for this application in " + searched
+                + ", so no invariants are checked; if you have one, compile it with 'mvn package' or 'gradle testClasses', or set --test-classpath";
     }
 
     private static Path builtJar() throws CommandException, IOException {
@@ -64,7 +82,7 @@ public record Project(List<Path> classPath, List<Path> testClassPath) {
         }
         if (jars.isEmpty()) {
             throw CommandException.usage(
-                    "no jar in target/ or build/libs/; run 'mvn package' in your project's folder, or set --jar");
+                    "no jar in target/ or build/libs/; run 'mvn package' or 'gradle build' in your project's folder, or set --jar");
         }
         if (jars.size() > 1) {
             throw CommandException.usage("the project has several jars; set --jar to one of " + jars);
@@ -94,7 +112,9 @@ public record Project(List<Path> classPath, List<Path> testClassPath) {
     /** Returns why the check may not test what the user has in mind. */
     public List<String> warnings() throws IOException {
         Path jar = classPath.get(0);
-        Path sources = jar.resolveSibling("../src/main").normalize();
+        Path sources = GradleBuild.of(jar)
+                .map(gradle -> gradle.directory().resolveSibling("src/main"))
+                .orElse(jar.resolveSibling("../src/main").normalize());
         if (!Files.isRegularFile(jar) || !Files.isDirectory(sources)) {
             return List.of();
         }
@@ -102,7 +122,7 @@ public record Project(List<Path> classPath, List<Path> testClassPath) {
         for (Path source : FileTree.files(sources)) {
             if (Files.getLastModifiedTime(source).compareTo(built) > 0) {
                 return List.of(
-                        source + " is newer than " + jar.getFileName() + "; run 'mvn package' to check the change");
+                        source + " is newer than " + jar.getFileName() + "; rebuild the jar to check the change");
             }
         }
         return List.of();

@@ -82,9 +82,18 @@ public final class CheckReport {
             verdict.findings().stream().skip(1).forEach(other -> table.row("also", printable(other.summary())));
         } else {
             table.row("invariants", verdict.application().invariantNames())
-                    .row("timers fired", Numbers.count(verdict.methods().timersFired()));
+                    .row("timers fired", Numbers.count(verdict.methods().timersFired()))
+                    .row("snapshot transfer", transfer());
         }
         return table.row("seed", seed).row("to repeat the faults", repeatCommand);
+    }
+
+    private String transfer() {
+        Observations.Transfer transfer = verdict.observed().transfer();
+        return transfer == null
+                ? "not tested; add snapshot to --faults"
+                : transfer.receiver() + " lost its data, and installed the leader's snapshot of index "
+                        + transfer.index().orElseThrow();
     }
 
     private void addFinding(Finding finding, Table table) {

@@ -19,7 +19,7 @@ public enum Fault {
     POWER,
     /** A power cut on all nodes simultaneously. */
     POWER_ALL,
-    /** All nodes take a snapshot. One node also starts a snapshot just before each other fault. */
+    /** All nodes take a snapshot. One node also starts a snapshot just before each other fault, and the run ends with a snapshot transfer. */
     SNAPSHOT;
 
     /** The name on the command line. */

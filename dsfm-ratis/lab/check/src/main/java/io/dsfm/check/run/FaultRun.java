@@ -1,10 +1,12 @@
 package io.dsfm.check.run;
 
+import io.dsfm.check.observed.JvmDefaults;
 import io.dsfm.check.observed.Observations;
 import io.dsfm.check.project.Application;
 import io.dsfm.check.project.Calls;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cluster.ClusterException;
+import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.ratis.harness.agent.DiskControl;
 import io.dsfm.ratis.harness.fault.GroupFaults;
 import io.dsfm.ratis.harness.fault.Healer;
@@ -14,8 +16,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the group and its clients, injects the scheduled faults one at a time, and stops everything again. The first
@@ -58,20 +63,31 @@ public final class FaultRun {
     public Observations run() throws CommandException, IOException, InterruptedException {
         CallerTokens tokens = new CallerTokens(calls.callers(), directory);
         progress.accept("starting three nodes in " + directory);
+        for (int i = 0; i < Schedule.NODES.size(); i++) {
+            progress.accept("defaults of " + Schedule.NODES.get(i) + ": " + JvmDefaults.OF_NODES.get(i));
+        }
         try (Links links = new Links(Schedule.NODES);
                 RealGroup group = RealGroup.start(application, tokens, links, directory)) {
             GroupWatch watch = new GroupWatch(group.cluster());
-            if (!watch.awaitReady(RECOVERY_TIMEOUT)) {
+            boolean isReady = watch.awaitReady(RECOVERY_TIMEOUT);
+            // Initial states that differ are a finding, which the replays explain.
+            if (!isReady && watch.problems().get(0).kind() != Observations.Problem.Kind.DIVERGENCE) {
                 throw CommandException.failed(
                         "the group did not start: " + watch.problems().get(0).summary());
             }
             group.keepWholeLog(watch);
+            long initialIndex = watch.snapshotIndex();
             originNanos = System.nanoTime();
             Clients clients = new Clients(calls, group, links, tokens, writes, this::now, schedule.seed());
             List<Observations.InstanceState> instances = List.of();
+            Observations.Transfer transfer = null;
             try (clients) {
                 clients.start();
                 injectAll(group, watch, clients);
+                Optional<String> receiver = schedule.snapshotReceiver();
+                if (receiver.isPresent() && !watch.hasProblem()) {
+                    transfer = transferSnapshot(receiver.get(), initialIndex, group, watch, clients);
+                }
                 boolean isComplete = clients.finish(watch.hasProblem() ? LAST_REPLIES_TIMEOUT : RECOVERY_TIMEOUT);
                 if (!isComplete && !watch.hasProblem()) {
                     watch.report("calls got no reply within " + RECOVERY_TIMEOUT.toSeconds() + " s of the last fault");
@@ -79,7 +95,14 @@ public final class FaultRun {
                 instances = watch.committedStates(clients.lastSequence(), RECOVERY_TIMEOUT);
             }
             return new Observations(
-                    clients.columns(), clients.calls(), injected, watch.problems(), instances, group.dataDirectories());
+                    clients.columns(),
+                    clients.calls(),
+                    injected,
+                    watch.problems(),
+                    instances,
+                    group.dataDirectories(),
+                    JvmDefaults.OF_NODES,
+                    transfer);
         }
     }
 
@@ -113,6 +136,35 @@ public final class FaultRun {
         } else {
             clients.awaitCalls(CALM_CALLS, watch::poll, CALM_TIMEOUT);
         }
+    }
+
+    /**
+     * Deletes a node's data, so that the leader sends it a snapshot, and then lets it serve calls from that state. Nothing asks
+     * the empty node to take a snapshot, so one in its status was transferred. The other nodes keep the whole log for the replays.
+     *
+     * @param initialIndex that of the snapshots of the initial state, whose transfer would prove nothing
+     */
+    private Observations.@Nullable Transfer transferSnapshot(
+            String receiver, long initialIndex, RealGroup group, GroupWatch watch, Clients clients)
+            throws IOException, InterruptedException {
+        progress.accept("deleting the data of " + receiver + ", so that it needs a snapshot");
+        Schedule.NODES.forEach(group::beginSnapshot);
+        group.awaitSnapshots();
+        if (!watch.awaitReady(RECOVERY_TIMEOUT)) {
+            return null;
+        }
+        try {
+            group.replaceDisk(receiver);
+        } catch (ClusterException e) {
+            watch.report(String.valueOf(e.getMessage()));
+        }
+        NodeProcess node = group.cluster().node(receiver);
+        OptionalLong index = watch.awaitSnapshot(node, initialIndex, RECOVERY_TIMEOUT);
+        if (index.isPresent()) {
+            group.tryLead(receiver); // as a follower too, its state is compared at the end
+            clients.awaitCalls(CALM_CALLS, watch::poll, CALM_TIMEOUT);
+        }
+        return new Observations.Transfer(receiver, node.config().dataDirectory(), index);
     }
 
     /** Injects a fault, lets it last, and heals it. */

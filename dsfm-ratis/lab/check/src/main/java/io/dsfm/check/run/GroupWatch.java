@@ -12,8 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -67,6 +70,25 @@ final class GroupWatch {
             boolean areReady = statuses.values().stream().allMatch(Status::getReady);
             return areReady && LocalCluster.leader(statuses).isPresent();
         });
+    }
+
+    /** Returns the highest index of any node's snapshot. */
+    long snapshotIndex() {
+        return statuses().values().stream()
+                .mapToLong(Status::getSnapshotIndex)
+                .max()
+                .orElse(0);
+    }
+
+    /** Waits until a node is ready with a snapshot after this index. Returns the snapshot's index, or nothing if there is a problem. */
+    OptionalLong awaitSnapshot(NodeProcess node, long afterIndex, Duration timeout) throws InterruptedException {
+        AtomicLong index = new AtomicLong();
+        boolean isInstalled = await(timeout, "transfer a snapshot to " + node.id(), statuses -> {
+            Status status = Objects.requireNonNull(statuses.get(node));
+            index.set(status.getSnapshotIndex());
+            return status.getReady() && status.getSnapshotIndex() > afterIndex;
+        });
+        return isInstalled ? OptionalLong.of(index.get()) : OptionalLong.empty();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.dsfm.check.run;
 
+import io.dsfm.check.observed.JvmDefaults;
 import io.dsfm.check.project.Application;
 import io.dsfm.check.project.Build;
 import io.dsfm.check.project.Project;
@@ -36,7 +37,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
- * Three node processes that run the application, and reach each other through {@link Links}.
+ * Three node processes that run the application, and reach each other through {@link Links}. Each has its own {@link JvmDefaults}.
  *
  * <p>Threading: one thread.
  */
@@ -76,7 +77,14 @@ final class RealGroup implements FaultyGroup, AutoCloseable {
                 .withFlags(flags(build))
                 .withConfiguration(config -> configure(config, application, tokens, links));
         try {
-            return new RealGroup(LocalCluster.start(options, WarmUpMode.NEVER), links);
+            return new RealGroup(
+                    LocalCluster.start(
+                            options,
+                            WarmUpMode.NEVER,
+                            node -> JvmDefaults.OF_NODES
+                                    .get(Schedule.NODES.indexOf(node))
+                                    .flags()),
+                    links);
         } catch (ClusterException e) {
             throw CommandException.failed("the nodes did not start: " + e.getMessage(), e);
         }
@@ -159,6 +167,9 @@ final class RealGroup implements FaultyGroup, AutoCloseable {
     /** A node deletes the log before its oldest snapshot, so a snapshot of the initial state keeps all of it. */
     void keepWholeLog(GroupWatch watch) {
         for (NodeProcess node : cluster.nodes()) {
+            if (!watch.poll()) {
+                return; // a halted group would let each request time out
+            }
             try {
                 snapshot(node);
             } catch (GroupClientException | CompletionException e) {
@@ -182,6 +193,13 @@ final class RealGroup implements FaultyGroup, AutoCloseable {
     void awaitSnapshots() {
         snapshots.forEach(CompletableFuture::join);
         snapshots.clear();
+    }
+
+    /** Kills a node, and starts it again without its data. */
+    void replaceDisk(String node) throws IOException {
+        kill(List.of(node));
+        cluster.node(node).deleteData();
+        restart(List.of(node));
     }
 
     /** Tries to make a node the leader, and returns whether it leads. */

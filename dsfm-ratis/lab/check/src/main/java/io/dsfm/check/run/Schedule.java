@@ -6,6 +6,7 @@ import io.dsfm.ratis.harness.fault.ShuffledCycle;
 import io.dsfm.statemachine.Digest64;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 
 /** The faults of a run, with their targets and durations. The seed decides all of them before the run starts. */
@@ -62,6 +63,14 @@ public record Schedule(long seed, List<Strike> strikes) {
         NONE,
         SNAPSHOT,
         DEPLOY
+    }
+
+    /** Returns the node that is sent a snapshot after the last fault, if the faults include snapshots. */
+    Optional<String> snapshotReceiver() {
+        return strikes.stream()
+                .filter(strike -> strike.fault() == Fault.SNAPSHOT)
+                .map(Strike::target)
+                .findFirst();
     }
 
     /** Injects each fault once per round, in random order. A deploy overlaps the fault in the middle. */

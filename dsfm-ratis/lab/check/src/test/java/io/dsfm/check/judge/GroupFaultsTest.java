@@ -7,6 +7,7 @@ import io.dsfm.check.observed.Observations;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.statemachine.VersionDifference.Event;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** With a correct application, the judge finds each way in which a group could betray its clients, and nothing else. */
@@ -35,6 +36,18 @@ final class GroupFaultsTest {
         run.sent(0, 1, new Call.Acknowledged(1, 1, result.reply(), List.of(new Event(1, new byte[0]))));
 
         assertFinds("a reply differs from the replay", 1);
+    }
+
+    @Test
+    void expectsExactlyTheEventsThatTheSenderMaySee() throws Exception {
+        List<Event> events = IntStream.of(1, 2, 3)
+                .mapToObj(type -> new Event(type, new byte[0]))
+                .toList();
+        run.sent(0, 1, new Call.Acknowledged(1, 1, run.log(0, 1).reply(), events.subList(0, 2)));
+        assertThat(run.judge("audiences").findings()).isEmpty();
+
+        run.sent(0, 1, new Call.Acknowledged(2, 2, run.log(0, 1).reply(), events));
+        assertThat(run.judge("audiences").findings().get(0).summary()).contains("a reply differs");
     }
 
     @Test

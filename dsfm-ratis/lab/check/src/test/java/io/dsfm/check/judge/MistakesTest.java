@@ -37,7 +37,7 @@ final class MistakesTest {
     @ParameterizedTest
     @CsvSource({
         "clock, NONDETERMINISM, add 7, Sums$Clock.bonus uses java.lang.System.nanoTime",
-        "clock-in-query, NONDETERMINISM, query, Sums$ClockInQuery.query uses java.lang.System.nanoTime",
+        "clock-in-query, NONDETERMINISM, query sum, Sums$ClockInQuery.query uses java.lang.System.nanoTime",
         "slow-clock, NONDETERMINISM, add 7, another gave",
         "static, STATIC_FIELD, add 7, the second gave",
         "omits, SNAPSHOT, add 7, has another digest once it is restored",
@@ -47,7 +47,7 @@ final class MistakesTest {
         "keeps-old-state, SNAPSHOT, add 2, keeps a part of the state",
         "short-read, SNAPSHOT, add 1, readFully",
         "differs, VARIANT, add 7, sum 29",
-        "answers-differ, VARIANT, query, b gave",
+        "answers-differ, VARIANT, query sum, b gave",
         "one-throws, VARIANT, add 7, ArithmeticException",
         "query-writes, QUERY_WRITES, add 7, with queries",
         "bad-undo, ROLLBACK, add 7, after a rollback",
@@ -160,7 +160,7 @@ final class MistakesTest {
                 .contains("<b>sum 29", "dsfm check --seed 5", page.toString());
         assertThat(page)
                 .content()
-                .contains("&lt;b&gt;sum 29", "class=\"op ok named\" id=\"call13\"")
+                .contains("&lt;b&gt;sum 29", "query sum -&gt; &lt;b&gt;sum 28", "class=\"op ok named\" id=\"call13\"")
                 .doesNotContain("<b>sum");
     }
 }

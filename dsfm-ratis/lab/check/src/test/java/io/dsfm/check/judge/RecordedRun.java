@@ -1,6 +1,7 @@
 package io.dsfm.check.judge;
 
 import io.dsfm.check.observed.Call;
+import io.dsfm.check.observed.JvmDefaults;
 import io.dsfm.check.observed.Observations;
 import io.dsfm.check.project.Application;
 import io.dsfm.check.project.Project;
@@ -36,6 +37,9 @@ final class RecordedRun {
     final List<Call> calls = new ArrayList<>();
     final List<Observations.InstanceState> instances = new ArrayList<>();
     final List<Observations.Problem> problems = new ArrayList<>();
+    /** The defaults of the nodes. Only for the {@link #usual} run. */
+    List<JvmDefaults> defaults = List.of();
+
     /** Replaces the variant that the invariants would read, unless it is null. */
     @Nullable
     StateMachineProvider planned;
@@ -151,9 +155,11 @@ final class RecordedRun {
                         .plan();
                 loaded = new Application(loaded.current(), null, plain, "");
             }
-            Observations observed =
-                    new Observations(List.of("one", "two"), calls, List.of(), problems, instances, List.of());
-            return new Judge(loaded, observed, Log::new, line -> {}, callTimeout).decide();
+            Observations observed = new Observations(
+                    List.of("one", "two"), calls, List.of(), problems, instances, List.of(), defaults, null);
+            // A child JVM cannot receive this object, so it records the usual run again.
+            Logs.Log log = defaults.isEmpty() ? Log::new : () -> usual().new Log();
+            return new Judge(loaded, observed, log, line -> {}, callTimeout).decide();
         } finally {
             Thread.currentThread().setContextClassLoader(own);
         }

@@ -1,8 +1,10 @@
 package io.dsfm.check.judge;
 
+import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.Recipient;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -15,7 +17,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,6 +60,11 @@ public final class Sums implements io.dsfm.statemachine.VariantSource {
                 new Provider("keeps-old-state", "a", KeepsOldState.class),
                 new Provider("short-read", "a", ShortRead.class),
                 new Provider("slow-clock", "a", SlowClock.class),
+                new Provider("date-in-state", "a", DateInState.class),
+                new Provider("digits-in-event", "a", Sum.class),
+                new Provider("digits-in-event", "b", DigitsInEvent.class),
+                new Provider("charset-in-query", "a", CharsetInQuery.class),
+                new Provider("audiences", "a", Audiences.class),
                 new Provider("hangs", "a", Hangs.class));
     }
 
@@ -85,6 +98,11 @@ public final class Sums implements io.dsfm.statemachine.VariantSource {
         @Override
         public String formatInput(ByteBuffer input) {
             return "add " + input.getLong();
+        }
+
+        @Override
+        public String formatQuery(ByteBuffer query) {
+            return "sum";
         }
 
         @Override
@@ -335,6 +353,42 @@ public final class Sums implements io.dsfm.statemachine.VariantSource {
             if (in.read(bytes) > 0) {
                 sum = ByteBuffer.wrap(bytes).getLong();
             }
+        }
+    }
+
+    static final class DateInState extends Sum {
+        @Override
+        public long digest() {
+            return sum < TRIGGER
+                    ? sum
+                    : sum
+                            + LocalDate.ofInstant(Instant.EPOCH, ZoneId.systemDefault())
+                                    .toEpochDay();
+        }
+    }
+
+    static final class DigitsInEvent extends Sum {
+        @Override
+        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+            super.execute(context, input, outputs);
+            outputs.event(1, String.format(Locale.getDefault(), "%d", sum).getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    static final class CharsetInQuery extends Sum {
+        @Override
+        public byte[] query(ByteBuffer query) {
+            return bytes(sum + "é".getBytes(Charset.defaultCharset()).length);
+        }
+    }
+
+    static final class Audiences extends Sum {
+        @Override
+        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+            super.execute(context, input, outputs);
+            outputs.event(Audience.EVERYBODY, 1, new byte[0]);
+            outputs.event(Audience.of(Recipient.senderOf(context)), 2, new byte[0]);
+            outputs.event(Audience.named("somebody else"), 3, new byte[0]);
         }
     }
 
