@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -98,7 +99,9 @@ final class DevProject {
         for (Matcher jar = DEPENDENCY.matcher(Files.readString(list)); jar.find(); ) {
             classPath.add(jar.group(2));
             if (!jar.group(1).equals("provided")) { // copied, because a snapshot version may be overwritten
-                FileTree.copy(Path.of(jar.group(2)), BASE.resolve("lib/%04d.jar".formatted(classPath.size())));
+                FileTree.copy(
+                        Path.of(jar.group(2)),
+                        BASE.resolve(String.format(Locale.ROOT, "lib/%04d.jar", classPath.size())));
             }
         }
     }

@@ -78,8 +78,7 @@ final class CheckClasses {
 
     private static Set<String> implementations(Class<?> base, List<Path> classPath, ClassLoader loader)
             throws CommandException, IOException {
-        // Occurs in the class file of every direct subtype.
-        String mention = base.getName().replace('.', '/');
+        String mention = constant(base);
         Set<String> mentioning = new TreeSet<>();
         for (Path entry : classPath) {
             if (Files.isDirectory(entry)) {
@@ -108,6 +107,12 @@ final class CheckClasses {
             }
         }
         return found;
+    }
+
+    /** Returns a type's name as it occurs in the class file of every direct subtype, after the low byte of its length. */
+    private static String constant(Class<?> type) {
+        byte[] name = type.getName().replace('.', '/').getBytes(StandardCharsets.UTF_8);
+        return (char) (name.length & 0xff) + new String(name, StandardCharsets.ISO_8859_1);
     }
 
     private static void addMentioning(Path root, String mention, Set<String> names) throws IOException {

@@ -116,8 +116,11 @@ public final class Sums implements io.dsfm.statemachine.VariantSource {
         }
     }
 
+    /** The search must also find a class that implements FaultCheck indirectly. */
+    interface SumCheck extends FaultCheck {}
+
     /** Has the invariant that the sum stays below 20. */
-    static final class SmallSum implements FaultCheck {
+    static final class SmallSum implements SumCheck {
 
         @Override
         public TestKit kit() {

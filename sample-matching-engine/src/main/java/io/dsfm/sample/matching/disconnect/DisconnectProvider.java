@@ -1,0 +1,37 @@
+package io.dsfm.sample.matching.disconnect;
+
+import io.dsfm.sample.matching.tree.TreeProvider;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.TextFormat;
+
+/** The variant {@code tree} with cancel-on-disconnect. It is an application of its own, because its snapshots differ. */
+public final class DisconnectProvider implements StateMachineProvider {
+
+    private final StateMachineProvider engine = new TreeProvider();
+
+    @Override
+    public String application() {
+        return "cancel-on-disconnect";
+    }
+
+    @Override
+    public String variant() {
+        return engine.variant();
+    }
+
+    @Override
+    public int specificationVersion() {
+        return engine.specificationVersion();
+    }
+
+    @Override
+    public StateMachine create() {
+        return new CancelOnDisconnect(engine.create());
+    }
+
+    @Override
+    public TextFormat textFormat() {
+        return new HeartbeatText();
+    }
+}
