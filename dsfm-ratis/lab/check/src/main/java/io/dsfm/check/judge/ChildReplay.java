@@ -107,9 +107,11 @@ record ChildReplay(
         try {
             write(directory.resolve(REQUEST), this);
             int heapMegabytes = (int) (Runtime.getRuntime().maxMemory() >> 20);
+            List<String> flags = new ArrayList<>(defaults.flags());
+            flags.add("-XX:-CrashOnOutOfMemoryError"); // as on a node, an impossible allocation fails only its call
             Path output = directory.resolve("output");
-            Process child = new ProcessBuilder(NodeCommandLine.of(
-                            ChildReplay.class, heapMegabytes, defaults.flags(), List.of(directory.toString())))
+            Process child = new ProcessBuilder(
+                            NodeCommandLine.of(ChildReplay.class, heapMegabytes, flags, List.of(directory.toString())))
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile())
                     .start();
