@@ -495,7 +495,7 @@ final class InputExecutor {
     byte[] query(String caller, byte[] query) {
         calls.onEnter(MachineCall.Kind.QUERY);
         try {
-            return slot.machine().query(caller, ByteBuffer.wrap(query).asReadOnlyBuffer());
+            return copy(slot.machine().query(caller, ByteBuffer.wrap(query).asReadOnlyBuffer()));
         } finally {
             calls.onExit();
         }
@@ -504,10 +504,15 @@ final class InputExecutor {
     byte @Nullable [] tryQuery(String caller, byte[] query) {
         calls.onEnter(MachineCall.Kind.QUERY);
         try {
-            return MachineInternals.of(slot.machine())
-                    .tryQuery(caller, ByteBuffer.wrap(query).asReadOnlyBuffer());
+            return copy(MachineInternals.of(slot.machine())
+                    .tryQuery(caller, ByteBuffer.wrap(query).asReadOnlyBuffer()));
         } finally {
             calls.onExit();
         }
+    }
+
+    /** An answer may be the machine's scratch buffer, which its next call overwrites before another thread has sent it. */
+    private static byte @Nullable [] copy(byte @Nullable [] answer) {
+        return answer == null ? null : answer.clone();
     }
 }
