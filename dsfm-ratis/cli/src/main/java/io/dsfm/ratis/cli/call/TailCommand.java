@@ -12,6 +12,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.wire.IdempotencyKeys;
+import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.statemachine.Recipient;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -169,7 +170,8 @@ public final class TailCommand extends GroupCommand {
                 .source(source)
                 .build();
         group.left(); // starts the deadline
-        try (ResultStream stream = ResultStream.open(options)) {
+        // This overload does not wait for a node, which could use up the deadline.
+        try (ResultStream stream = ResultStream.open(options, SocketTransport.INSTANCE, null, () -> {})) {
             OutputTarget target = raw == null ? null : OutputTarget.of(raw);
             PrintWriter out =
                     target != null && target.isStandardOutput() ? new PrintWriter(Writer.nullWriter()) : out();
