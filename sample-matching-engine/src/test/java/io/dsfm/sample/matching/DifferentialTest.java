@@ -99,7 +99,10 @@ class DifferentialTest {
                         RejectCode.INVALID_LEVELS,
                         RejectCode.TOO_MANY_SYMBOLS,
                         RejectCode.TOO_MANY_ORDERS,
-                        RejectCode.COUNTER_OVERFLOW);
+                        RejectCode.COUNTER_OVERFLOW,
+                        RejectCode.FOREIGN_CLIENT_ID,
+                        RejectCode.CALLER_TOO_LONG,
+                        RejectCode.TOO_MANY_TRADERS);
     }
 
     private static void note(Result result, Set<CancelReason> reasons) {

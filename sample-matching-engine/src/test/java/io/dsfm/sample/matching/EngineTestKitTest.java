@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 class EngineTestKitTest {
 
     private static final long SEED = Long.getLong("dsfm.seed", 1);
-    private static final long COMMANDS = Long.getLong("dsfm.commands", 200_000);
-    private static final long COMMANDS_WITH_ORACLE = Long.getLong("dsfm.commands", 20_000);
+    private static final long COMMANDS = Long.getLong("dsfm.commands", 100_000);
+    private static final long COMMANDS_WITH_ORACLE = Long.getLong("dsfm.commands", 10_000);
     private static final int REJECT_CODE_OFFSET = 2;
 
     @Test

@@ -44,6 +44,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +112,13 @@ final class StoredDataIT {
     void opensTheDataDirectories(String name) throws Exception {
         unpack(name);
         assertGroupContinues();
+    }
+
+    /** The log of format 1 records no version, and the engine's own version is no longer the one that wrote it. */
+    @Test
+    void replaysALogWithoutAVersionAtTheVersionOfItsData() throws Exception {
+        unpack("format-1");
+        assertReplayHasTheDigest("--from=first");
     }
 
     /** Format 4 has a call that only the budgets of its own library can fail. */
@@ -198,8 +206,9 @@ final class StoredDataIT {
         }
     }
 
-    private void assertReplayHasTheDigest() throws IOException {
-        String[] replay = {"replay", "--config=" + sample.configure("n1")};
+    private void assertReplayHasTheDigest(String... options) throws IOException {
+        String[] replay = Stream.concat(Stream.of("replay", "--config=" + sample.configure("n1")), Stream.of(options))
+                .toArray(String[]::new);
         StringWriter output = new StringWriter();
         int exitCode = Dsfm.commandLine(Map.of(), InputStream.nullInputStream(), replay)
                 .setOut(new PrintWriter(output))

@@ -25,6 +25,7 @@ import io.dsfm.sample.matching.domain.Configure;
 import io.dsfm.sample.matching.domain.Feed;
 import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.flow.GeneratedFlow;
+import io.dsfm.statemachine.Audience;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,7 +92,9 @@ final class StreamIT {
                     assertThat(shown.number()).isEqualTo(result.requestNumber());
                     assertThat(shown.index()).isEqualTo(result.index());
                     assertThat(shown.reply()).isEqualTo(result.reply());
-                    assertThat(shown.events()).hasSameSizeAs(result.events());
+                    assertThat(shown.events())
+                            .filteredOn(event -> !Audience.FOLLOWERS.equals(event.audience()))
+                            .hasSameSizeAs(result.events());
                 }
                 for (NodeProcess node : cluster.nodes()) {
                     try (Reader again = new Reader(StreamOptions.builder(List.of(node.clientAddress()))

@@ -100,7 +100,8 @@ public final class TimedEngine implements Outputs, InputContext {
 
     @Override
     public void event(Audience audience, int type, byte[] bytes, int offset, int length) {
-        note("event " + type + " " + audience, bytes, offset, length);
+        given.append("for ").append(audience).append('\n');
+        event(type, bytes, offset, length);
     }
 
     private void note(String what, byte[] bytes, int offset, int length) {

@@ -10,6 +10,7 @@ import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.client.Submission;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.statemachine.Recipient;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -105,8 +106,11 @@ public final class GroupEntry implements OrderEntry {
         }
     }
 
+    /** The result as its sender would have received it. The stream also has the events for others. */
     private static Result result(StreamResult streamed) {
+        Recipient sender = new Recipient("", streamed.clientId());
         List<Result.Event> events = streamed.events().stream()
+                .filter(event -> event.audience() == null || event.audience().includes(sender))
                 .map(event -> new Result.Event(event.type(), event.payload()))
                 .toList();
         return new Result(

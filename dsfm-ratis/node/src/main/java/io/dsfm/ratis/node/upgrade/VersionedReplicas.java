@@ -21,6 +21,7 @@ import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.Transferable.Takeover;
 import java.io.IOException;
 import java.io.InputStream;
@@ -277,6 +278,16 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
             wrong.dispose();
         }
         return of(version).machine(version);
+    }
+
+    /**
+     * A node that starts without data assumes its build's own version. But such a log is older than any build that executes
+     * several versions, so it needs an earlier one. If that is not the oldest, the log's checkpoints show the difference.
+     */
+    @Override
+    public int ofUnmarkedLog(int initial) {
+        StateMachineProvider build = of(initial).provider();
+        return initial == build.specificationVersion() ? build.minSpecificationVersion() : initial;
     }
 
     @Override

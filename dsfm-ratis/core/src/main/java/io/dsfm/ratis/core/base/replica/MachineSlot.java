@@ -3,6 +3,7 @@ package io.dsfm.ratis.core.base.replica;
 import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.machine.ExecutionException;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.machine.PipelinedMachine;
@@ -38,6 +39,9 @@ final class MachineSlot {
     private @Nullable Revertible revertible;
     private @Nullable PipelinedMachine pipelined;
     private int version;
+    /** Whether the log or a snapshot has decided the version. Until then, it is a guess. */
+    private boolean isVersionKnown;
+
     private Versions versions;
     private DeployedJars jars = DeployedJars.NONE;
     private ReplicaObserver observer = ReplicaObserver.NONE;
@@ -127,6 +131,22 @@ final class MachineSlot {
     /** Whether a version change awaits the {@link Input.Running} that confirms or cancels it. */
     boolean isUnsettled() {
         return unsettled != null;
+    }
+
+    /** Chooses the version if a request precedes the first {@link Input.Running}, which the earliest build did not write. */
+    void onEntry(InputBatch batch, UndoLog undo) {
+        if (isVersionKnown || version == Versions.ANY) {
+            return;
+        }
+        if (batch.versionBefore() != Versions.ANY) {
+            isVersionKnown = true;
+        } else if (batch.inputs().stream().anyMatch(Input.Submit.class::isInstance)) {
+            isVersionKnown = true;
+            int first = versions.ofUnmarkedLog(version);
+            if (first != version) {
+                continueWith(first, true, batch.index(), undo);
+            }
+        }
     }
 
     /**
@@ -408,6 +428,7 @@ final class MachineSlot {
 
     /** Prepares to load a new state: switches to a machine of the given version. */
     void use(int writtenBy) {
+        isVersionKnown = true;
         Replaced before = unsettled;
         unsettled = null;
         if (before != null) {

@@ -162,6 +162,7 @@ public final class Replica implements AutoCloseable {
         }
         undo.onExecute(batch.index());
         cursor.nextEntry(batch);
+        slot.onEntry(batch, undo);
         sessions.expire(cursor.timestampNanos(), settings.sessionTimeoutNanos());
         keys.expire(cursor.timestampNanos());
         inputs.onEntry();
@@ -185,7 +186,6 @@ public final class Replica implements AutoCloseable {
         ByteBuffer bytes = ByteBuffer.wrap(batch.bytes()).asReadOnlyBuffer();
         CheckpointMismatch mismatch = null;
         Input.Checkpoint ahead = null; // covers inputs of this entry that have yet to be executed
-
         int announced = 0; // the number of inputs, from the current one on, that need no announcement
         for (; cursor.sequence() < throughSequence && reader.next(); announced--) {
             PipelinedMachine pipelined = slot.pipelined();

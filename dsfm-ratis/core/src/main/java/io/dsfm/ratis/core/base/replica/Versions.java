@@ -48,6 +48,11 @@ public interface Versions {
      */
     StateMachine convert(StateMachine present, int from, int to) throws IOException;
 
+    /** Returns the version that executes a log that records none. {@code initial} is the version of the new replica. */
+    default int ofUnmarkedLog(int initial) {
+        return initial;
+    }
+
     /** Whether the running machine can itself continue with version {@code to}, without a conversion. */
     default boolean canSwitchInPlace(int from, int to) {
         return false;

@@ -54,6 +54,7 @@ final class VersionsTest {
         private final List<Integer> discard = new ArrayList<>();
         private final List<Class<?>> closed = new ArrayList<>();
         private int used;
+        private int unmarked = 1;
         /** Does not take any state. */
         private int unable;
 
@@ -77,6 +78,11 @@ final class VersionsTest {
             present.writeSnapshot(state);
             next.restoreSnapshot(from, new ByteArrayInputStream(state.toByteArray()));
             return next;
+        }
+
+        @Override
+        public int ofUnmarkedLog(int initial) {
+            return initial == 1 ? unmarked : initial;
         }
 
         @Override
@@ -104,6 +110,25 @@ final class VersionsTest {
     private void add(int key, long amount) {
         number++;
         driver.submit(CLIENT, session, number, Counters.add(key, amount));
+    }
+
+    @Test
+    void aLogThatRecordsNoVersionGetsOneBeforeItsFirstRequest() {
+        versions.unmarked = 2;
+
+        add(1, 5);
+
+        assertThat(versions.used).isEqualTo(2);
+    }
+
+    @Test
+    void aRecordedVersionIsKept() {
+        versions.unmarked = 2;
+        driver.execute(new Batches().add(new Input.Running(1)));
+
+        add(1, 5);
+
+        assertThat(versions.used).isNotEqualTo(2);
     }
 
     private void activate(int from, int to) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** How version 3 relates to version 2, which existing groups keep running. */
-class VersionsTest {
+class Version2Test {
 
     static List<StateMachineProvider> variants() {
         return Variants.all();
