@@ -41,7 +41,7 @@ final class DelayedReplies {
                         .map(event ->
                                 new Envelope(event.getDescriptorForType().getFullName(), event.toByteArray()).encode())
                         .toList();
-                driver.events().clear();
+                driver.clearEvents();
                 if (!random.chance(1, LOST_ONE_IN)) {
                     deliveriesByStep
                             .computeIfAbsent(step + random.below(DELAY_CALLS_MAX + 1), absent -> new ArrayList<>())
