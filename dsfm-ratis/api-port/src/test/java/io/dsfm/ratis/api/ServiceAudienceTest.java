@@ -11,7 +11,6 @@ import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.dsfm.ratis.api.v1.Event;
-import io.dsfm.ratis.api.v1.Position;
 import io.dsfm.ratis.api.v1.Result;
 import io.dsfm.ratis.api.v1.SubmitRequest;
 import io.dsfm.ratis.api.v1.SubmitResponse;
@@ -103,10 +102,11 @@ final class ServiceAudienceTest {
         assertThat(result.toBuilder()
                         .clearSequence()
                         .clearTimestampNanos()
+                        .clearChainDigest()
                         .clearEvents()
                         .build())
                 .isEqualTo(Result.getDefaultInstance());
-        assertThat(first.getPosition().hasChainDigest()).isFalse();
+        assertThat(first.getPosition().hasChainDigest()).isTrue();
 
         nodes.remove(leader).close();
         int survivor = (leader + 1) % 3;
@@ -127,8 +127,6 @@ final class ServiceAudienceTest {
     private void assertRefusals(int node) throws Exception {
         assertThat(subscribe(node, "eve", SubscribeRequest.newBuilder()).end()).startsWith("PERMISSION_DENIED");
         assertThat(subscribe(node, "eve", own().addClientIds(1)).end()).startsWith("INVALID_ARGUMENT");
-        Position.Builder guess = Position.newBuilder().setSequence(1).setChainDigest(1);
-        assertThat(subscribe(node, "eve", own().setAfter(guess)).end()).startsWith("INVALID_ARGUMENT");
         for (int i = 0; i < 16; i++) {
             subscribe(node, "greedy", own()).next(SubscribeResponse.parser());
         }

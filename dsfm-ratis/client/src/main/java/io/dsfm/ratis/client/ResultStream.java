@@ -41,7 +41,6 @@ public final class ResultStream implements AutoCloseable {
     private final EventLoopGroup eventLoops;
     private final EventLoop eventLoop;
     private final StreamBuffer buffer;
-    private final boolean isOfRecipient;
     private final StreamSubscriber subscriber;
 
     private ResultStream(
@@ -49,7 +48,6 @@ public final class ResultStream implements AutoCloseable {
         this.transport = transport;
         eventLoops = transport.eventLoops(1, "dsfm-stream");
         eventLoop = eventLoops.next();
-        isOfRecipient = options.filter().recipient() != null;
         buffer = new StreamBuffer(options.from(), options.windowBytes());
         subscriber = new StreamSubscriber(transport, eventLoop, options, buffer, previousChainDigest, onAvailable);
     }
@@ -86,9 +84,6 @@ public final class ResultStream implements AutoCloseable {
      */
     public static ResultStream open(
             StreamOptions options, Transport transport, @Nullable Long previousChainDigest, Runnable onAvailable) {
-        if (previousChainDigest != null && options.filter().recipient() != null) {
-            throw new IllegalArgumentException("a recipient has no chain digest; resume by the sequence alone");
-        }
         if (previousChainDigest != null && options.from() < 1) {
             throw new IllegalArgumentException(
                     "a chain digest needs a first sequence: from=" + options.from() + ", accepted: 1 or higher");
@@ -127,11 +122,11 @@ public final class ResultStream implements AutoCloseable {
     }
 
     /**
-     * Returns the chain digest just before {@link #nextSequence}. It is null until a result was taken or filtered out, and
-     * always for a {@linkplain io.dsfm.ratis.stream.ResultFilter#recipient() recipient}.
+     * Returns the chain digest just before {@link #nextSequence}. It is null until a result was taken or filtered out.
+     * A {@linkplain io.dsfm.ratis.stream.ResultFilter#recipient() recipient} gets a substitute, which resumes only a recipient's stream.
      */
     public @Nullable Long chainDigest() {
-        return isOfRecipient ? null : buffer.chainDigest();
+        return buffer.chainDigest();
     }
 
     /** Returns the id of the group that serves this stream, or an empty string while it is not known. */

@@ -318,7 +318,7 @@ final class StreamSubscriber implements NodeLink.Listener {
             }
             buffer.add(result);
             next = result.sequence() + 1;
-            chain = options.filter().recipient() == null ? result.chainDigest() : null;
+            chain = result.chainDigest();
         }
         if (through >= next) {
             next = through + 1;

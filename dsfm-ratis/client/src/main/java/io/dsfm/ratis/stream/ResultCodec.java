@@ -69,6 +69,12 @@ public final class ResultCodec {
         seal(record, sizeBytes);
     }
 
+    /** Replaces the chain digest of a valid record. */
+    public static void setChainDigest(byte[] record, long chainDigest) {
+        LONGS.set(record, CHAIN_AT, chainDigest);
+        seal(record, record.length);
+    }
+
     /** Fills in the length and checksum. */
     static void seal(byte[] record, int sizeBytes) {
         INTS.set(record, 0, sizeBytes - PREFIX_BYTES);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A final, committed result from the result stream. All subscribers see the same result, except that a
  * {@linkplain ResultFilter#recipient() recipient} gets only the sequence, the index, the timestamp and its events. The
- * other fields are then 0 or empty.
+ * other fields are then 0 or empty, except for a substitute chain digest that depends on no output.
  *
  * <p>Threading: immutable, provided that its arrays are not modified.
  *

@@ -21,6 +21,7 @@ import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.tls.ClientTls;
+import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.statemachine.Recipient;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -152,6 +153,28 @@ final class AudienceTest {
             assertThat(stream.take().events())
                     .extracting(StreamResult.Event::type)
                     .containsExactly(4, 5, 6);
+        }
+    }
+
+    @Test
+    void aReopenedStreamDetectsAnotherHistory() throws Exception {
+        submit("ann", "tell bob", null);
+        var options =
+                StreamOptions.builder(List.of(address("n1"))).tls(tls("bob")).filter(ResultFilter.OWN);
+        long digest;
+        try (ResultStream stream =
+                ResultStream.open(options.from(first.sequence()).build())) {
+            digest = stream.take().chainDigest();
+            assertThat(stream.chainDigest()).isEqualTo(digest);
+        }
+        StreamOptions resumed = options.from(first.sequence() + 1).build();
+
+        try (ResultStream same = ResultStream.open(resumed, SocketTransport.INSTANCE, digest, () -> {});
+                ResultStream other = ResultStream.open(resumed, SocketTransport.INSTANCE, digest + 1, () -> {})) {
+            assertThat(same.take().sequence()).isGreaterThan(first.sequence());
+            assertThat(catchThrowableOfType(StreamEndedException.class, other::take)
+                            .reason())
+                    .isEqualTo(StreamEndedException.Reason.CONTRADICTED);
         }
     }
 

@@ -49,8 +49,8 @@ record Selection(
     /** Validates a request; {@code schema} is null unless the state machine is a service. */
     static Selection of(SubscribeRequest request, Caller caller, @Nullable Schema schema) throws Refusal {
         boolean isOwn = request.getOwnEvents();
-        if (isOwn && (request.getClientIdsCount() > 0 || request.getAfter().hasChainDigest())) {
-            throw Refusal.invalid("own_events cannot be combined with client_ids or after.chain_digest");
+        if (isOwn && request.getClientIdsCount() > 0) {
+            throw Refusal.invalid("own_events cannot be combined with client_ids");
         }
         int events = request.getEventTypesCount() + request.getEventNamesCount();
         if (Math.max(events, request.getClientIdsCount()) > ResultFilter.NAMES_MAX) {

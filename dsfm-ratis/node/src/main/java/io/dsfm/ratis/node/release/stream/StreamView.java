@@ -44,6 +44,9 @@ record StreamView(ResultFilter filter, boolean readsAudiences, Supplier<Decision
     /** Returns the record to send, or null if the subscriber gets nothing of it. */
     byte @Nullable [] apply(byte[] record) {
         byte[] wanted = filter.apply(record);
+        if (wanted != null && isOfRecipient()) {
+            ResultCodec.setChainDigest(wanted, digest(record)); // a recipient's record is always a copy
+        }
         return wanted == null || readsAudiences ? wanted : ResultViews.withoutAudiences(wanted);
     }
 
