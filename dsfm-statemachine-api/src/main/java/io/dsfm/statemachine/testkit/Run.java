@@ -39,11 +39,13 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
 
     record Options(StepSource.Plan plan, Recording recording, List<String> allowed, boolean isInThisProcessOnly) {}
 
-    TestKitReport execute() {
+    TestKitReport execute(Consumer<String> onWarning) {
         checkProviders();
         StaticFields fields = new StaticFields(providers, options.allowed());
         try {
-            return checkAll(fields);
+            TestKitReport report = checkAll(fields);
+            fields.warnings().forEach(onWarning);
+            return report;
         } catch (TestKitFailure failure) {
             List<String> mutable = fields.mutable();
             throw mutable.isEmpty()
@@ -66,7 +68,7 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
         List<String> notes =
                 options.isInThisProcessOnly() ? List.of("nothing was run in child JVMs") : checkInOtherProcesses();
         checkReplay();
-        return report.with(notes, fields.warnings());
+        return report.withNotes(notes);
     }
 
     /** Fails if a static field carries anything that matters from one call to a later one. A scratch buffer does not. */

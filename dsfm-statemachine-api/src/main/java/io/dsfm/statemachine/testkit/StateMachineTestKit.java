@@ -8,9 +8,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -60,6 +62,9 @@ public final class StateMachineTestKit implements TestKit {
     private final List<Invariant> invariants = new ArrayList<>();
     private UnaryOperator<StateMachineProvider> previousWrapper = UnaryOperator.identity();
     private boolean isInThisProcessOnly;
+    /** Not a logger, because many tests have no logging backend, and would discard the line. */
+    private Consumer<String> onWarning = warning -> System.err.println("WARNING: " + warning);
+
     private long seed = 1;
     private long count = DEFAULT_COUNT;
     private int outputBytes = DEFAULT_OUTPUT_BYTES;
@@ -242,6 +247,12 @@ public final class StateMachineTestKit implements TestKit {
                 List.copyOf(allowed));
     }
 
+    /** Passes each warning about a mutable static field to {@code handler}, instead of printing it to standard error. */
+    public StateMachineTestKit onWarning(Consumer<String> handler) {
+        onWarning = Objects.requireNonNull(handler, "handler");
+        return this;
+    }
+
     /**
      * Runs the test. Prints a warning to standard error for each mutable static field that does not affect results.
      *
@@ -257,9 +268,7 @@ public final class StateMachineTestKit implements TestKit {
             variants.add(new Variant(variants.get(0).name() + "/again", providers.get(0), outputBytes));
         }
         variants.set(0, variants.get(0).checking(invariants));
-        TestKitReport report = prepare(variants, isInThisProcessOnly).execute();
-        // Not a logger, because many tests have no logging backend, and would discard the line.
-        report.warnings().forEach(warning -> System.err.println("WARNING: " + warning));
+        TestKitReport report = prepare(variants, isInThisProcessOnly).execute(onWarning);
         if (previous.isEmpty() && previousJars.isEmpty()) {
             int oldest = providers.get(0).minSpecificationVersion();
             if (oldest < providers.get(0).specificationVersion()) {

@@ -126,8 +126,8 @@ final class StaticFields {
         return mutable().stream()
                 .filter(name -> allowed.stream().noneMatch(name::startsWith))
                 .map(name -> "mutable static state: the static field " + name
-                        + " is not rolled back or saved in snapshots, and"
-                        + " instances that share a class loader, as in an embedded node, can race on it. Move it into the state"
+                        + " is not rolled back or saved in snapshots. A frozen view can race with its instance on it, and so can"
+                        + " instances that share a class loader, as in an embedded node. Move it into the state"
                         + " machine's instance, or, if it cannot affect results, call allow(\"" + name + "\").")
                 .toList();
     }

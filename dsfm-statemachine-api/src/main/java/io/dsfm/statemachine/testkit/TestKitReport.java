@@ -12,7 +12,6 @@ import java.util.List;
  * @param restores the number of snapshot restores
  * @param reverts the number of rollbacks; 0 if no variant is revertible
  * @param notes the checks that could not be made, and why
- * @param warnings the mutable static fields, with advice; the kit also prints them to standard error
  */
 public record TestKitReport(
         long inputs,
@@ -21,29 +20,14 @@ public record TestKitReport(
         long queries,
         long restores,
         long reverts,
-        List<String> notes,
-        List<String> warnings) {
+        List<String> notes) {
 
-    /** Copies the lists. */
+    /** Copies the notes. */
     public TestKitReport {
         notes = List.copyOf(notes);
-        warnings = List.copyOf(warnings);
     }
 
-    /** Creates a report without warnings. */
-    public TestKitReport(
-            long inputs,
-            long malformedInputs,
-            long timerFirings,
-            long queries,
-            long restores,
-            long reverts,
-            List<String> notes) {
-        this(inputs, malformedInputs, timerFirings, queries, restores, reverts, notes, List.of());
-    }
-
-    TestKitReport with(List<String> newNotes, List<String> newWarnings) {
-        return new TestKitReport(
-                inputs, malformedInputs, timerFirings, queries, restores, reverts, newNotes, newWarnings);
+    TestKitReport withNotes(List<String> newNotes) {
+        return new TestKitReport(inputs, malformedInputs, timerFirings, queries, restores, reverts, newNotes);
     }
 }

@@ -63,9 +63,15 @@ final class StaticStateTest {
         }
     }
 
+    private static List<String> warningsOf(StateMachineTestKit kit) {
+        List<String> warnings = new ArrayList<>();
+        kit.onWarning(warnings::add).run();
+        return warnings;
+    }
+
     @Test
     void scratchSpaceIsAWarningThatNamesTheField() {
-        assertThat(kit(Scratching::new).run().warnings())
+        assertThat(warningsOf(kit(Scratching::new)))
                 .map(warning -> warning.replaceAll(".*allow\\(.*\\$(.*)\"\\)\\.", "$1"))
                 .containsExactly(
                         "Buffers.INHERITED",
@@ -77,7 +83,7 @@ final class StaticStateTest {
                         "Codec.LOCAL",
                         "Codec.depth",
                         "Side.BUY");
-        assertThat(kit(Scratching::new).allow(Codec.class.getName()).run().warnings())
+        assertThat(warningsOf(kit(Scratching::new).allow(Codec.class.getName())))
                 .noneMatch(warning -> warning.contains("Codec"));
     }
 
@@ -108,7 +114,7 @@ final class StaticStateTest {
 
     @Test
     void constantsAreNoState() {
-        assertThat(kit(Constant::new).run().warnings()).isEmpty();
+        assertThat(warningsOf(kit(Constant::new))).isEmpty();
     }
 
     private static final class Counting extends Tally {

@@ -32,6 +32,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.agrona.ExpandableArrayBuffer;
@@ -55,10 +56,11 @@ final class KitWithLibrariesTest {
 
     @Test
     void acceptsProtobufAgronaJacksonAndLogging() {
-        TestKitReport report = kit(new Ordinary()).run();
+        List<String> warnings = new ArrayList<>();
+        TestKitReport report = kit(new Ordinary()).onWarning(warnings::add).run();
 
         assertThat(report.notes()).isEmpty();
-        assertThat(report.warnings()).isEmpty();
+        assertThat(warnings).isEmpty();
     }
 
     @Test

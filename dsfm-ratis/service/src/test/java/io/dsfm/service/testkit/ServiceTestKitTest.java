@@ -38,7 +38,6 @@ class ServiceTestKitTest {
         assertThat(report.checks().restores()).isPositive();
         assertThat(report.checks().reverts()).isPositive();
         assertThat(report.checks().notes()).isEmpty();
-        assertThat(report.checks().warnings()).isEmpty();
     }
 
     @Test
