@@ -1,7 +1,9 @@
 package io.dsfm.statemachine.internal;
 
+import io.dsfm.statemachine.Recipient;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.VersionDifference;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +18,9 @@ import java.util.function.Supplier;
  */
 public interface CheckPlan {
 
+    /** An input or timer that a machine has just executed. A timer has an anonymous sender and an empty input. */
+    record Executed(StateMachine machine, Recipient sender, byte[] input, VersionDifference.Given output) {}
+
     /** The variant whose state the invariants can read. */
     StateMachineProvider provider();
 
@@ -27,6 +32,11 @@ public interface CheckPlan {
 
     /** The invariants by name, in the order of their declaration. Each returns false or throws if it is violated. */
     Map<String, Predicate<StateMachine>> invariants();
+
+    /** The invariants of outputs, in the same form as {@link #invariants}. */
+    default Map<String, Predicate<Executed>> outputInvariants() {
+        return Map.of();
+    }
 
     /** Prefixes of the names of code and fields that cannot affect results. */
     List<String> allowed();

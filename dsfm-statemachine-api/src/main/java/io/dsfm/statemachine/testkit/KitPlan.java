@@ -43,6 +43,25 @@ record KitPlan(
         return byName;
     }
 
+    @Override
+    public Map<String, Predicate<Executed>> outputInvariants() {
+        Map<String, Predicate<Executed>> byName = new LinkedHashMap<>();
+        for (Invariant invariant : declared) {
+            if (invariant instanceof Invariant.OfOutput property) {
+                byName.merge(
+                        property.name(), step -> property.holds().test(step.machine(), output(step)), Predicate::and);
+            }
+        }
+        return byName;
+    }
+
+    private static TestOutput output(Executed step) {
+        List<TestOutput.Event> events = step.output().events().stream()
+                .map(event -> new TestOutput.Event(event.type(), event.bytes(), event.audience()))
+                .toList();
+        return new TestOutput(step.sender(), step.input(), step.output().reply(), events);
+    }
+
     private record Calls(Endless inputs, Endless queries, SeededRandom random) implements CallSource {
 
         @Override

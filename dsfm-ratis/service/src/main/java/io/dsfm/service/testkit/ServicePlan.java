@@ -37,6 +37,11 @@ record ServicePlan(ServiceProvider provider, CallGenerator.Settings settings, Ch
     }
 
     @Override
+    public Map<String, Predicate<Executed>> outputInvariants() {
+        return configured.outputInvariants();
+    }
+
+    @Override
     public List<String> allowed() {
         return configured.allowed();
     }

@@ -116,7 +116,7 @@ public final class Judge {
     }
 
     private void checkPlan(Transcript plain) throws CommandException, IOException, InterruptedException {
-        if (!application.plan().invariants().isEmpty()) {
+        if (!application.invariants().isEmpty()) {
             progress.accept("replaying with the invariants");
         }
         Transcript.Stop stop =

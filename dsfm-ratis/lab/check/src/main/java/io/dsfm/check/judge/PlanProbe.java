@@ -2,18 +2,21 @@ package io.dsfm.check.judge;
 
 import io.dsfm.check.project.Application;
 import io.dsfm.check.project.ApplicationFrames;
+import io.dsfm.ratis.application.version.OutputParts;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.statemachine.Recipient;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.internal.CheckPlan;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the user's invariants after every change of the state, and notes the first field of a service that changes. */
+/** Checks the user's invariants after every input and timer, and notes the first field of a service that changes. */
 final class PlanProbe implements Probe {
 
     /** A field, and what changed it. */
@@ -24,6 +27,7 @@ final class PlanProbe implements Probe {
     private final boolean isDigestComplete;
 
     private final Map<String, Predicate<StateMachine>> invariants;
+    private final Map<String, Predicate<CheckPlan.Executed>> outputInvariants;
     private @Nullable Supplier<Optional<String>> fields;
     private @Nullable ChangedField changedField;
     private OptionalLong checkedDigest = OptionalLong.empty();
@@ -33,12 +37,33 @@ final class PlanProbe implements Probe {
         this.isDigestComplete = isDigestComplete;
         this.plan = plan;
         this.invariants = plan.invariants();
+        this.outputInvariants = plan.outputInvariants();
+    }
+
+    /** The plan does not know the classes of the earlier version. */
+    private boolean isEarlierVersion(Replica replica) {
+        return replica.version() != plan.provider().specificationVersion();
+    }
+
+    @Override
+    public void onOutput(Replica replica, Subject subject, byte[] output) {
+        if (outputInvariants.isEmpty() || isEarlierVersion(replica)) {
+            return;
+        }
+        Recipient sender = Recipient.ANONYMOUS;
+        byte[] input = {};
+        if (subject instanceof Subject.Request request) {
+            sender = new Recipient(request.input().caller(), request.input().clientId());
+            input = Objects.requireNonNull(request.input().bytes());
+        }
+        CheckPlan.Executed step = new CheckPlan.Executed(replica.machine(), sender, input, OutputParts.read(output));
+        outputInvariants.forEach((name, holds) -> check(name, holds, step));
     }
 
     @Override
     public void onState(Replica replica) {
-        if (replica.version() != plan.provider().specificationVersion()) {
-            return; // the earlier version, whose classes the plan does not know
+        if (isEarlierVersion(replica)) {
+            return;
         }
         StateMachine machine = replica.machine();
         if (fields == null) {
@@ -59,11 +84,11 @@ final class PlanProbe implements Probe {
         }
     }
 
-    private void check(String name, Predicate<StateMachine> holds, StateMachine machine) {
+    private <T> void check(String name, Predicate<T> holds, T value) {
         String violated = "the invariant '" + name + "' is violated";
         boolean isKept;
         try {
-            isKept = holds.test(machine);
+            isKept = holds.test(value);
         } catch (RuntimeException | AssertionError e) {
             throw new Found(violated + ": " + ApplicationFrames.describe(e), e);
         } catch (LinkageError e) {

@@ -28,6 +28,9 @@ interface Probe {
     /** Called after {@link #onState} with what led to that state, and after each query. */
     default void after(Subject subject) {}
 
+    /** Called with the output of each input or timer, before {@link #onState}. */
+    default void onOutput(Replica replica, Subject subject, byte[] output) {}
+
     /** Called before each entry that does not change the version. */
     default void beforeEntry(Replica replica, InputBatch entry) {}
 }

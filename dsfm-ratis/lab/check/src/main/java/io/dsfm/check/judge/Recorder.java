@@ -204,6 +204,8 @@ final class Recorder implements EntryListener {
                     replica.resultDigest(),
                     fallbackCause));
             noteTimers(subject, response.output());
+            current = subject;
+            probe.onOutput(replica, subject, response.output());
         }
         if (!isTimer) {
             requests.remove();

@@ -155,9 +155,15 @@ public record Application(Build current, @Nullable Build earlier, CheckPlan plan
                 + String.join(", ", current.names()) + ")" + upgrade;
     }
 
+    /** Returns the names of the invariants of states and of outputs. */
+    public List<String> invariants() {
+        return Stream.concat(plan.invariants().keySet().stream(), plan.outputInvariants().keySet().stream())
+                .toList();
+    }
+
     public String invariantNames() {
-        if (!plan.invariants().isEmpty()) {
-            return plan.invariants().keySet().stream().collect(Collectors.joining("', '", "'", "'"));
+        if (!invariants().isEmpty()) {
+            return invariants().stream().collect(Collectors.joining("', '", "'", "'"));
         }
         return planName.isEmpty() ? "none, since no compiled FaultCheck was found" : "none";
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.check.observed.Call;
 import io.dsfm.check.report.CheckReport;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -137,6 +138,20 @@ final class MistakesTest {
         assertThat(verdict.findings()).singleElement().satisfies(finding -> {
             assertThat(finding.summary()).isEqualTo("the invariant 'small' is violated");
             assertThat(Objects.requireNonNull(finding.culprit()).text()).isEqualTo("add 6");
+        });
+    }
+
+    @Test
+    void namesTheCallThatBreaksAnOutputInvariant() throws Exception {
+        RecordedRun run = RecordedRun.usual();
+        run.kit = kit -> kit.outputInvariant(
+                "the second client gets small sums",
+                (machine, output) -> output.sender().clientId() != 2
+                        || ByteBuffer.wrap(output.reply()).getLong() < 20);
+
+        assertThat(run.judge("correct").findings()).singleElement().satisfies(finding -> {
+            assertThat(finding.summary()).isEqualTo("the invariant 'the second client gets small sums' is violated");
+            assertThat(Objects.requireNonNull(finding.culprit()).text()).isEqualTo("add 7");
         });
     }
 

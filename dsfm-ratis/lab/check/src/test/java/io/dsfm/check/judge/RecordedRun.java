@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A log and what its clients saw, written by hand. Time advances by 10 for each call, which lasts for 5. */
@@ -43,6 +44,9 @@ final class RecordedRun {
     /** Replaces the variant that the invariants would read, unless it is null. */
     @Nullable
     StateMachineProvider planned;
+
+    /** Adds to the kit of a run without a FaultCheck. */
+    UnaryOperator<StateMachineTestKit> kit = UnaryOperator.identity();
 
     private final List<InputBatch> entries = new ArrayList<>();
     /** A correct replica, which stands for the group. */
@@ -150,8 +154,8 @@ final class RecordedRun {
             Application loaded = Application.load(
                     new Project(List.of(classes), List.of()), application, List.of(), checkClass, null);
             if (checkClass.isEmpty()) { // SmallSum is found automatically
-                CheckPlan plain = StateMachineTestKit.of(Objects.requireNonNullElse(
-                                planned, Variants.unwrap(loaded.current().first())))
+                CheckPlan plain = kit.apply(StateMachineTestKit.of(Objects.requireNonNullElse(
+                                planned, Variants.unwrap(loaded.current().first()))))
                         .plan();
                 loaded = new Application(loaded.current(), null, plain, "");
             }
