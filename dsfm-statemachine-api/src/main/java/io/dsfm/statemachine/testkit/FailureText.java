@@ -61,7 +61,9 @@ record FailureText(
     private void describe(List<String> message, Step step) {
         Step inner = step instanceof Step.Try attempt ? attempt.logged() : step;
         message.add("  step: " + shortened(readable(step)));
-        if (inner instanceof Step.Input input) {
+        boolean isText = !readable(inner).equals(StepText.format(inner));
+        // A mutation changes bytes, so it is shown on them.
+        if (inner instanceof Step.Input input && (!isText || input.kind() != Mutation.NONE)) {
             String mutation =
                     input.kind() == Mutation.NONE ? "" : " (" + input.kind().text() + ")";
             message.add("  input: " + shortened(HexFormat.of().formatHex(input.bytes())) + mutation);

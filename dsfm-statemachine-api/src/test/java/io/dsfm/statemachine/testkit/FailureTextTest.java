@@ -57,7 +57,7 @@ final class FailureTextTest {
         assertThatThrownBy(kit(new Words(), "input 1 1000 7 0000")::run)
                 .hasMessageContainingAll(
                         "\n    zeros 2  # client 7", "right: reply for 7,", "wrong: reply for 8,", " 7 0000\")).run();")
-                .hasMessageNotContaining("bytes");
+                .hasMessageNotContainingAny("bytes", "input: 0000");
         assertThatThrownBy(() -> new TwoVariants(right(new Words()), wrong(new Words())).input("zeros 2"))
                 .hasMessageContainingAll("input zeros 2:", "wrong: reply for 8,");
     }
