@@ -241,8 +241,7 @@ public abstract class MatchingEngineContract {
                 .isEqualTo(new Answer.Depth(
                         SYMBOL,
                         List.of(level(99, 1, 1), level(98, 2, 1)),
-                        List.of(level(102, 1, 1), level(103, 3, 1)),
-                        12));
+                        List.of(level(102, 1, 1), level(103, 3, 1))));
         assertThat(engine.ask(new Query.Counts())).isEqualTo(new Counters(1, 9, 11, 2, 2, 10));
     }
 
@@ -313,8 +312,7 @@ public abstract class MatchingEngineContract {
     }
 
     private void assertDepth(List<Answer.Level> bids, List<Answer.Level> asks) {
-        Answer.Depth depth = engine.depth(SYMBOL, 10);
-        assertThat(depth).isEqualTo(new Answer.Depth(SYMBOL, bids, asks, depth.sequence()));
+        assertThat(engine.depth(SYMBOL, 10)).isEqualTo(new Answer.Depth(SYMBOL, bids, asks));
     }
 
     private static void assertReply(Result result, long order, long filled, long resting, long cancelled) {

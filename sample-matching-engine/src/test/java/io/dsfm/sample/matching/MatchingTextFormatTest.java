@@ -97,7 +97,8 @@ class MatchingTextFormatTest {
         engine.execute(5, FORMAT.parseInput("add-symbol 1 AAPL"));
         engine.execute(5, FORMAT.parseInput("buy 1 17 100@5853300"));
 
-        assertThat(answer(engine, "depth 1 10")).isEqualTo("symbol 1 sequence=2\nbid 100@5853300 orders=1");
+        assertThat(answer(engine, "depth 1 10")).isEqualTo("symbol 1\nbid 100@5853300 orders=1");
+        assertThat(answer(engine, "depth 1 all")).isEqualTo("symbol 1 sequence=2\nbid 100@5853300 orders=1");
         assertThat(answer(engine, "order 5 17")).isEqualTo("order 5/17 buy symbol=1 100@5853300");
         assertThat(answer(engine, "counters"))
                 .isEqualTo("symbols=1 resting=1 accepted=1 trades=0 traded-lots=0 placings=1");

@@ -24,7 +24,7 @@ public sealed interface Answer permits Answer.Depth, Answer.Order, Counters, Rep
      * @param sequence the levels reflect all results through this sequence, and the feed continues after it
      */
     record Depth(int symbolId, List<Level> bids, List<Level> asks, long sequence) implements Answer {
-        /** The sequence of an answer of version 2. */
+        /** The sequence of an answer unless the query asked for {@link Query.Depth#ALL_LEVELS}. */
         public static final long NO_SEQUENCE = -1;
 
         private static final int HEADER_BYTES = 16;

@@ -87,11 +87,12 @@ public final class Venue {
 
     /** Turns the books' answer to a query into the answer for this caller. */
     public Answer answer(String caller, Query query, Answer answer) {
+        boolean isWholeBook = query instanceof Query.Depth depth && depth.levels() == Query.Depth.ALL_LEVELS;
         if (!hasAudiences()) {
-            boolean isWholeBook = query instanceof Query.Depth depth && depth.levels() == Query.Depth.ALL_LEVELS;
             return isWholeBook ? new Answer.Rejected(query.queryCode(), RejectCode.INVALID_LEVELS) : answer;
         }
-        if (answer instanceof Answer.Depth depth) {
+        // Clients of version 2 send the other depth queries too, and cannot decode a longer answer.
+        if (isWholeBook && answer instanceof Answer.Depth depth) {
             return new Answer.Depth(depth.symbolId(), depth.bids(), depth.asks(), sequence);
         }
         return answer instanceof Answer.Order order ? visiblePart(caller, order) : answer;
