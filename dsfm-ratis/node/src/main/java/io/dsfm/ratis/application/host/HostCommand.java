@@ -5,7 +5,6 @@ import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.support.memory.HeapGauge;
 import io.dsfm.ratis.support.thread.Nice;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,10 +24,6 @@ final class HostCommand {
     /** Standard output carries the protocol, so the JVM's own warnings must go to standard error. */
     private static final List<String> SILENT =
             List.of("-Xlog:disable", "-Xlog:all=warning:stderr", "-XX:+DisplayVMOutputToStderr");
-
-    /** The flags that set a node's time zone, locale and charset, which its hosts inherit. */
-    private static final Pattern DEFAULTS =
-            Pattern.compile("-D(user\\.(timezone|language|country)|file\\.encoding)=.*");
 
     private static final String ONE_CORE = "-XX:ActiveProcessorCount=1";
     /** Half the JVM's default, since a shadow runs two processes. */
@@ -67,9 +62,6 @@ final class HostCommand {
         command.add(ProcessOptions.program(home).toString());
         command.addAll(JvmFlags.required(version(java)));
         command.addAll(JvmFlags.ofApplication());
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(DEFAULTS.asMatchPredicate())
-                .forEach(command::add);
         command.add(EXIT_ON_OOM);
         command.addAll(SILENT);
         if (isBackground) {
