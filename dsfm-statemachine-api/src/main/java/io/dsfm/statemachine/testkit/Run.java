@@ -64,6 +64,7 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
         }
         if (!fields.mutable().isEmpty()) {
             checkStaticState(first);
+            checkFrozenViews(first.steps(), fields);
         }
         List<String> notes =
                 options.isInThisProcessOnly() ? List.of("nothing was run in child JVMs") : checkInOtherProcesses();
@@ -85,6 +86,14 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
         first.repeat(trial, extent).ifPresent(found -> {
             throw text.failure(found, found.check(), steps.subList(0, found.step() + 1), steps.size(), false);
         });
+    }
+
+    private void checkFrozenViews(List<Step> steps, StaticFields fields) {
+        for (Variant variant : trial.variants()) {
+            ViewRace.find(variant, steps, fields).ifPresent(found -> {
+                throw text.failure(found, found.check(), steps.subList(0, found.step() + 1), steps.size(), false);
+            });
+        }
     }
 
     /** Runs the checks that apply to variants at an earlier version. */

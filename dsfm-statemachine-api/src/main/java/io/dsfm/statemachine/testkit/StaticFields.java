@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +63,11 @@ final class StaticFields {
 
     private final List<String> allowed;
     private final FieldDigest hasher = new FieldDigest(List.of(), this::contents);
+    /** Leaves out the values of thread locals, which no other thread sees. */
+    private final FieldDigest sharedHasher =
+            new FieldDigest(List.of(), value -> value instanceof ThreadLocal<?> ? "" : contents(value));
+
+    private final Set<Field> watched = new LinkedHashSet<>();
     /** The initial digests of the fields that have not changed yet. */
     private final Map<Field, Long> unchanged = new LinkedHashMap<>();
 
@@ -87,6 +93,7 @@ final class StaticFields {
         try {
             hasScratchObject = false;
             long digest = hasher.digest(field, null);
+            watched.add(field);
             if (isAssigned || hasScratchObject || isEmptyAndModifiable(field.get(null))) {
                 mutable.add(FieldDigest.name(field));
             } else {
@@ -121,10 +128,37 @@ final class StaticFields {
         return List.copyOf(mutable);
     }
 
+    /** Runs an action, and returns the names of the mutable fields that it changed for all threads, except allowed ones. */
+    List<String> changedBy(Runnable action) {
+        Map<Field, Long> before = new LinkedHashMap<>();
+        for (Field field : watched) {
+            if (!unchanged.containsKey(field) && !isAllowed(FieldDigest.name(field))) {
+                before.put(field, sharedDigest(field));
+            }
+        }
+        action.run();
+        return before.keySet().stream()
+                .filter(field -> sharedDigest(field) != before.get(field))
+                .map(FieldDigest::name)
+                .toList();
+    }
+
+    private long sharedDigest(Field field) {
+        try {
+            return sharedHasher.digest(field, null);
+        } catch (RuntimeException | LinkageError e) {
+            return 0; // it cannot be inspected any more, but still gets its warning
+        }
+    }
+
+    private boolean isAllowed(String name) {
+        return allowed.stream().anyMatch(name::startsWith);
+    }
+
     /** One message for each mutable field that is not allowed. */
     List<String> warnings() {
         return mutable().stream()
-                .filter(name -> allowed.stream().noneMatch(name::startsWith))
+                .filter(name -> !isAllowed(name))
                 .map(name -> "mutable static state: the static field " + name
                         + " is not rolled back or saved in snapshots. A frozen view can race with its instance on it, and so can"
                         + " instances that share a class loader, as in an embedded node. Move it into the state"

@@ -161,6 +161,13 @@ final class TestInstance implements AutoCloseable {
     }
 
     byte[] snapshotOf(Freezable.View state) {
+        byte[] written = write(state);
+        requireUnchanged(Check.SNAPSHOT, "writing a snapshot");
+        return written;
+    }
+
+    /** Like {@link #snapshotOf}, but makes no other call to the state machine. */
+    byte[] write(Freezable.View state) {
         SnapshotSink out = new SnapshotSink();
         try {
             state.writeSnapshot(out);
@@ -170,7 +177,6 @@ final class TestInstance implements AutoCloseable {
         if (out.isClosed) {
             throw failure(Check.SNAPSHOT, "closed the snapshot stream");
         }
-        requireUnchanged(Check.SNAPSHOT, "writing a snapshot");
         return out.toByteArray();
     }
 

@@ -3,6 +3,7 @@ package io.dsfm.statemachine.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.nio.ByteBuffer;
@@ -187,6 +188,48 @@ final class StaticStateTest {
 
         assertThat(catchThrowableOfType(AssertionError.class, () -> variants.query("")))
                 .hasMessageContaining("the variants differ");
+    }
+
+    private abstract static class Freezing extends Tally implements Freezable {
+        abstract ByteBuffer scratch();
+
+        @Override
+        long client(long id) {
+            return scratch().putLong(0, -id).getLong(0);
+        }
+
+        @Override
+        public View freeze() {
+            long frozenCount = count;
+            long frozenLength = length;
+            return out -> out.write(
+                    scratch().putLong(0, frozenCount).putLong(8, frozenLength).array());
+        }
+    }
+
+    private static final class Racing extends Freezing {
+        static final ByteBuffer SCRATCH = ByteBuffer.allocate(16);
+
+        @Override
+        ByteBuffer scratch() {
+            return SCRATCH;
+        }
+    }
+
+    private static final class PerThread extends Freezing {
+        static final ThreadLocal<ByteBuffer> SCRATCH = ThreadLocal.withInitial(() -> ByteBuffer.allocate(16));
+
+        @Override
+        ByteBuffer scratch() {
+            return SCRATCH.get();
+        }
+    }
+
+    @Test
+    void aBufferThatAFrozenViewSharesFailsUnlessEachThreadHasItsOwn() {
+        assertThat(catchThrowableOfType(TestKitFailure.class, kit(Racing::new)::run))
+                .hasMessageContainingAll("and its frozen view both change", "Racing.SCRATCH");
+        assertThat(warningsOf(kit(PerThread::new))).hasSize(1);
     }
 
     private static TestKitFailure assertFails(StateMachineTestKit kit, String field) {
