@@ -315,20 +315,28 @@ final class ArchiveTest extends ArchivedNodeFixture {
         Path other = directory.resolve("other");
         FileTree.copy(folder, other);
         start("first");
-        submit("two").get();
+        // An input takes one entry, or two if its checkpoint is late. Either way, this log passes the other history's
+        // snapshot.
+        for (int i = 0; i < 4; i++) {
+            submit("two").get();
+        }
         once();
+        long archivedIndex = archive.completed(archive.head()).index();
 
         revertDisk();
         submit("four").get();
         output(8, run("archive", folder.toString(), "--once"));
         output(0, run("archive", other.toString(), "--once", "--snapshot"));
-        Result last = submit("eleven").get();
-        output(8, run("archive", folder.toString(), "--once"));
+        Result last;
+        do {
+            last = submit("eleven").get();
+            output(8, run("archive", folder.toString(), "--once"));
+        } while (last.index() <= archivedIndex);
 
         // A second archiver, beside a copy of the machine, may have won the race for the next object.
         output(0, run("archive", other.toString(), "--once"));
         Archive theirs = Archive.open(other.toString());
-        String chunk = theirs.chunks(last.index() - 1, first -> true).get(0).key();
+        String chunk = theirs.chunks(archivedIndex, first -> true).get(0).key();
         Files.copy(other.resolve(chunk), folder.resolve(chunk));
         assertThat(output(3, CommandRun.of("verify", folder.toString())))
                 .contains(chunk + ": it is from another history");
