@@ -46,7 +46,7 @@ public record Audience(boolean isEverybody, List<Recipient> recipients) {
         return of(List.of(recipients));
     }
 
-    /** Returns the audience of the authenticated clients with these names. An empty name matches nobody. */
+    /** Returns the audience of the authenticated clients with these names. An empty name matches none. */
     public static Audience named(String... callers) {
         return of(Arrays.stream(callers).map(Recipient::named).toList());
     }

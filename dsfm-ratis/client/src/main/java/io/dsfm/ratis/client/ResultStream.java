@@ -75,7 +75,7 @@ public final class ResultStream implements AutoCloseable {
 
     /**
      * Like {@link #open(StreamOptions, Transport)}, for a consumer that resumes an earlier stream or must not block.
-     * It never waits, so {@link StreamOptions#NEXT} always goes by the caller's clock.
+     * It never waits, so {@link StreamOptions#NEXT} always uses the caller's clock.
      *
      * @param previousChainDigest the chain digest at the sequence before the first, or null. If the group's differs,
      *     the stream ends as {@link StreamEndedException.Reason#CONTRADICTED}

@@ -99,7 +99,7 @@ final class InstanceLoader extends URLClassLoader {
     }
 
     /**
-     * Removes the current thread's values of all static {@link ThreadLocal}s. The thread goes on to run the next instance,
+     * Removes the current thread's values of all static {@link ThreadLocal}s. The thread then runs the next instance,
      * and a value would keep this loader reachable through its class.
      */
     void removeThreadLocals() {

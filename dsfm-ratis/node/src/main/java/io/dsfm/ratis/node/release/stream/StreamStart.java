@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 /** Finds the first sequence of a subscription. */
 final class StreamStart {
 
-    /** After a clock has jumped ahead, log time stands still, and does not tell old results from new ones. */
+    /** After a clock has jumped ahead, log time stalls, and does not tell old results from new ones. */
     private static final long AHEAD_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private StreamStart() {}
