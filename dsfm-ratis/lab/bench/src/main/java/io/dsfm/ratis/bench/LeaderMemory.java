@@ -9,26 +9,25 @@ import java.util.Arrays;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
-import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures another JVM's heap allocation by attaching to it over JMX, so both systems are measured the same way without
+ * Measures another JVM's heap allocation by attaching to it over JMX, so all systems are measured the same way without
  * instrumentation. It misses threads that have exited, and the JVM's internal allocations.
  *
  * <p>Threading: one thread.
  */
-final class LeaderMemory implements AutoCloseable {
+public final class LeaderMemory implements AutoCloseable {
 
     /** Returned if the JVM cannot be queried. */
-    static final long UNKNOWN = -1;
+    public static final long UNKNOWN = -1;
 
     private long process;
     private @Nullable JMXConnector connector;
     private @Nullable ThreadMXBean threads;
 
     /** The total bytes allocated by the JVM's live threads, or {@link #UNKNOWN}. */
-    long allocatedBytes(long processId) {
+    public long allocatedBytes(long processId) {
         try {
             ThreadMXBean bean = connected(processId);
             return Arrays.stream(bean.getThreadAllocatedBytes(bean.getAllThreadIds()))
@@ -41,7 +40,7 @@ final class LeaderMemory implements AutoCloseable {
     }
 
     /** The difference between two readings, or {@link #UNKNOWN}. */
-    static long between(long before, long after) {
+    public static long between(long before, long after) {
         return before == UNKNOWN || after == UNKNOWN || after < before ? UNKNOWN : after - before;
     }
 
@@ -67,7 +66,13 @@ final class LeaderMemory implements AutoCloseable {
 
     @Override
     public void close() {
-        CloseHelper.quietClose(connector); // fails if the JVM has already exited
+        try {
+            if (connector != null) {
+                connector.close();
+            }
+        } catch (IOException e) {
+            // The JVM has already exited.
+        }
         connector = null;
         threads = null;
     }

@@ -16,6 +16,7 @@ final class ComparisonTable {
             new Column("single p50 us", "closed-1", Figures.P50),
             new Column("p99 us", "closed-1", Figures.P99),
             new Column("CPU us", "closed-1", "cpuMicrosPerRequest"),
+            new Column("alloc B", "allocation", "leaderBytesPerRequest"),
             new Column("req/s, N=64", "window-64", Figures.PER_SECOND),
             new Column("N=256", "window-256", Figures.PER_SECOND),
             new Column("N=1024", "window-1024", Figures.PER_SECOND),

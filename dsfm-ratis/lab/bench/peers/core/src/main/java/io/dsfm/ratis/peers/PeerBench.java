@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peers;
 
+import io.dsfm.ratis.bench.LeaderMemory;
 import io.dsfm.ratis.bench.driver.Figures;
 import io.dsfm.ratis.bench.driver.Recorder;
 import io.dsfm.ratis.harness.load.FailoverLoad;
@@ -135,7 +136,10 @@ public final class PeerBench {
             awaitFirstResult(sender);
             List<String> problems = new ArrayList<>();
             switch (setup.kind()) {
-                case LOAD -> measureLoad(generator);
+                case LOAD -> {
+                    measureLoad(generator);
+                    measureAllocation(generator, servers.pid(awaitLeader(client)));
+                }
                 case NETWORK -> problems.addAll(measureNetwork(generator, Objects.requireNonNull(line)));
                 case FAILOVER -> {
                     generator.closedLoop(64, Duration.ofSeconds(isQuick ? 2 : 10));
@@ -190,6 +194,19 @@ public final class PeerBench {
         record("idle", new Figures().addAll(MachineUse.now().since(beforeIdle)));
 
         applyLoads(generator, loadTime, true);
+    }
+
+    /** Runs after the timed loads, because attaching to the leader disturbs it. */
+    private void measureAllocation(LoadGenerator generator, long leaderPid) throws Exception {
+        try (LeaderMemory memory = new LeaderMemory()) {
+            memory.allocatedBytes(leaderPid); // the first reading loads classes
+            long before = memory.allocatedBytes(leaderPid);
+            long answers = generator.closedLoop(1, loadTime).latencies().getTotalCount();
+            long bytes = LeaderMemory.between(before, memory.allocatedBytes(leaderPid));
+            if (bytes != LeaderMemory.UNKNOWN && answers > 0) {
+                record("allocation", new Figures().add("leaderBytesPerRequest", bytes / answers));
+            }
+        }
     }
 
     /** Applies each selected load once, but skips the rates above one that is not sustained. */

@@ -87,6 +87,10 @@ final class ServerCluster implements AutoCloseable {
         return cluster;
     }
 
+    long pid(int node) {
+        return servers.get(node).process().pid();
+    }
+
     GcLogs gcLogs() {
         return new GcLogs(cluster.sharedMemory());
     }
