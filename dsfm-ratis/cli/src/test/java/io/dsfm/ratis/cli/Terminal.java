@@ -167,7 +167,7 @@ final class Terminal implements AutoCloseable {
         Files.writeString(mvn, """
                 #!/bin/bash
                 set -e
-                [[ $* == '-q package' ]]
+                [[ $* == '-q package' || $* == '-q package -DskipTests' ]]
                 mkdir -p target/classes
                 sources=$(find src/main/java -name '*.java')
                 api=$(find repository -name '*.jar' ! -name '*-sources.jar' ! -name '*-javadoc.jar')
