@@ -61,8 +61,7 @@ public enum PlainSettings {
         NettyConfigKeys.Server.setHost(properties, address.host());
         NettyConfigKeys.Server.setPort(properties, address.port());
         RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
-        // Plain Ratis needs its retry cache to deduplicate client retries; DSFM uses sessions instead.
-        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, RaftServerConfigKeys.RetryCache.EXPIRY_TIME_DEFAULT);
+
         // The client reads once at startup to find the leader. For a linearizable read, a follower would ask the
         // leader, which Ratis 3.3.0 cannot do over Netty, and the client would hang.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.DEFAULT);

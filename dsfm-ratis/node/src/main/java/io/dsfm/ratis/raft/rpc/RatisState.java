@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -46,6 +49,13 @@ public final class RatisState {
     private static final Method PAUSE = method("RoleInfo", "setLeaderElectionPause", boolean.class);
     private static final Method UPDATER = method("ServerState", "getStateMachineUpdater");
     private static final Field UPDATER_STATE = field(UPDATER.getReturnType(), "state");
+    private static final Field UPDATER_LOG = field(UPDATER.getReturnType(), "raftLog");
+    private static final Field UPDATER_SUPPLIER = field(STATE.getReturnType(), "stateMachineUpdater");
+    private static final Method TRANSACTIONS = method("RaftServerImpl", "getTransactionManager");
+    private static final Field TRANSACTION_MAP = field(TRANSACTIONS.getReturnType(), "contexts");
+    private static final Method IS_TRANSFERRING = method("RaftServerImpl", "isSteppingDown");
+    private static final Method LEADER = method("RoleInfo", "getLeaderState");
+    private static final Method NOTIFY_APPENDERS = method("LeaderStateImpl", "notifySenders");
     private static final Method STOP_TIMER = method("RoleInfo", "shutdownFollowerState");
     private static final Field WORKER = field(SegmentedRaftLog.class, "fileLogWorker");
     private static final Field WORKER_RUNNING = field(WORKER.getType(), "running");
@@ -91,6 +101,41 @@ public final class RatisState {
     /** Replaces the division's thread pool. The old one has no permanent threads. */
     static void setExecutor(RaftServer.Division division, ExecutorService executor) {
         write(EXECUTOR, division, executor);
+    }
+
+    /** Lets the apply thread read a view of the log. Call it before that thread starts. */
+    public static void wrapAppliedLog(RaftServer.Division division, UnaryOperator<RaftLog> wrap) throws IOException {
+        Object state = call(STATE, division);
+        Supplier<?> create = (Supplier<?>) read(UPDATER_SUPPLIER, state);
+        write(UPDATER_SUPPLIER, state, MemoizedSupplier.valueOf(() -> {
+            Object updater = create.get();
+            write(UPDATER_LOG, updater, wrap.apply((RaftLog) read(UPDATER_LOG, updater)));
+            return updater;
+        }));
+    }
+
+    /** Keeps a follower from storing each entry's transaction, which only a client's reply would remove. Call it at startup. */
+    @SuppressWarnings("serial")
+    public static void discardTransactions(RaftServer.Division division) throws IOException {
+        write(TRANSACTION_MAP, call(TRANSACTIONS, division), new ConcurrentHashMap<Object, Object>() {
+            @Override
+            public Object computeIfAbsent(Object entry, Function<? super Object, ?> start) {
+                return start.apply(entry);
+            }
+        });
+    }
+
+    /** Whether a leadership transfer is in progress, during which the leader must not append. */
+    public static boolean isTransferring(RaftServer.Division division) throws IOException {
+        return (boolean) call(IS_TRANSFERRING, division);
+    }
+
+    /** Tells a leader's log appenders of new entries. */
+    public static void notifyAppenders(RaftServer.Division division) throws IOException {
+        Optional<?> leader = (Optional<?>) call(LEADER, call(ROLE, division));
+        if (leader.isPresent()) {
+            call(NOTIFY_APPENDERS, leader.get());
+        }
     }
 
     /** Whether Ratis's apply thread has yet to finish loading a snapshot that was installed. */

@@ -23,15 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
-import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
-import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -66,6 +64,8 @@ public final class RatisReplica implements Raft {
     private final LogReader reader = new RatisLogReader(this);
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callId = new AtomicLong();
+    private final LeaderAppends appends = new LeaderAppends();
+    private volatile RaftClientRequest writeRequest;
     private volatile RaftServer server;
     private volatile RaftServer.Division division;
 
@@ -102,13 +102,14 @@ public final class RatisReplica implements Raft {
                 .setParameters(PeerRpcType.parameters(wiring))
                 .setStateMachineRegistry(group -> {
                     RatisSettings.shortenStepDownWait(properties, config.timeouts());
-                    return new RatisStateMachine(listener, directory, wiring.listener()::onFailed);
+                    return new RatisStateMachine(listener, appends, directory, wiring.listener()::onFailed);
                 })
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         division = built.getDivision(RatisSettings.groupId(config.group()));
         RatisState.useNonFairLogLock(division);
         server = built;
+        writeRequest = request(RaftClientRequest.writeRequestType());
     }
 
     /** Opens the log, and starts the network and the election timer. */
@@ -161,24 +162,18 @@ public final class RatisReplica implements Raft {
 
     @Override
     public CompletableFuture<Appended> append(byte[] entry, boolean isUrgent) {
+        // Earlier versions keep a retry cache, for which each entry needs a call id of its own.
+        StateMachineLogEntryProto body = StateMachineLogEntryProto.newBuilder()
+                .setClientId(clientId.toByteString())
+                .setCallId(nextCallId())
+                .setLogData(UnsafeByteOperations.unsafeWrap(entry))
+                .build();
         delay.begin(isUrgent);
-        CompletableFuture<RaftClientReply> appended;
         try {
-            appended = submit(request(RaftClientRequest.writeRequestType(), entry));
+            return appends.append(division, writeRequest, body);
         } finally {
             delay.end();
         }
-        return appended.handle((reply, failure) -> {
-            Throwable exception = failure != null ? failure : reply.getException();
-            if (exception == null && reply.isSuccess()) {
-                return new Appended(Fate.COMMITTED, reply.getLogIndex());
-            }
-            // Ratis throws these only before appending the entry.
-            boolean isRefused = exception instanceof ResourceUnavailableException
-                    || exception instanceof LeaderNotReadyException
-                    || exception instanceof LeaderSteppingDownException;
-            return new Appended(isRefused ? Fate.REFUSED : Fate.UNKNOWN, 0);
-        });
     }
 
     @Override
@@ -188,7 +183,7 @@ public final class RatisReplica implements Raft {
 
     /** Ratis waits until this leader is ready, and has applied what is committed. */
     private CompletableFuture<Void> read() {
-        return submit(request(RaftClientRequest.readRequestType(), new byte[0])).handle((reply, failure) -> {
+        return submit(request(RaftClientRequest.readRequestType())).handle((reply, failure) -> {
             AdminRequest.requireSuccess(reply, failure);
             return null;
         });
@@ -206,20 +201,20 @@ public final class RatisReplica implements Raft {
         RatisState.closeSegment(division);
     }
 
-    private RaftClientRequest request(RaftClientRequest.Type type, byte[] content) {
+    private RaftClientRequest request(RaftClientRequest.Type type) {
         return RaftClientRequest.newBuilder()
                 .setClientId(clientId)
                 .setServerId(server.getId())
                 .setGroupId(division.getMemberId().getGroupId())
                 .setCallId(callId.incrementAndGet())
                 .setType(type)
-                .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(content)))
+                .setMessage(Message.EMPTY)
                 .build();
     }
 
     private CompletableFuture<RaftClientReply> submit(RaftClientRequest request) {
         try {
-            // The server would hand the request to a thread pool and wait; the division appends inline.
+            // The server would hand the request to a thread pool and wait; the division handles it inline.
             return division instanceof RaftClientAsynchronousProtocol direct
                     ? direct.submitClientRequestAsync(request)
                     : server.submitClientRequestAsync(request);

@@ -49,9 +49,6 @@ public final class RatisSettings {
     /** Closed segments cached in addition to the open one. */
     private static final int CACHED_SEGMENTS = 2;
 
-    /** Short, so that cache entries are not promoted to the old generation. */
-    private static final TimeDuration RETRY_CACHE_EXPIRY = TimeDuration.valueOf(100, TimeUnit.MILLISECONDS);
-
     private RatisSettings() {}
 
     public static RaftGroupId groupId(String group) {
@@ -102,8 +99,7 @@ public final class RatisSettings {
         RaftServerConfigKeys.Read.setLeaderHeartbeatCheckEnabled(properties, false); // see ReadQuorum
         // The node schedules its own snapshots.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
-        // DSFM deduplicates with its own sessions and never reuses a Ratis call id.
-        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, RETRY_CACHE_EXPIRY);
+
         RaftServerConfigKeys.Write.setElementLimit(properties, PeerRpcType.UNFLUSHED_ENTRIES_MAX);
         RaftServerConfigKeys.setCloseThreshold(properties, CLOSE_THRESHOLD);
         setDurability(properties, durability);

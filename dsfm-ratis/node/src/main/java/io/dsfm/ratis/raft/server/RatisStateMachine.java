@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -39,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 final class RatisStateMachine extends BaseStateMachine implements StateMachineStorage {
 
     private final RaftListener listener;
+    private final LeaderAppends appends;
+    private final AppliedLog applied = new AppliedLog();
     private final RaftDirectory directory;
     private final Fatal fatal;
 
@@ -46,11 +47,15 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
     private boolean hasApplied;
 
     private boolean isAbandoned;
+    /** The entries before this index were in the log at startup. Written under the log's lock. */
+    private volatile long firstAppendedIndex = Long.MAX_VALUE;
+
     private volatile RaftServer.Division division;
     private volatile @Nullable Thread logWorker;
 
-    RatisStateMachine(RaftListener listener, RaftDirectory directory, Fatal fatal) {
+    RatisStateMachine(RaftListener listener, LeaderAppends appends, RaftDirectory directory, Fatal fatal) {
         this.listener = listener;
+        this.appends = appends;
         this.directory = directory;
         this.fatal = fatal;
     }
@@ -59,6 +64,8 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
         division = server.getDivision(groupId);
+        RatisState.wrapAppliedLog(division, applied::viewOf);
+        RatisState.discardTransactions(division);
         getLifeCycle().startAndTransition(() -> continueAfter(listener.onOpening()));
     }
 
@@ -107,20 +114,25 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
         byte[] bytes = LogData.of(transaction.getStateMachineLogEntry());
-        onAppended(division.getInfo().getCurrentTerm(), division.getRaftLog().getNextIndex(), bytes);
+        long index = division.getRaftLog().getNextIndex();
+        firstAppendedIndex = Math.min(firstAppendedIndex, index);
+        onAppended(division.getInfo().getCurrentTerm(), index, bytes);
         return transaction;
     }
 
-    /**
-     * An append on a follower. Called in log order, under the log lock. Ratis also calls this on commit for entries
-     * that were in the log at startup; skipping their decoding speeds up the replay of a long log.
-     */
+    /** An append on a follower. Called in log order, under the log lock. */
     @Override
     public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+        firstAppendedIndex = Math.min(firstAppendedIndex, entry.getIndex());
+        reportUnlessHeld(entry);
+        return super.startTransaction(entry, role);
+    }
+
+    /** Not decoding an entry that the listener holds speeds up the replay of a long log. */
+    private void reportUnlessHeld(LogEntryProto entry) {
         if (!listener.holds(entry.getTerm(), entry.getIndex())) {
             onAppended(entry.getTerm(), entry.getIndex(), LogData.of(entry.getStateMachineLogEntry()));
         }
-        return super.startTransaction(entry, role);
     }
 
     private void onAppended(long term, long index, byte[] bytes) {
@@ -141,11 +153,22 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
         return CompletableFuture.completedFuture(null);
     }
 
+    /** An entry is committed; see {@link AppliedLog}. */
     @Override
-    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-        LogEntryProto entry = transaction.getLogEntry();
-        if (isAbandoned) {
-            return CompletableFuture.completedFuture(Message.EMPTY);
+    public void notifyTermIndexUpdated(long term, long index) {
+        LogEntryProto entry = applied.take();
+        if (entry == null) {
+            super.notifyTermIndexUpdated(term, index);
+            listener.onCommittedEmpty(term);
+        } else if (!isAbandoned) {
+            apply(entry);
+            appends.onApplied(term, index);
+        }
+    }
+
+    private void apply(LogEntryProto entry) {
+        if (entry.getIndex() < firstAppendedIndex) {
+            reportUnlessHeld(entry);
         }
         try {
             if (!hasApplied) {
@@ -154,14 +177,13 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
             }
             byte[] inputs = LogData.of(entry.getStateMachineLogEntry());
             listener.onCommitted(entry.getTerm(), entry.getIndex(), inputs);
-            updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+            setLastAppliedTermIndex(TermIndex.valueOf(entry.getTerm(), entry.getIndex()));
         } catch (IOException | RuntimeException e) {
             fatal.onFatal("cannot execute a log entry: index=" + entry.getIndex() + ", " + e.getMessage(), e);
             if (!tryAbandon()) {
                 throw new IllegalStateException("stopping the node: index=" + entry.getIndex(), e);
             }
         }
-        return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
     /**
@@ -174,12 +196,6 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
             identity = Digest64.append(identity, one);
         }
         return identity;
-    }
-
-    @Override
-    public void notifyTermIndexUpdated(long term, long index) {
-        super.notifyTermIndexUpdated(term, index);
-        listener.onCommittedEmpty(term);
     }
 
     /** A Raft configuration was committed or arrived with a snapshot. */
@@ -198,6 +214,7 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
+        appends.onSteppedDown();
         listener.onSteppedDown(division.getInfo().getCurrentTerm());
     }
 
