@@ -108,7 +108,8 @@ final class FeaturePairsIT {
         assertThat(ledger.restartAndReport(0)).contains("source=portable snapshot");
         ledger.pay(0, 4, "");
         audit();
-        assertThat(ledger.run(0, "snapshot")).doesNotContain("local=true");
+        restartFromALocalSnapshot(0);
+        audit();
     }
 
     @Test

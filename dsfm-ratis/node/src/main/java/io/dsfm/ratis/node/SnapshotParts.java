@@ -26,7 +26,8 @@ record SnapshotParts(SnapshotLoader loader, Snapshots snapshots, DataVersion dat
         // A lone voter would elect itself before it has its state, since no other node could reject it.
         Runnable onDeferred = config.members().size() == 1 ? log.elections()::deferFirstElection : () -> {};
         storage.store().revokeBy(execution.feed()::decisions);
-        LocalSnapshots local = new LocalSnapshots(execution, storage.store(), builds::identityOf);
+        LocalSnapshots local = new LocalSnapshots(
+                execution, storage.store(), builds::identityOf, LocalSnapshots.Conditions.of(config));
         DataVersion dataVersion = new DataVersion(storage.store(), stored.directory(), builds.version());
         Snapshots snapshots = new Snapshots(
                 config.snapshots(),

@@ -327,7 +327,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         return new SnapshotLoader(
                 execution,
                 store,
-                new LocalSnapshots(execution, store, anyVersion -> 0),
+                new LocalSnapshots(execution, store, anyVersion -> 0, LocalSnapshots.Conditions.DEFAULT),
                 () -> {},
                 () -> {},
                 (what, cause) -> failures.add(what));
@@ -354,7 +354,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         running = new Snapshots(
                 NodeConfig.Snapshots.DEFAULT,
                 store,
-                new LocalSnapshots(execution, store, anyVersion -> 0),
+                new LocalSnapshots(execution, store, anyVersion -> 0, LocalSnapshots.Conditions.DEFAULT),
                 execution,
                 new DataVersion(store, directory, 1),
                 purged -> {},

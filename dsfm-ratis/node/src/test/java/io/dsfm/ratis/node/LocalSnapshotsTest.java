@@ -32,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,20 @@ final class LocalSnapshotsTest {
             assertThat(group.raftFiles(node, "sm", "snapshot\\.\\d+_\\d+")).hasSize(1);
             assertThat(group.node(node).parts().execution().stream().oldest()).isEqualTo(1);
         }
+    }
+
+    @Test
+    void severalInstancesContinueOnTheirOwnKeys() throws Exception {
+        start("n1+second");
+        fill(List.of("n1"));
+        group.stop("n1");
+        executed.clear();
+
+        group.start("n1");
+
+        assertWhole();
+        assertThat(executed.values()).extracting(AtomicInteger::get).containsExactly(AFTER_LOCAL, AFTER_LOCAL);
+        assertThat(snapshot("n1", true).getLocal()).isTrue();
     }
 
     @Test
@@ -370,8 +385,9 @@ final class LocalSnapshotsTest {
         group = new TestGroup(directory, nodes)
                 .with(new NodeConfig.Snapshots(200_000, 64L << 20, snapshotsKept, 64 << 10))
                 .with(new NodeConfig.Limits(8 << 10, 256 << 10, 16 << 10, 256, 4, 65_536, 65_536, 100, 16 << 20))
-                .with(new StateMachineCatalog(
-                        Stream.of(nodes).map(this::provider).toList()));
+                .with(new StateMachineCatalog(Stream.of(String.join("+", nodes).split("\\+"))
+                        .map(this::provider)
+                        .toList()));
         group.start();
     }
 
@@ -382,12 +398,14 @@ final class LocalSnapshotsTest {
 
     /** Gives every node a portable snapshot, a later local one, and some inputs after that. */
     private void fill() {
+        fill(executed.keySet());
+    }
+
+    private void fill(Collection<String> nodes) {
         submit(BEFORE_PORTABLE);
-        executed.keySet()
-                .forEach(node -> assertThat(snapshot(node, false).getLocal()).isFalse());
+        nodes.forEach(node -> assertThat(snapshot(node, false).getLocal()).isFalse());
         submit(BEFORE_LOCAL);
-        executed.keySet()
-                .forEach(node -> assertThat(snapshot(node, true).getLocal()).isTrue());
+        nodes.forEach(node -> assertThat(snapshot(node, true).getLocal()).isTrue());
         submit(AFTER_LOCAL);
     }
 

@@ -2,6 +2,7 @@ package io.dsfm.ratis.application.jar;
 
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.StateMachineProvider;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -40,12 +41,28 @@ public final class BuildIdentity {
                 .distinct()
                 .mapToLong(file -> known.computeIfAbsent(file, unused -> checksum(file, hosted, dataDirectory)))
                 .sum();
+        String options = optionsOf(build) + OlderBudgets.jvmOptions();
+        return Digest64.append(Digest64.of(options.getBytes(StandardCharsets.UTF_8)), code);
+    }
+
+    /** Returns a checksum of an instance's variant and settings, and of its program's command and the files that this names. */
+    public static long ofProfile(Build build) {
+        var process = build.profile().process();
+        List<String> command = process == null ? List.of() : process.command();
+        long files = command.stream()
+                .map(File::new)
+                .filter(file -> file.isFile() && file.canRead())
+                .mapToLong(file -> ofFile("", file.toPath()))
+                .sum();
+        return Digest64.append(Digest64.of((optionsOf(build) + command).getBytes(StandardCharsets.UTF_8)), files);
+    }
+
+    private static String optionsOf(Build build) {
         // The disk engine's settings never reach the application.
         Map<String, String> settings = build.usesDiskEngine()
                 ? Map.of()
                 : new TreeMap<>(build.profile().settings());
-        String options = build.profile().variant() + settings + OlderBudgets.jvmOptions();
-        return Digest64.append(Digest64.of(options.getBytes(StandardCharsets.UTF_8)), code);
+        return build.profile().variant() + settings;
     }
 
     private static Stream<Path> files(StateMachineProvider provider) {

@@ -321,27 +321,6 @@ public final class Execution implements InstanceListener {
         }
     }
 
-    /**
-     * Completes a {@linkplain #deferRestore deferred restore} of the only instance, with a state that is committed and
-     * whose last entry is in the log. After a failure, the caller may still {@link #load} a snapshot.
-     */
-    public void loadLocal(Instance.Task<@Nullable Void> restore) throws IOException {
-        Instance only = instances.get(0);
-        try {
-            Progress restored =
-                    await(only.replaceState(1, only.store()::create, restore), only::isEnded, "instance=" + only);
-            feed.onCommittedThrough(restored.index());
-            resumeAt(restored, List.of());
-        } catch (ExecutionException e) {
-            // Otherwise the node would report the index of a state that it does not have.
-            CompletableFuture<Progress> unused = only.replaceState(1, only.store()::create, replica -> null);
-            throw new IOException(String.valueOf(e.getCause()), e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while restoring a local snapshot", e);
-        }
-    }
-
     void resumeAt(Progress restored, List<Instance> lost) throws ExecutionException, InterruptedException {
         await(release.restart(restored, lost), release::isEnded, "the release thread");
         for (Instance instance : instances) {

@@ -215,7 +215,7 @@ final class JobSteps {
         });
     }
 
-    /** Waits until a state with this last entry, input and outcome may be published. */
+    /** Waits until a state with this last entry, input and outcome may be published. The results are not yet fsynced. */
     void awaitCommitted(long index, long sequence, long position, Supplier<Standing> standing) throws IOException {
         progress = () -> waiting(
                 "waiting until the snapshot's last entry is committed and executed",
@@ -244,7 +244,6 @@ final class JobSteps {
         while (!execution.stream().isStored(sequence) && System.nanoTime() - sinceNanos < STREAM_NANOS) {
             sleep();
         }
-        execution.stream().force();
     }
 
     private long leastExecuted() {
@@ -302,16 +301,27 @@ final class JobSteps {
 
     /** Runs a task on an instance. Withdraws the task if the instance, which may be hung, is quarantined first. */
     <T> T call(Instance instance, Instance.Task<T> task) throws IOException {
+        return start(instance, 0, task).await();
+    }
+
+    /** A task that an instance has been given. */
+    interface Call<T> {
+        T await() throws IOException;
+    }
+
+    /** Starts a {@link #call} that runs once the instance has executed {@code index}. A truncation or a halt may withdraw it. */
+    <T> Call<T> start(Instance instance, long index, Instance.Task<T> task) {
         AtomicBoolean isClaimed = new AtomicBoolean();
-        CompletableFuture<T> result = instance.execute(replica -> {
+        CompletableFuture<T> result = instance.execute(index, replica -> {
             if (isClaimed.getAndSet(true)) {
                 throw new ObsoleteException("withdrawn");
             }
             return task.run(replica);
         });
-        return await(
-                result,
-                () -> instance.isEnded() || (!instance.isTrusted() || isCancelled()) && !isClaimed.getAndSet(true));
+        BooleanSupplier isOutOfReach = () -> index > instance.progress().index()
+                && (index > execution.feed().lastIndex() || execution.release().isHalted());
+        BooleanSupplier isUnwanted = () -> !instance.isTrusted() || isCancelled() || isOutOfReach.getAsBoolean();
+        return () -> await(result, () -> instance.isEnded() || isUnwanted.getAsBoolean() && !isClaimed.getAndSet(true));
     }
 
     static <T> T await(CompletableFuture<T> result, BooleanSupplier isPointless) throws IOException {

@@ -1,80 +1,93 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.core.base.replica.LocalSnapshot;
+import io.dsfm.ratis.core.base.log.Decisions;
+import io.dsfm.ratis.core.base.replica.FrozenReplica;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.JobSteps.ObsoleteException;
 import io.dsfm.ratis.node.snapshot.JobSteps.Origin;
+import io.dsfm.ratis.node.snapshot.JobSteps.Standing;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotStore;
-import io.dsfm.statemachine.Freezable;
-import io.dsfm.statemachine.StateMachine;
-import io.dsfm.statemachine.internal.KeptFiles;
-import io.dsfm.statemachine.internal.MachineInternals;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.Objects;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to take a local snapshot of a node's only instance, which keeps executing.
+ * One attempt to take a local snapshot. Each instance freezes its own part as it passes the same entry, and none waits for another.
  *
  * <p>Threading: the thread of a {@link JobSteps job}.
  */
 final class LocalSnapshotJob {
 
+    /** An instance rarely passes the entry before it gets its task. */
+    private static final int CAPTURES_MAX = 5;
+
     private final JobSteps steps;
-    private final Instance instance;
+    private final Execution execution;
     private final LocalSnapshotStore store;
-    private final IntToLongFunction buildOfVersion;
+    private final Plan plan;
+    /** The parts whose views have yet to be released. */
+    private final Deque<LocalPart> parts = new ArrayDeque<>();
 
-    /** {@code writtenBytes} excludes the files that the snapshot shares, and those of the state machine. */
-    record Published(LocalSnapshotDirectory directory, long sequence, long writtenBytes) {}
-
-    /** Exactly one of {@code files} and {@code bytes} holds the state machine's part. */
-    private record Frozen(
-            Origin origin,
-            LocalSnapshot state,
-            KeptFiles.@Nullable View files,
-            Freezable.@Nullable View bytes,
-            Thread owner) {}
-
-    LocalSnapshotJob(JobSteps steps, Instance instance, LocalSnapshotStore store, IntToLongFunction buildOfVersion) {
-        this.steps = steps;
-        this.instance = instance;
-        this.store = store;
-        this.buildOfVersion = buildOfVersion;
-    }
+    private final List<Runnable> unpins = new ArrayList<>();
+    private final AtomicLong pauseNanos = new AtomicLong();
+    private long writeNanos;
 
     /**
-     * Takes the snapshot, as a successor of a portable one.
+     * What to take.
      *
-     * @return null if it would delay results, or save little
+     * @param portableIndex the last entry of the portable snapshot that it follows, or 0
+     * @param copyBytesMax limits what an instance copies, and so its pause
+     * @param isDurable whether it must survive a power failure
      */
+    record Plan(long portableIndex, long portableBytes, int copyBytesMax, boolean isDurable) {}
+
+    /** {@code writtenBytes} excludes the files that the snapshot shares, and those of the state machines. */
+    record Published(LocalSnapshotDirectory directory, long sequence, long writtenBytes) {}
+
+    LocalSnapshotJob(JobSteps steps, Execution execution, LocalSnapshotStore store, Plan plan) {
+        this.steps = steps;
+        this.execution = execution;
+        this.store = store;
+        this.plan = plan;
+    }
+
+    /** Takes the snapshot. Returns null if it would delay results, or if a portable one must come first. */
     @Nullable
-    Published run(long portableIndex, long portableBytes) throws IOException {
-        steps.awaitExecuted(() -> instance);
-        Frozen frozen = steps.capture(instance, replica -> tryFreeze(replica, portableIndex, portableBytes));
-        if (frozen == null) {
-            return null;
-        }
-        steps.report(() -> "writing a local snapshot");
-        Origin origin = frozen.origin();
+    Published run(IntToLongFunction buildOfVersion) throws IOException {
         long bytesBefore = steps.control().bytes();
         LocalSnapshotDirectory directory = null;
         boolean isPublished = false;
         try {
+            List<Origin> origins;
             try {
-                directory = store.create(origin.entry(), steps.control());
-                write(frozen, directory);
-                directory.recordBuild(buildOfVersion);
+                if (!tryCapture()) {
+                    return null;
+                }
+                origins = parts.stream().map(LocalPart::origin).toList();
+                directory = store.create(origins.get(0).entry(), steps.control(), plan.isDurable());
+                write(directory, buildOfVersion);
             } finally {
-                release(frozen);
+                releaseParts();
             }
-            steps.awaitCommitted(origin.entry().index(), origin.sequence(), origin.position(), origin.standing());
-            isPublished = store.tryPublish(directory, frozen.state().unpin());
+            Origin origin = origins.get(0);
+            steps.awaitCommitted(origin.entry().index(), origin.sequence(), origin.position(), () -> worstOf(origins));
+            if (followsDispute()) {
+                return null;
+            }
+            if (plan.isDurable()) {
+                execution.stream().force();
+            }
+            isPublished = store.tryPublish(directory, () -> unpins.forEach(Runnable::run));
             if (!isPublished) {
                 throw new ObsoleteException("the node is shutting down");
             }
@@ -84,74 +97,127 @@ final class LocalSnapshotJob {
                 if (directory != null) {
                     LocalSnapshotStore.delete(directory);
                 }
-                frozen.state().unpin().run();
+                unpins.forEach(Runnable::run);
             }
         }
     }
 
-    private @Nullable Frozen tryFreeze(Replica replica, long portableIndex, long portableBytes) throws IOException {
+    /** The longest time for which an instance executed nothing. */
+    long pauseNanos() {
+        return pauseNanos.get();
+    }
+
+    long writeNanos() {
+        return writeNanos;
+    }
+
+    /** A restart must not skip an operator's choice while an instance could be rebuilt from a snapshot before it. */
+    private boolean followsDispute() {
+        Decisions decisions = execution.feed().decisions();
+        return decisions.settledSequence() > 0 && decisions.lastIndex() > plan.portableIndex();
+    }
+
+    private static Standing worstOf(List<Origin> origins) {
+        List<Standing> all =
+                origins.stream().map(origin -> origin.standing().get()).toList();
+        if (all.contains(Standing.VOID)) {
+            return Standing.VOID;
+        }
+        return all.contains(Standing.PENDING) ? Standing.PENDING : Standing.SOUND;
+    }
+
+    private boolean tryCapture() throws IOException {
+        for (Instance instance : execution.instances()) {
+            if (!steps.call(instance, this::isSuitable)) {
+                return false;
+            }
+        }
+        for (int left = CAPTURES_MAX; left > 0; left--) {
+            Instance first = steps.awaitExecuted(execution::mostAdvanced);
+            // A watch makes every voter take digests, which is too costly for frequent snapshots. Without one, the
+            // voters that have passed the entry are not compared.
+            collect(
+                    plan.isDurable()
+                            ? steps.capture(first, replica -> startAll(first))
+                            : steps.call(first, replica -> startAll(first)));
+            if (parts.size() < execution.instances().size()) {
+                return false;
+            }
+            if (parts.stream().map(part -> part.origin().entry()).distinct().count() == 1) {
+                return true;
+            }
+            releaseParts();
+        }
+        return false;
+    }
+
+    private boolean isSuitable(Replica replica) {
+        boolean isTooLarge = !FrozenReplica.isSupported(replica)
+                && plan.portableBytes() - replica.keyUsage().bytes() > plan.copyBytesMax();
         // After a version change, only a portable snapshot frees the node from the old version.
-        if (replica.hasActivatedAfter(portableIndex)
-                || replica.isDigestSlow()
-                || !(replica.machine() instanceof Freezable machine)) {
-            return null;
+        return !isTooLarge && !replica.isDigestSlow() && !replica.hasActivatedAfter(plan.portableIndex());
+    }
+
+    /** Runs on the thread of the most advanced instance, which is the most likely to pass the log's last entry otherwise. */
+    private List<JobSteps.Call<Optional<LocalPart>>> startAll(Instance first) {
+        List<Instance> order = new ArrayList<>(execution.instances());
+        order.sort(Comparator.comparing(first::equals));
+        List<JobSteps.Call<Optional<LocalPart>>> calls = new ArrayList<>();
+        long index = execution.feed().lastIndex();
+        for (Instance instance : order) {
+            calls.add(steps.start(instance, index, replica -> tryFreeze(instance, replica)));
         }
-        Origin origin = steps.origin(instance, replica);
-        KeptFiles.View files = MachineInternals.of(replica.machine())
-                .internalCapability(KeptFiles.class)
-                .flatMap(KeptFiles::freeze)
-                .orElse(null);
-        boolean areKeysTheBulk = replica.keyUsage().bytes() >= portableBytes / 2;
-        if (files == null && !areKeysTheBulk) {
-            return null;
-        }
-        Freezable.View bytes = files == null ? machine.freeze() : null;
-        LocalSnapshot state = null;
+        return calls;
+    }
+
+    private Optional<LocalPart> tryFreeze(Instance instance, Replica replica) throws IOException {
+        long startNanos = System.nanoTime();
         try {
-            state = LocalSnapshot.tryFreeze(replica, JobSteps.COPY_BYTES_MAX);
-            return state == null ? null : new Frozen(origin, state, files, bytes, Thread.currentThread());
+            return isSuitable(replica)
+                    ? Optional.ofNullable(LocalPart.tryFreeze(
+                            instance, replica, steps.origin(instance, replica), plan.copyBytesMax()))
+                    : Optional.empty();
         } finally {
-            if (state == null && files != null) {
-                files.release();
-            }
-            if (state == null && bytes != null) {
-                bytes.release();
-            }
+            pauseNanos.accumulateAndGet(System.nanoTime() - startNanos, Math::max);
         }
     }
 
-    private static void write(Frozen frozen, LocalSnapshotDirectory directory) throws IOException {
-        directory.write(frozen.origin().version(), stream -> {
-            DataOutputStream out = new DataOutputStream(stream);
-            frozen.state().writeTo(out, directory);
-            out.writeBoolean(frozen.files() != null);
-            if (frozen.files() != null) {
-                directory.adopt(frozen.files().write(directory.path(), out));
-            } else {
-                Objects.requireNonNull(frozen.bytes()).writeSnapshot(out);
+    /** Waits for every call even if one fails, because each part must be released. */
+    private void collect(List<JobSteps.Call<Optional<LocalPart>>> calls) throws IOException {
+        IOException failure = null;
+        for (var call : calls) {
+            try {
+                call.await().ifPresent(part -> {
+                    parts.add(part);
+                    unpins.add(part.state().unpin());
+                });
+            } catch (IOException e) {
+                failure = e;
             }
-        });
-    }
-
-    /** Reads the state machine's part of what {@link #write} has written. */
-    static void restoreMachine(StateMachine machine, DataInputStream in) throws IOException {
-        boolean hasKeptFiles = in.readBoolean();
-        if (hasKeptFiles) {
-            MachineInternals.of(machine)
-                    .internalCapability(KeptFiles.class)
-                    .orElseThrow(() -> new IOException("the variant cannot continue from kept files"))
-                    .restore(in);
-        } else {
-            machine.restoreSnapshot(in);
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 
-    private void release(Frozen frozen) throws IOException {
-        frozen.state().close();
-        if (frozen.files() != null) {
-            frozen.files().release();
-        } else {
-            steps.release(instance, frozen.owner(), Objects.requireNonNull(frozen.bytes())::release);
+    private void write(LocalSnapshotDirectory directory, IntToLongFunction buildOfVersion) throws IOException {
+        steps.report(() -> "writing a local snapshot");
+        long startNanos = System.nanoTime();
+        for (LocalPart part : parts) {
+            part.writeTo(directory.ofInstance(part.instance().ordinal()));
+        }
+        directory.recordBuild(buildOfVersion);
+        writeNanos = System.nanoTime() - startNanos;
+    }
+
+    /** Releases every part even if one fails. */
+    private void releaseParts() throws IOException {
+        if (!parts.isEmpty()) {
+            try {
+                parts.remove().release(steps);
+            } finally {
+                releaseParts();
+            }
         }
     }
 }

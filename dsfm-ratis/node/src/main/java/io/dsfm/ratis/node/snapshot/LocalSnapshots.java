@@ -1,9 +1,13 @@
 package io.dsfm.ratis.node.snapshot;
 
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.replica.LocalSnapshot;
 import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.race.ReleasePolicy;
+import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.LocalRestore;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotStore;
@@ -14,6 +18,7 @@ import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -24,38 +29,70 @@ import org.slf4j.event.Level;
 /**
  * Decides whether a node takes local snapshots, and whether it may restart from one.
  *
- * <p>A local snapshot is used only if it is no older than the newest portable one. So one is taken with every portable
- * snapshot, and a stale one is deleted. That also puts it under the {@link Eraser}'s schedule.
+ * <p>Each instance writes and restores its own part, so no state passes from one to another. Only a restart uses it.
+ * Every node takes one when {@link ReplayCost} justifies it. If most of an instance's state is in files that can be shared, the
+ * snapshots are <em>incremental</em>. They then also spare restoring a large state, so they are durable, and one goes with
+ * every portable snapshot.
+ *
+ * <p>A local snapshot that is older than the newest portable one is deleted. That puts it under the {@link Eraser}'s schedule.
  *
  * <p>Only the build that wrote a local snapshot may use it. Any other must show that it reproduces the log after the portable
  * snapshot, because backups and new members depend on that.
  *
- * <p>A node with several instances takes none, because they must all start at the same entry.
- *
- * <p>Threading: {@link #tryTake} on a job's thread, and {@link #tryRestore} on the loader's. Both block. Any thread may
- * call the rest.
+ * <p>Threading: {@link #tryTake} and {@link #tryTakeIncremental} on a job's thread, and {@link #tryRestore} on the loader's.
+ * These block. Any thread may call the rest.
  */
 public final class LocalSnapshots {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalSnapshots.class);
     /** A smaller portable snapshot is written and restored about as quickly as a local one. */
     private static final long PORTABLE_BYTES_MIN = 1 << 20;
+    /** Replaces {@link JobSteps#COPY_BYTES_MAX} where no result waits for the copy. A failover still might. */
+    private static final int FOLLOWER_COPY_BYTES_MAX = 16 << 20;
+    /** The disk space that is left to the log, besides room for the next snapshots. */
+    private static final long FREE_BYTES_MIN = 64 << 20;
 
     private final Execution execution;
     private final SnapshotStore portable;
     private final LocalSnapshotStore store;
     private final IntToLongFunction buildOfVersion;
+    private final Conditions conditions;
+    private final ReplayCost replay = new ReplayCost(System.nanoTime());
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final AtomicBoolean isDiscarding = new AtomicBoolean();
-    /** The index of the portable snapshot for which the last attempt was made in vain. */
+    /** The index of the portable snapshot for which an incremental one was last attempted in vain. */
     private volatile long refusedIndex = Snapshots.NONE;
+    /** The number of instances whose parts are incremental. */
+    private volatile int incrementalParts;
 
     private volatile long lastWrittenBytes;
-    /** Whether the instance's rows or keys have turned out to be damaged. Only a restart rebuilds them. */
+
+    /** Whether an instance's rows or keys have turned out to be damaged. Only a restart rebuilds them. */
     private volatile boolean isDamaged;
 
-    /** {@code buildOfVersion} identifies the build with which this node executes a version. */
-    public LocalSnapshots(Execution execution, SnapshotStore portable, IntToLongFunction buildOfVersion) {
+    /**
+     * What the node's configuration means for local snapshots.
+     *
+     * @param storesResults whether the result stream is on disk. Otherwise, only a replay fills it after a restart
+     * @param erasesResults whether all stored results may have expired
+     * @param awaitsFollowers whether a result waits until followers have executed it
+     */
+    public record Conditions(boolean storesResults, boolean erasesResults, boolean awaitsFollowers) {
+        public static final Conditions DEFAULT = new Conditions(true, false, false);
+
+        public static Conditions of(NodeConfig config) {
+            boolean needsMajority = ReleasePolicy.parse(config.arbiter().policy()) instanceof ReleasePolicy.Majority;
+            return new Conditions(
+                    config.stream().diskBytes() > 0,
+                    config.snapshots().erasure() != null,
+                    needsMajority || config.release() == NodeConfig.Release.COVERED);
+        }
+    }
+
+    /** {@code buildOfVersion} identifies the builds with which this node's instances execute a version. */
+    public LocalSnapshots(
+            Execution execution, SnapshotStore portable, IntToLongFunction buildOfVersion, Conditions conditions) {
+        this.conditions = conditions;
         this.buildOfVersion = buildOfVersion;
         this.execution = execution;
         this.portable = portable;
@@ -64,16 +101,37 @@ public final class LocalSnapshots {
 
     void open() throws IOException {
         store.open();
+        incrementalParts = exists() ? execution.instances().size() : 0; // until the restore finds out
     }
 
-    /** Whether the node has a local snapshot, and can expect to take the next one too. */
-    boolean isInUse() {
-        return store.current() != null && refusedIndex == Snapshots.NONE;
+    boolean exists() {
+        return store.current() != null;
     }
 
-    /** Whether a portable snapshot has no local one, and no attempt was made. That is so after a full restore. */
+    /** Whether the node has an incremental snapshot, and can expect to take the next one too. */
+    boolean isIncremental() {
+        return exists() && incrementalParts > 0 && refusedIndex == Snapshots.NONE;
+    }
+
+    /** Whether no instance writes its whole state, so that the cost of a snapshot does not grow with the state. */
+    boolean isFullyIncremental() {
+        return isIncremental() && incrementalParts == execution.instances().size();
+    }
+
+    /** Whether a large portable snapshot has no local one, and no attempt was made. That is so after a full restore. */
     boolean isMissing() {
-        return store.current() == null && refusedIndex != portable.latestIndex() && isSuitable(portable.latestBytes());
+        return !exists() && refusedIndex != portable.latestIndex() && isSuitable(portable.latestBytes());
+    }
+
+    /** Whether a replay would cost clearly more than a snapshot, as of the last {@link #check}. */
+    boolean isWorthTaking() {
+        return replay.justifies(expectedBytes()) && (conditions.storesResults() || isIncremental()) && !isInDoubt();
+    }
+
+    private long expectedBytes() {
+        return exists() && lastWrittenBytes > 0
+                ? lastWrittenBytes
+                : portable.latestBytes() * (execution.instances().size() - incrementalParts);
     }
 
     boolean hasPortableFailed() {
@@ -81,6 +139,10 @@ public final class LocalSnapshots {
     }
 
     void onPortable(boolean hasFailed) {
+        LocalSnapshotDirectory current = store.current();
+        if (hasFailed && current != null && incrementalParts == 0) {
+            store.discard(current); // the next attempt may need its disk space
+        }
         store.onPortable(hasFailed);
     }
 
@@ -89,28 +151,83 @@ public final class LocalSnapshots {
     }
 
     private boolean isSuitable(long portableBytes) {
-        return portableBytes >= PORTABLE_BYTES_MIN && execution.instances().size() == 1 && !isInDoubt();
+        return portableBytes >= PORTABLE_BYTES_MIN && !isInDoubt();
     }
 
     /** A full restore re-executes the log, which may heal a state that has gone wrong. */
     private boolean isInDoubt() {
-        return isDamaged || !execution.isFit() || execution.alarm().count() > 0;
+        return isDamaged
+                || !execution.instances().stream().allMatch(Instance::isTrusted)
+                || execution.alarm().count() > 0;
     }
 
     /**
-     * Takes a local snapshot to go with a portable one.
+     * Takes an incremental snapshot to go with a portable one.
      *
      * @return null if the node takes none, or the attempt has failed. It then relies on portable snapshots
      * @throws JobSteps.ObsoleteException if another attempt can succeed
      */
-    Snapshots.@Nullable Taken tryTake(JobSteps steps, long portableIndex, long portableBytes)
+    Snapshots.@Nullable Taken tryTakeIncremental(JobSteps steps, long portableIndex, long portableBytes)
             throws JobSteps.ObsoleteException {
+        Snapshots.Taken taken = attempt(steps, () -> {
+            incrementalParts = isSuitable(portableBytes) ? countIncremental(steps, portableBytes) : 0;
+            return incrementalParts > 0 ? take(steps, portableIndex, portableBytes) : null;
+        });
+        refusedIndex = taken == null ? portableIndex : Snapshots.NONE;
+        return taken;
+    }
+
+    private int countIncremental(JobSteps steps, long portableBytes) throws IOException {
+        int count = 0;
+        for (Instance instance : execution.instances()) {
+            count += steps.call(instance, replica -> LocalPart.isIncremental(replica, portableBytes)) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /** Takes a snapshot of any state, unless the disk is nearly full. Otherwise like {@link #tryTakeIncremental}. */
+    Snapshots.@Nullable Taken tryTake(JobSteps steps) throws JobSteps.ObsoleteException {
+        replay.onAttempt(System.nanoTime(), 0, 0);
+        long neededBytes = FREE_BYTES_MIN + 2 * (expectedBytes() + portable.latestBytes());
+        if (isInDoubt() || portable.directory().path().toFile().getUsableSpace() < neededBytes) {
+            return null;
+        }
+        Snapshots.Taken taken = attempt(steps, () -> take(steps, portable.latestIndex(), portable.latestBytes()));
+        replay.onOutcome(taken != null);
+        return taken;
+    }
+
+    private LocalSnapshotJob.@Nullable Published take(JobSteps steps, long portableIndex, long portableBytes)
+            throws IOException {
+        // With erasure, a restore could not tell lost results from expired ones.
+        boolean isDurable = incrementalParts > 0 || conditions.erasesResults();
+        var plan = new LocalSnapshotJob.Plan(Math.max(0, portableIndex), portableBytes, copyBytesMax(), isDurable);
+        LocalSnapshotJob job = new LocalSnapshotJob(steps, execution, store, plan);
+        try {
+            return job.run(buildOfVersion);
+        } finally {
+            replay.onAttempt(System.nanoTime(), job.pauseNanos(), job.writeNanos());
+        }
+    }
+
+    private int copyBytesMax() {
+        if (execution.release().isLeader() || conditions.awaitsFollowers() || incrementalParts > 0) {
+            return JobSteps.COPY_BYTES_MAX;
+        }
+        int roomBytes = SnapshotJob.copyBytesInTurn() / execution.instances().size();
+        return Math.max(JobSteps.COPY_BYTES_MAX, Math.min(FOLLOWER_COPY_BYTES_MAX, roomBytes));
+    }
+
+    private interface Attempt {
+        LocalSnapshotJob.@Nullable Published run() throws IOException;
+    }
+
+    private Snapshots.@Nullable Taken attempt(JobSteps steps, Attempt attempt) throws JobSteps.ObsoleteException {
         LocalSnapshotJob.Published published = null;
         try {
-            if (isSuitable(portableBytes)) {
-                published = new LocalSnapshotJob(steps, execution.mostAdvanced(), store, buildOfVersion)
-                        .run(portableIndex, portableBytes);
-            }
+            published = attempt.run();
+        } catch (JobSteps.NothingToTakeException e) {
+            LOG.debug("no local snapshot: {}", e.getMessage());
         } catch (JobSteps.ObsoleteException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) { // the views run application code on this thread
@@ -120,10 +237,8 @@ public final class LocalSnapshots {
             warning.log(LOG, Level.WARN, "not taken", "local snapshot failed, so a restart will take longer: " + e);
         }
         if (published == null) {
-            refusedIndex = portableIndex;
             return null;
         }
-        refusedIndex = Snapshots.NONE;
         lastWrittenBytes = published.writtenBytes();
         EntryId entry = published.directory().entry();
         LOG.debug("local snapshot taken: index={}, sequence={}", entry.index(), published.sequence());
@@ -131,24 +246,32 @@ public final class LocalSnapshots {
         return new Snapshots.Taken(name, published.sequence(), published.writtenBytes(), true);
     }
 
-    /** Deletes the snapshot in the background if it must not be used. Called periodically, except during a restore. */
+    /** Samples the cost of a replay, and deletes the snapshot if it must not be used. Called periodically, except during a restore. */
     void check() {
         LocalSnapshotDirectory current = store.current();
+        var slowest = execution.leastAdvanced().progress();
+        replay.sample(
+                System.nanoTime(),
+                slowest.index(),
+                slowest.sequence(),
+                slowest.index() < execution.feed().lastIndex());
+        replay.startFrom(Math.max(
+                portable.latestIndex(), current == null ? 0 : current.entry().index()));
         if (current == null) {
             return;
         }
         if (isInDoubt()) {
-            discardSoon(current, "the instance is damaged, quarantined or has diverged");
+            discardSoon(current, Level.INFO, "an instance is damaged, quarantined or has diverged");
         } else if (current.entry().index() < portable.latestIndex()) {
-            discardSoon(current, "the portable snapshot is newer");
+            discardSoon(current, Level.DEBUG, "the portable snapshot is newer");
         }
     }
 
-    private void discardSoon(LocalSnapshotDirectory snapshot, String reason) {
+    private void discardSoon(LocalSnapshotDirectory snapshot, Level level, String reason) {
         if (!isDiscarding.getAndSet(true)) {
             Daemons.start("discard-snapshot", () -> {
                 if (store.discard(snapshot)) {
-                    LOG.info("deleted the local snapshot because {}", reason);
+                    LOG.atLevel(level).log("deleted the local snapshot because {}", reason);
                 }
                 isDiscarding.set(false);
             });
@@ -165,6 +288,7 @@ public final class LocalSnapshots {
     void distrust(String reason) {
         LocalSnapshotDirectory current = store.current();
         if (current != null && store.discard(current)) {
+            incrementalParts = 0;
             LOG.warn(
                     "the local snapshot cannot be used, falling back to a full restore: directory={}, {}",
                     current.path(),
@@ -173,30 +297,38 @@ public final class LocalSnapshots {
     }
 
     /**
-     * Starts the instance from the local snapshot. The log must be open.
+     * Starts the instances from the local snapshot. The log must be open.
      *
-     * @param newest the newest portable snapshot
+     * @param newest the newest portable snapshot, or null if there is none
      * @return null if the caller must restore a portable snapshot instead
      * @throws IOException if the restore was cancelled, or the node is shutting down
      */
     @Nullable
-    EntryId tryRestore(SnapshotName newest, BooleanSupplier isCancelled) throws IOException {
+    EntryId tryRestore(@Nullable SnapshotName newest, BooleanSupplier isCancelled) throws IOException {
         LocalSnapshotDirectory current = store.current();
         if (current == null) {
             return null;
         }
-        String doubt = doubtAbout(current.entry(), newest.entry());
+        String doubt = doubtAbout(current.entry(), newest == null ? EntryId.NONE : newest.entry());
         if (doubt != null) {
             distrust(doubt);
             return null;
         }
         try {
             current.requireBuild(buildOfVersion);
-            execution.loadLocal(replica -> {
-                restore(current, replica);
-                requireContinuity(replica, newest);
+            int version =
+                    newest == null ? portable.identity().specificationVersion() : SnapshotFile.versionOf(newest.file());
+            long portableBytes = portable.latestBytes();
+            AtomicInteger incremental = new AtomicInteger();
+            LocalRestore.run(execution, instance -> replica -> {
+                restore(current.ofInstance(instance.ordinal()), version, replica);
+                requireResultsThrough(replica.sequence());
+                if (portableBytes >= PORTABLE_BYTES_MIN && LocalPart.isIncremental(replica, portableBytes)) {
+                    incremental.incrementAndGet();
+                }
                 return null;
             });
+            incrementalParts = incremental.get();
             return current.entry();
         } catch (IOException e) {
             if (isCancelled.getAsBoolean() || execution.mostAdvanced().isEnded()) {
@@ -208,9 +340,7 @@ public final class LocalSnapshots {
     }
 
     private @Nullable String doubtAbout(EntryId entry, EntryId newest) {
-        if (execution.instances().size() != 1) {
-            return "the node has several instances now";
-        }
+
         if (entry.index() < newest.index()) {
             return "the portable snapshot is newer";
         }
@@ -219,21 +349,24 @@ public final class LocalSnapshots {
         return isInLog ? null : "its last entry is not in the log";
     }
 
-    private void restore(LocalSnapshotDirectory directory, Replica replica) throws IOException {
-        directory.read((version, in) -> store.onRestored(LocalSnapshot.restore(
-                replica, version, new DataInputStream(in), directory, LocalSnapshotJob::restoreMachine)));
+    private void restore(LocalSnapshotDirectory directory, int portableVersion, Replica replica) throws IOException {
+        directory.read((version, in) -> {
+            if (version != portableVersion) {
+                throw new IOException("the node stopped before it had a portable snapshot of the new version");
+            }
+            store.onRestored(LocalSnapshot.restore(
+                    replica, version, new DataInputStream(in), directory, LocalPart::restoreMachine));
+        });
         if (!directory.entry().equals(new EntryId(replica.lastTerm(), replica.lastIndex()))) {
             throw new IOException("it has the content of another snapshot: index=" + replica.lastIndex());
         }
     }
 
-    /** Refuses a restored state that skips something which only executing the log brings about. */
-    private void requireContinuity(Replica restored, SnapshotName newest) throws IOException {
-        if (restored.version() != SnapshotFile.versionOf(newest.file())) {
-            throw new IOException("the node stopped before it had a portable snapshot of the new version");
-        }
+    /** Only a replay can bring back the results that the stream has lost. */
+    private void requireResultsThrough(long sequence) throws IOException {
         long stored = execution.stream().foundSequence();
-        if (stored > 0 && stored < restored.sequence()) {
+        boolean mayBeEmpty = !conditions.storesResults() || conditions.erasesResults();
+        if (stored < sequence && (stored > 0 || !mayBeEmpty)) {
             throw new IOException("it would leave a gap in the result stream, which ends at sequence " + stored);
         }
     }

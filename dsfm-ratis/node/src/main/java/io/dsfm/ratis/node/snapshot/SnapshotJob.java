@@ -127,7 +127,7 @@ final class SnapshotJob {
         }
     }
 
-    private static int copyBytesInTurn() {
+    static int copyBytesInTurn() {
         Runtime jvm = Runtime.getRuntime();
         return copyBytesInTurn(jvm.maxMemory(), jvm.totalMemory() - jvm.freeMemory());
     }
@@ -287,5 +287,6 @@ final class SnapshotJob {
 
     private void awaitCommitted(Draft draft) throws IOException {
         steps.awaitCommitted(draft.file().stored().index(), draft.sequence(), draft.position(), draft.standing());
+        execution.stream().force();
     }
 }

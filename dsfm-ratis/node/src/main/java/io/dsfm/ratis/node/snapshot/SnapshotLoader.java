@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.Reload;
+import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.storage.InterruptedPurge;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * background, while the node already stores entries and votes. If the content is damaged, the instances restore an
  * older snapshot and replay the log from there. Ratis need not know, because those entries are committed.
  *
- * <p>If there is a usable {@linkplain LocalSnapshots local snapshot}, the instance starts from that instead, and the
+ * <p>If there is a usable {@linkplain LocalSnapshots local snapshot}, the instances start from that instead, and the
  * portable one is verified afterwards.
  *
  * <p>The state is restored before joining in two cases:
@@ -55,7 +56,9 @@ public final class SnapshotLoader {
     private final Runnable replaceDamaged;
     private final Fatal fatal;
     private final CompletableFuture<Void> outcome = new CompletableFuture<>();
-    /** The snapshot that remains to be restored after joining, or null. */
+    /** Whether the state remains to be restored after joining. */
+    private volatile boolean isDeferred;
+    /** The newest portable snapshot at that point, or null. */
     private volatile @Nullable SnapshotName deferred;
 
     private volatile boolean isSuperseded;
@@ -94,9 +97,12 @@ public final class SnapshotLoader {
         Path segments = store.directory().segments();
         local.open();
         SnapshotName assumed = store.assumeNewest();
-        if (assumed != null && !InterruptedPurge.isPending(segments, assumed.entry())) {
-            execution.deferRestore(assumed.entry());
+        boolean canDefer =
+                assumed == null ? hasOnlyLocal(segments) : !InterruptedPurge.isPending(segments, assumed.entry());
+        if (canDefer) {
+            execution.deferRestore(assumed == null ? EntryId.NONE : assumed.entry());
             deferred = assumed;
+            isDeferred = true;
             onDeferred.run();
             return assumed;
         }
@@ -110,14 +116,22 @@ public final class SnapshotLoader {
         return newest;
     }
 
+    private boolean hasOnlyLocal(Path segments) throws IOException {
+        return local.exists()
+                && store.list().isEmpty()
+                && SegmentName.in(segments).stream().anyMatch(segment -> segment.firstIndex() == 0);
+    }
+
     /** Starts the deferred restore, if there is one. The log must be open. */
     public void start() {
         SnapshotName assumed = deferred;
-        if (assumed != null) {
-            LOG.info("restoring the state; this node already stores entries and votes: snapshot={}", assumed.file());
+        if (isDeferred) {
+            LOG.info(
+                    "restoring the state; this node already stores entries and votes: snapshot={}",
+                    assumed == null ? "local" : assumed.file());
             Daemons.start("restore", () -> {
                 boolean isUnread = restore(assumed);
-                if (isUnread) {
+                if (isUnread && assumed != null) {
                     verify(assumed);
                 }
             });
@@ -125,7 +139,7 @@ public final class SnapshotLoader {
     }
 
     /** Returns whether the state came from the local snapshot. */
-    private synchronized boolean restore(SnapshotName assumed) {
+    private synchronized boolean restore(@Nullable SnapshotName assumed) {
         if (isSuperseded) {
             return false;
         }
@@ -151,9 +165,9 @@ public final class SnapshotLoader {
     }
 
     /** Restores the newest intact snapshot, and returns its last index. */
-    private long restorePortable(SnapshotName assumed) throws IOException {
+    private long restorePortable(@Nullable SnapshotName assumed) throws IOException {
         SnapshotName intact = store.findNewest();
-        if (intact != null && intact.index() < assumed.index()) {
+        if (intact != null && assumed != null && intact.index() < assumed.index()) {
             requireLogAfter(intact);
         }
         execution.load(intact == null ? null : intact.file(), store.identity(), () -> isSuperseded);
@@ -205,7 +219,7 @@ public final class SnapshotLoader {
     public SnapshotName loadInstalled(Consumer<SnapshotName> onLoaded) throws IOException {
         replaced.close();
         synchronized (this) { // waits until a superseded restore has stopped using the store and the instances
-            deferred = null;
+            isDeferred = false;
         }
         SnapshotName installed = store.onInstalled();
         requireSameLog(installed);

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 /**
  * Decides from the growth of the log when a snapshot is due.
  *
- * <p>A portable snapshot rewrites the whole state, so its interval grows with that state. While local snapshots keep
+ * <p>A portable snapshot rewrites the whole state, so its interval grows with that state. While incremental snapshots keep
  * restarts short, it is needed only to compact the log, and waits until the log is as large as the last one. Its cost per
  * byte of input is then constant. The number of entries stays bounded, because Ratis has an object for each.
  *
@@ -75,7 +75,7 @@ final class SnapshotSchedule {
         return Math.max(configured, Math.min(4 * lastSizeBytes, 16 * configured));
     }
 
-    /** Whether a local snapshot is due. The last one wrote {@code lastBytes} besides the files that it shares. */
+    /** Whether an incremental snapshot is due. The last one wrote {@code lastBytes} besides the files that it shares. */
     boolean isLocalDue(long lastBytes) {
         long entries = sinceLocal.entries.get();
         long bytes = sinceLocal.bytes.get();
@@ -88,7 +88,7 @@ final class SnapshotSchedule {
         return sincePortable.entries.get();
     }
 
-    /** Starts both intervals again, because a local snapshot goes with every portable one. */
+    /** Starts both intervals again, because an incremental snapshot goes with every portable one. */
     void onPortable() {
         sincePortable.reset();
         sinceLocal.reset();

@@ -37,7 +37,7 @@ import org.slf4j.event.Level;
  * <p>A frozen view delays nothing, so it is written immediately. Otherwise the node {@linkplain #waitingIndex waits} until
  * the group's coordination tells it to {@link #pause} an instance or to {@link #fetch} another node's snapshot.
  *
- * <p>All of that concerns portable snapshots. {@link LocalSnapshots} are taken with each of those, and in between.
+ * <p>All of that concerns portable snapshots. {@link LocalSnapshots} are taken in between.
  *
  * <p>Threading: any thread; only {@link #close} and {@link #deleteBefore} block. Ratis's apply thread calls {@link #onCommitted}.
  */
@@ -70,6 +70,8 @@ public final class Snapshots {
     private boolean isWaiting;
     /** Whether the running job takes only a local snapshot. */
     private boolean isJobLocal;
+    /** Whether the running job gives way to any other. */
+    private boolean isJobOptional;
 
     private long failures;
     private volatile boolean isClosed;
@@ -128,7 +130,7 @@ public final class Snapshots {
     /** Counts a committed entry, and asks for a snapshot if one is due. */
     public void onCommitted(int sizeBytes) {
         schedule.onCommitted(sizeBytes);
-        if (schedule.isPortableDue(store.latestBytes(), this::keys, local.isInUse())) {
+        if (schedule.isPortableDue(store.latestBytes(), this::keys, local.isFullyIncremental())) {
             // A follower's snapshot from the second half of the interval saves writing another.
             onDue(execution.feed().committed().index() - schedule.entriesSincePortable() / 2);
         }
@@ -151,7 +153,7 @@ public final class Snapshots {
     }
 
     /**
-     * Like {@link #take()}. If {@code mayBeLocal}, a node that takes local snapshots writes no portable one, unless the last one
+     * Like {@link #take()}. If {@code mayBeLocal}, a node with incremental snapshots writes no portable one, unless the last one
      * has failed. Success would then hide that the log still cannot be compacted.
      */
     public CompletableFuture<Taken> take(boolean mayBeLocal) {
@@ -176,18 +178,29 @@ public final class Snapshots {
         }
         local.check();
         if (wantsOnlyLocal()) {
-            startLocal();
-        } else if (!needs.isEmpty() && (!isWaiting || !execution.isFit())) {
+            startLocal(false);
+        } else if (needs.isEmpty()) {
+            if (local.isWorthTaking() && !problems.isOwnFailing()) {
+                shortenReplay();
+            }
+        } else if (!isWaiting || !execution.isFit()) {
             // If no instance is trusted, this job fails the needs.
             start(new WriteControl(true), leastNeeded(), false, SnapshotJob::freeze);
         }
     }
 
+    /** Starts a local snapshot of any state, unless another job is running. */
+    public synchronized void shortenReplay() {
+        if (job == null && !isRestoring()) {
+            startLocal(true);
+        }
+    }
+
     private boolean wantsOnlyLocal() {
         if (needs.isEmpty()) {
-            return local.isInUse() ? schedule.isLocalDue(local.lastWrittenBytes()) : local.isMissing();
+            return local.isFullyIncremental() ? schedule.isLocalDue(local.lastWrittenBytes()) : local.isMissing();
         }
-        return (local.isInUse() || local.isMissing()) && needs.stream().allMatch(Need::mayBeLocal);
+        return (local.isIncremental() || local.isMissing()) && needs.stream().allMatch(Need::mayBeLocal);
     }
 
     /** Whether the instances are loading a snapshot, or must do so. */
@@ -287,7 +300,14 @@ public final class Snapshots {
                 : JobSteps.working(isRestoring() ? "loading the previous snapshot" : waitingFor);
     }
 
+    private void cancelOptional() {
+        if (job != null && isJobOptional) {
+            job.cancel();
+        }
+    }
+
     private void start(WriteControl control, long neededIndex, boolean isPausing, Drafting drafting) {
+        cancelOptional();
         if (job != null || isClosed) {
             return;
         }
@@ -296,17 +316,19 @@ public final class Snapshots {
         startThread(() -> run(started, drafting));
         job = started;
         isJobLocal = false;
+        isJobOptional = false;
         schedule.onPortable();
     }
 
-    private void startLocal() {
+    private void startLocal(boolean isOptional) {
         if (job != null || isClosed) {
             return;
         }
         JobSteps steps = new JobSteps(execution, states, new WriteControl(true), leastNeeded());
-        startThread(() -> runLocal(steps));
+        startThread(() -> runLocal(steps, isOptional));
         job = new SnapshotJob(execution, store, steps, false);
         isJobLocal = true;
+        isJobOptional = isOptional;
         schedule.onLocal();
     }
 
@@ -317,10 +339,12 @@ public final class Snapshots {
     }
 
     /** The needs remain after a failure, and then get a portable snapshot. */
-    private void runLocal(JobSteps steps) {
+    private void runLocal(JobSteps steps, boolean isOptional) {
         try {
-            Taken taken = local.tryTake(steps, store.latestIndex(), store.latestBytes());
-            long index = taken == null ? NONE : taken.stored().index();
+            Taken taken = isOptional
+                    ? local.tryTake(steps)
+                    : local.tryTakeIncremental(steps, store.latestIndex(), store.latestBytes());
+            long index = taken == null || isOptional ? NONE : taken.stored().index();
             end(false, need -> need.mayBeLocal() && indexOf(need) <= index)
                     .forEach(need -> need.taken().complete(taken));
         } catch (JobSteps.ObsoleteException e) {
@@ -381,7 +405,7 @@ public final class Snapshots {
         Taken taken;
         try {
             // First, so that the node is never left with a local snapshot that this one has made stale.
-            local.tryTake(
+            local.tryTakeIncremental(
                     running.steps(),
                     draft.file().stored().index(),
                     Files.size(draft.file().file()));

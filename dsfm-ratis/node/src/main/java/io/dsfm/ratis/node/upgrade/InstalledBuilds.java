@@ -10,6 +10,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.node.preflight.VariantCheck;
 import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -52,6 +53,10 @@ public final class InstalledBuilds {
     private final List<Build> shadows = new ArrayList<>();
     private final List<List<Build>> ofInstances = new ArrayList<>();
     private final Map<Integer, Set<Long>> identities = new TreeMap<>();
+    /** Like {@link #identities}, but depends on which instance runs which build. */
+    private final Map<Integer, Long> orderedIdentities = new TreeMap<>();
+
+    private final long profilesIdentity;
     private final int version;
     private final JarStore stored;
     private volatile Supplier<DeployedJars> jars = () -> DeployedJars.NONE;
@@ -68,6 +73,7 @@ public final class InstalledBuilds {
         for (int i = 0; i < instances.size(); i++) {
             full.add(new Build(instances.get(i), chosen.full().get(i)));
         }
+        profilesIdentity = full.stream().mapToLong(BuildIdentity::ofProfile).reduce(0, Digest64::append);
         Map<Integer, List<Build>> others = new LinkedHashMap<>();
         for (int i = 0; i < config.shadows().size(); i++) {
             Build shadow = new Build(config.shadows().get(i), chosen.shadows().get(i));
@@ -96,8 +102,11 @@ public final class InstalledBuilds {
         long identity = BuildIdentity.of(build, dataDirectory);
         IntStream.of(version, build.version())
                 .filter(each -> Builds.executes(build.provider(), each))
-                .forEach(each ->
-                        identities.computeIfAbsent(each, key -> new TreeSet<>()).add(identity));
+                .distinct()
+                .forEach(each -> {
+                    identities.computeIfAbsent(each, key -> new TreeSet<>()).add(identity);
+                    orderedIdentities.merge(each, identity, Digest64::append);
+                });
     }
 
     /** The {@linkplain BuildIdentity identities} of the configured builds, by the version that they execute. */
@@ -105,11 +114,9 @@ public final class InstalledBuilds {
         return identities;
     }
 
-    /** Identifies the configured builds that execute a version. A deployed jar needs no identity, because the log names it. */
+    /** Identifies the instances and their builds of a version. A deployed jar needs no identity, because the log names it. */
     public long identityOf(int executed) {
-        return identities.getOrDefault(executed, Set.of()).stream()
-                .mapToLong(Long::longValue)
-                .sum();
+        return Digest64.append(profilesIdentity, orderedIdentities.getOrDefault(executed, 0L));
     }
 
     public JarStore stored() {

@@ -29,14 +29,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of one local snapshot. It exists once {@code state} has its name, which it gets after all else is durable.
+ * The files of one local snapshot. It exists once {@code state} has its name, which it gets after all else is written.
+ * Unless it is durable, a power failure may damage it, which its checksums reveal.
  *
  * <pre>
  * TERM_INDEX_ID/state         the sessions, the timers and the digest, and the description of every other file
  *               keys          a hard link to the replica's file of idempotency keys
  *               index-*       the parts of their index; those that are unchanged are links to the previous snapshot's
- *               build         the identity of the build that wrote it
+ *               build         the identity of the builds that wrote it
  *               kept-files    the path of the state machine's directory, if it keeps files
+ *               instance-N/   the same for each instance after the first, without build
  * </pre>
  *
  * <p>Threading: one thread writes or reads it. Another may delete it, which makes that thread fail.
@@ -50,16 +52,26 @@ public final class LocalSnapshotDirectory implements KeyFiles {
     private static final String BUILD = "build";
     private static final String PART_PREFIX = "index-";
     private static final String KEPT_FILES = "kept-files";
+    private static final String INSTANCE_PREFIX = "instance-";
 
     private final Path path;
     private final EntryId entry;
     private final SnapshotFile.Identity identity;
-    // Both apply only while the snapshot is written.
+    private final boolean isDurable;
+    // These apply only while the snapshot is written.
+    private final String writtenState;
     private final @Nullable Path previous;
     private final WriteControl control;
 
     private LocalSnapshotDirectory(
-            Path path, EntryId entry, SnapshotFile.Identity identity, @Nullable Path previous, WriteControl control) {
+            Path path,
+            EntryId entry,
+            SnapshotFile.Identity identity,
+            @Nullable Path previous,
+            WriteControl control,
+            boolean isDurable) {
+        this.isDurable = isDurable;
+        this.writtenState = String.valueOf(path.getFileName()).startsWith(INSTANCE_PREFIX) ? STATE : UNPUBLISHED_STATE;
         this.path = path;
         this.entry = entry;
         this.identity = identity;
@@ -68,11 +80,16 @@ public final class LocalSnapshotDirectory implements KeyFiles {
     }
 
     static LocalSnapshotDirectory create(
-            Path parent, EntryId entry, SnapshotFile.Identity identity, @Nullable Path previous, WriteControl control)
+            Path parent,
+            EntryId entry,
+            SnapshotFile.Identity identity,
+            @Nullable Path previous,
+            WriteControl control,
+            boolean isDurable)
             throws IOException {
         long id = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE); // one entry can have several attempts
         Path path = Files.createDirectory(parent.resolve(entry.term() + "_" + entry.index() + "_" + id));
-        return new LocalSnapshotDirectory(path, entry, identity, previous, control);
+        return new LocalSnapshotDirectory(path, entry, identity, previous, control, isDurable);
     }
 
     /** Returns null if the name is not that of a local snapshot. */
@@ -82,7 +99,22 @@ public final class LocalSnapshotDirectory implements KeyFiles {
             return null;
         }
         EntryId entry = new EntryId(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)));
-        return new LocalSnapshotDirectory(path, entry, identity, null, new WriteControl(false));
+        return new LocalSnapshotDirectory(path, entry, identity, null, new WriteControl(false), true);
+    }
+
+    /** Returns the files of one instance. */
+    public LocalSnapshotDirectory ofInstance(int ordinal) {
+        return ordinal == 0 ? this : child(INSTANCE_PREFIX + ordinal);
+    }
+
+    private LocalSnapshotDirectory child(String name) {
+        return new LocalSnapshotDirectory(
+                path.resolve(name),
+                entry,
+                identity,
+                previous == null ? null : previous.resolve(name),
+                control,
+                isDurable);
     }
 
     /** The absolute path, which the state machine's kept files name as their owner. */
@@ -99,15 +131,24 @@ public final class LocalSnapshotDirectory implements KeyFiles {
         return Files.exists(path.resolve(STATE));
     }
 
-    /** Writes and fsyncs the main file. {@code version} is that of the state, or {@link Versions#ANY}. */
+    /** Writes the main file. {@code version} is that of the state, or {@link Versions#ANY}. */
     public void write(int version, SnapshotFile.Writer content) throws IOException {
-        write(UNPUBLISHED_STATE, version == Versions.ANY ? identity : identity.with(version), content);
-        DurableFile.force(path);
+        if (Files.notExists(path)) {
+            Files.createDirectory(path);
+        }
+        write(writtenState, version == Versions.ANY ? identity : identity.with(version), content);
+        force(path);
+    }
+
+    private void force(Path file) throws IOException {
+        if (isDurable) {
+            DurableFile.force(file);
+        }
     }
 
     private void write(String name, SnapshotFile.Identity header, SnapshotFile.Writer content) throws IOException {
         SnapshotFile.writeUnforced(path.resolve(name), header, content, control);
-        DurableFile.force(path.resolve(name));
+        force(path.resolve(name));
     }
 
     /** Makes the state machine's directory part of this snapshot, so that they are deleted together. */
@@ -117,7 +158,8 @@ public final class LocalSnapshotDirectory implements KeyFiles {
 
     /** Records the build of the state that was written. */
     public void recordBuild(IntToLongFunction buildOfVersion) throws IOException {
-        DurableFile.write(path, BUILD, buildOf(UNPUBLISHED_STATE, buildOfVersion));
+        force(Files.write(path.resolve(BUILD), buildOf(UNPUBLISHED_STATE, buildOfVersion)));
+        force(path);
     }
 
     /** Throws unless the node still runs the build that wrote this snapshot. */
@@ -126,7 +168,7 @@ public final class LocalSnapshotDirectory implements KeyFiles {
             throw new IOException("it does not record the jar that wrote it");
         }
         if (!Arrays.equals(Files.readAllBytes(path.resolve(BUILD)), buildOf(STATE, buildOfVersion))) {
-            throw new IOException("the jar, the variant or its settings have changed since it was written");
+            throw new IOException("the jar, the variants or their settings have changed since it was written");
         }
     }
 
@@ -137,8 +179,8 @@ public final class LocalSnapshotDirectory implements KeyFiles {
 
     void publish() throws IOException {
         Files.move(path.resolve(UNPUBLISHED_STATE), path.resolve(STATE), StandardCopyOption.ATOMIC_MOVE);
-        DurableFile.force(path);
-        DurableFile.force(Objects.requireNonNull(path.getParent()));
+        force(path);
+        force(Objects.requireNonNull(path.getParent()));
     }
 
     /** Verifies the main file, and then reads it. */
@@ -190,10 +232,15 @@ public final class LocalSnapshotDirectory implements KeyFiles {
         });
     }
 
-    /** Ends the snapshot's existence durably, and then deletes its files. A second call does nothing. */
+    /** Ends the snapshot's existence, and then deletes its files. A second call does nothing. */
     void delete() throws IOException {
         if (Files.deleteIfExists(path.resolve(STATE))) {
-            DurableFile.force(path);
+            force(path);
+        }
+        if (Files.isDirectory(path)) {
+            for (Path instance : FileTree.list(path, INSTANCE_PREFIX + "*")) {
+                child(String.valueOf(instance.getFileName())).delete();
+            }
         }
         Path kept = keptFiles();
         if (kept != null) {

@@ -31,7 +31,7 @@ public final class LocalSnapshotStore {
 
     private final SnapshotFile.Identity identity;
     private volatile @Nullable LocalSnapshotDirectory current;
-    /** Lets the replica reuse the space of the keys that only the current snapshot needs. */
+    /** Lets the replicas reuse the space of the keys that only the current snapshot needs. */
     private Runnable unpin = () -> {};
 
     private volatile boolean hasPortableFailed;
@@ -86,20 +86,24 @@ public final class LocalSnapshotStore {
         }
     }
 
-    /** Records the pin of the replica that was restored from the current snapshot. */
+    /** Records the pin of a replica that was restored from the current snapshot. */
     public synchronized void onRestored(Runnable unpinKeys) {
-        unpin = unpinKeys;
+        Runnable ofOthers = unpin;
+        unpin = () -> {
+            ofOthers.run();
+            unpinKeys.run();
+        };
     }
 
     /** Creates the directory of the next snapshot, which must be {@linkplain #tryPublish published} or deleted. */
-    public LocalSnapshotDirectory create(EntryId entry, WriteControl control) throws IOException {
+    public LocalSnapshotDirectory create(EntryId entry, WriteControl control, boolean isDurable) throws IOException {
         if (!Files.isDirectory(directory)) {
             Files.createDirectory(directory);
             DurableFile.force(Objects.requireNonNull(directory.getParent()));
         }
         LocalSnapshotDirectory previous = current;
         return LocalSnapshotDirectory.create(
-                directory, entry, identity, previous == null ? null : previous.path(), control);
+                directory, entry, identity, previous == null ? null : previous.path(), control, isDurable);
     }
 
     /**
@@ -117,12 +121,17 @@ public final class LocalSnapshotStore {
         return true;
     }
 
-    /** Deletes a snapshot, unless another has replaced it. Returns whether it did. */
+    /** Deletes a snapshot durably, unless another has replaced it. Returns whether it did. */
     public synchronized boolean discard(LocalSnapshotDirectory snapshot) {
         if (isClosed || snapshot != current) {
             return false;
         }
         replaceWith(null, () -> {});
+        try {
+            DurableFile.force(directory);
+        } catch (IOException e) {
+            LOG.warn("cannot fsync the deletion of a local snapshot: directory={}, {}", directory, e.toString());
+        }
         return true;
     }
 

@@ -41,7 +41,8 @@ final class DeploymentTest extends JarFixture {
         snapshots = new Snapshots(
                 config.snapshots(),
                 keeper.snapshots,
-                new LocalSnapshots(running.execution, keeper.snapshots, anyVersion -> 0),
+                new LocalSnapshots(
+                        running.execution, keeper.snapshots, anyVersion -> 0, LocalSnapshots.Conditions.DEFAULT),
                 running.execution,
                 version,
                 index -> {},

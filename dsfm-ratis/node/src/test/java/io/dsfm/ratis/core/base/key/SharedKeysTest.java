@@ -158,7 +158,7 @@ final class SharedKeysTest {
     /** Returns the number of bytes written. */
     private long takeSnapshot() throws IOException {
         WriteControl control = new WriteControl(false);
-        LocalSnapshotDirectory next = store.create(new EntryId(1, step), control);
+        LocalSnapshotDirectory next = store.create(new EntryId(1, step), control, true);
         Runnable unpin = table.pin();
         try (KeyTable.Shared shared = table.share()) {
             advance(1);

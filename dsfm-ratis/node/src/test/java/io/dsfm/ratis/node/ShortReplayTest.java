@@ -1,0 +1,305 @@
+package io.dsfm.ratis.node;
+
+import static io.dsfm.ratis.node.TestGroup.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Local snapshots of two variants that can neither freeze nor roll back, on nodes without a portable snapshot. */
+@Timeout(120)
+@Tag("slow")
+final class ShortReplayTest {
+    private static final String BOTH = "plain+other";
+
+    @TempDir
+    private Path directory;
+
+    private TestGroup group;
+    private int sequence;
+    /** The calls of all instances since the last restart. */
+    private final AtomicInteger executed = new AtomicInteger();
+
+    private final AtomicInteger written = new AtomicInteger();
+    /** Who has restored whose state since the last restart. */
+    private final Set<String> restored = ConcurrentHashMap.newKeySet();
+
+    private volatile int paddingBytes;
+
+    @AfterEach
+    void stop() {
+        group.close();
+    }
+
+    @Test
+    void aBusyNodeTakesOneUnaskedAndEachInstanceRestoresItsOwnPart() throws Exception {
+        start(BOTH);
+        try (GroupClient client = group.client()) {
+            eventually("there is a local snapshot", () -> {
+                submit(client, 500);
+                return localIndex() > 0;
+            });
+        }
+
+        restart();
+
+        assertThat(restored).containsExactlyInAnyOrder("plain from plain", "other from other");
+        assertThat(executed.get()).isLessThan(2 * sequence);
+        assertThat(raft().allSnapshots()).isEmpty();
+    }
+
+    @Test
+    void eachLossThatAPowerFailureCanCauseMeansAFullReplay() throws Exception {
+        start(BOTH);
+        submit(3);
+        for (String lost : List.of("state", "build", "instance-1/state", "stream")) {
+            takeLocal();
+            group.stop("n1");
+            if (lost.equals("stream")) {
+                FileTree.delete(directory.resolve("n1/stream"));
+            } else {
+                Files.write(published().get(0).resolve(lost), new byte[0]);
+            }
+
+            startAgain(group.config("n1"));
+
+            assertThat(executed).as(lost).hasValue(2 * sequence);
+        }
+    }
+
+    @Test
+    void aChangedListOfInstancesMeansAFullReplay() throws Exception {
+        start(BOTH);
+        submit(3);
+        for (List<String> variants : List.of(List.of("other", "plain"), List.of("other"))) {
+            takeLocal();
+            group.stop("n1");
+
+            startAgain(group.config("n1")
+                    .withInstances(variants.stream()
+                            .map(variant -> new InstanceProfile(variant, "", Map.of(), null))
+                            .toList()));
+
+            assertThat(restored).isEmpty();
+        }
+    }
+
+    @Test
+    void theCommandStillTakesAPortableSnapshotWhichReplacesTheLocalOne() throws Exception {
+        start(BOTH);
+        submit(3);
+        takeLocal();
+        restart();
+        assertThat(executed).hasValue(0);
+        submit(1);
+
+        assertThat(snapshots().take(true).join().isLocal()).isFalse();
+
+        eventually("it is deleted", () -> localIndex() == 0);
+    }
+
+    @Test
+    void aLeaderDoesNotCopyALargeState() throws Exception {
+        start(BOTH);
+        submit(1);
+        paddingBytes = 3 << 20;
+        written.set(0);
+
+        eventually("a second attempt has begun", () -> {
+            snapshots().shortenReplay();
+            return written.get() > 2;
+        });
+
+        assertThat(published()).isEmpty();
+    }
+
+    @Test
+    void truncatedEntriesAreNotPublishedAndAreRolledBackPastTheLocalSnapshot() throws Exception {
+        start(BOTH, "plain", "plain");
+        submit(3);
+        takeLocal();
+        restart();
+        group.lead("n1");
+        long before = localIndex();
+        try (GroupClient doomed = group.clientOf("n1")) {
+            submit(doomed, 1);
+            group.digestsAt(sequence);
+            group.isolate("n1");
+            executed.set(0);
+            var unused = doomed.submit(LedgerMachine.input("truncated"));
+            eventually("it is executed", () -> executed.get() == 2);
+            written.set(0);
+            snapshots().shortenReplay();
+            eventually("it is copied", () -> written.get() >= 2);
+        }
+        try (GroupClient client = group.clientOf(group.awaitLeaderOtherThan("n1"))) {
+            submit(client, 2);
+        }
+
+        group.heal();
+
+        assertThat(Set.copyOf(group.digestsAt(sequence))).hasSize(1);
+        assertThat(localIndex()).isEqualTo(before);
+        takeLocal();
+        restart();
+        assertThat(executed).hasValue(0);
+    }
+
+    private void start(String... variantsOfNodes) throws Exception {
+        group = new TestGroup(directory, variantsOfNodes)
+                .with(new StateMachineCatalog(List.of(new Provider("plain"), new Provider("other"))));
+        group.start();
+    }
+
+    private void restart() throws Exception {
+        group.stop("n1");
+        startAgain(group.config("n1"));
+    }
+
+    /** Also checks that all instances agree, and that the result stream is complete. */
+    private void startAgain(NodeConfig config) throws Exception {
+        executed.set(0);
+        restored.clear();
+        var stream = group.start("n1", config).parts().execution().stream();
+        assertThat(Set.copyOf(group.digestsAt(sequence))).hasSize(1);
+        eventually("the results are stored", () -> stream.isStored(sequence));
+        assertThat(stream.oldest()).isEqualTo(1);
+    }
+
+    private void submit(int count) {
+        try (GroupClient client = group.client()) {
+            submit(client, count);
+        }
+        group.digestsAt(sequence);
+    }
+
+    private void submit(GroupClient client, int count) {
+        Stream.generate(() -> client.submit(LedgerMachine.input("input")))
+                .limit(count)
+                .toList()
+                .forEach(CompletableFuture::join);
+        sequence += count;
+    }
+
+    private void takeLocal() {
+        long index = group.node("n1").parts().execution().executedOfLog();
+        eventually("there is a local snapshot", () -> {
+            snapshots().shortenReplay();
+            return localIndex() >= index;
+        });
+    }
+
+    private long localIndex() {
+        return published().stream()
+                .mapToLong(path -> Long.parseLong(path.getFileName().toString().split("_", -1)[1]))
+                .max()
+                .orElse(0);
+    }
+
+    private List<Path> published() {
+        return Files.notExists(raft().localSnapshots())
+                ? List.of()
+                : group.raftFiles("n1", "local", ".*").stream()
+                        .filter(path -> Files.exists(path.resolve("state")))
+                        .toList();
+    }
+
+    private Snapshots snapshots() {
+        return group.node("n1").parts().snapshotParts().snapshots();
+    }
+
+    private RaftDirectory raft() {
+        return RaftDirectory.of(directory.resolve("n1"), "test");
+    }
+
+    private final class Provider implements StateMachineProvider {
+        private final String variant;
+
+        Provider(String variant) {
+            this.variant = variant;
+        }
+
+        @Override
+        public String application() {
+            return LedgerMachine.APPLICATION;
+        }
+
+        @Override
+        public String variant() {
+            return variant;
+        }
+
+        @Override
+        public int specificationVersion() {
+            return 1;
+        }
+
+        @Override
+        public StateMachine create() {
+            return new Signing(variant);
+        }
+    }
+
+    /** Names its variant in every snapshot but that of the initial state, which a starting node compares. */
+    private final class Signing extends ForwardingMachine {
+        private final String variant;
+        private String signature = "";
+
+        Signing(String variant) {
+            super(LedgerMachine.provider(variant).create());
+            this.variant = variant;
+        }
+
+        @Override
+        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+            signature = variant;
+            executed.incrementAndGet();
+            super.execute(context, input, outputs);
+        }
+
+        @Override
+        public void writeSnapshot(OutputStream out) throws IOException {
+            written.incrementAndGet();
+            new DataOutputStream(out).writeUTF(signature);
+            super.writeSnapshot(out);
+            out.write(new byte[paddingBytes]);
+        }
+
+        @Override
+        public void restoreSnapshot(InputStream in) throws IOException {
+            String writer = new DataInputStream(in).readUTF();
+            if (!writer.isEmpty()) {
+                restored.add(variant + " from " + writer);
+            }
+            super.restoreSnapshot(in);
+        }
+    }
+}
