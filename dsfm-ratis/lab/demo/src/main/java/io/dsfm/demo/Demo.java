@@ -53,6 +53,11 @@ final class Demo {
      */
     private static final int MAX_IN_FLIGHT_AT_KILL = 16;
 
+    /** One in this many orders is kept back from the load and submitted alone, up to {@link #MAX_SINGLE_ORDERS}. */
+    private static final int SINGLE_ORDER_SHARE = 50;
+
+    private static final int MAX_SINGLE_ORDERS = 1_000;
+
     private static final Duration REQUEST_DEADLINE = Duration.ofSeconds(60);
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(75);
 
@@ -90,14 +95,13 @@ final class Demo {
 
     /** Runs the demo. With a listener, the group stays up after the report until the listener returns. */
     DemoReport run(@Nullable ReportListener listener) throws IOException, InterruptedException, CommandException {
-        progress.update(
-                "starting and warming up " + Numbers.count(options.variants().size(), "node"));
+        progress.update("starting " + Numbers.count(options.variants().size(), "node"));
         ClusterOptions clusterOptions = ClusterOptions.of(
                         scenario.application(), context.directory(), options.variants())
                 .withHeapMegabytes(options.heapMegabytes())
                 .withConfiguration(config -> scenario.configure(config.with(options.release())))
                 .withLivePage();
-        try (LocalCluster cluster = LocalCluster.start(clusterOptions, WarmUpMode.FIRST);
+        try (LocalCluster cluster = LocalCluster.start(clusterOptions, WarmUpMode.NEVER);
                 Clients clients = new Clients(context.directory());
                 Monitor monitor = new Monitor(cluster)) {
             progress.event("started " + Numbers.count(cluster.nodes().size(), "node") + ", one process each: "
@@ -169,8 +173,11 @@ final class Demo {
         cluster.onDeath(faults::onDeath);
         Future<?> progressLine = monitor.start(progress, load, flow.count());
         try (DemoFlow.OpenFlow orders = flow.open()) {
-            load.run(orders, LOAD_TIMEOUT.toNanos());
+            load.run(new DemoFlow.OpenFlow(orders, ordersUnderLoad()), LOAD_TIMEOUT);
             faults.awaitRecovered();
+            if (!scenario.isDrill()) {
+                load.runSingly(orders, LOAD_TIMEOUT);
+            }
         } catch (ClusterException e) {
             findings.add(e.getMessage());
         } finally {
@@ -183,6 +190,16 @@ final class Demo {
         }
         clients.killable().flatMap(ClientProcess::unexpectedExit).ifPresent(findings::add);
         return load;
+    }
+
+    /** The load includes every fault, and an order after it. A drill's load is its whole flow. */
+    private long ordersUnderLoad() {
+        if (scenario.isDrill()) {
+            return Long.MAX_VALUE;
+        }
+        long singleOrders = Math.min(MAX_SINGLE_ORDERS, flow.count() / SINGLE_ORDER_SHARE);
+        int kills = Math.max(options.kills(), options.clientKills());
+        return Math.max(flow.count() - singleOrders, flow.schedule(kills).latest(kills) + 1);
     }
 
     private DemoReport report(
@@ -203,7 +220,7 @@ final class Demo {
                 List.of(),
                 ReportData.latency(scenario.excludesWarmUp() ? latencies.settled() : latencies.total()),
                 scenario.isDrill() ? Map.of() : ReportData.phases(phases.latencies()),
-                activeSeconds > 0 ? Numbers.rounded(verdict.acknowledged() / activeSeconds) : 0,
+                activeSeconds > 0 ? Numbers.rounded(latencies.total().getTotalCount() / activeSeconds) : 0,
                 scenario.reportsWins() ? monitor.winsByVariant() : Map.of(),
                 ReportData.instances(convergence.statuses()),
                 ReportData.memory(convergence.statuses()),

@@ -6,7 +6,6 @@ import io.dsfm.sample.matching.flow.GeneratedFlow;
 import io.dsfm.sample.matching.flow.OrderFlow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -112,14 +111,7 @@ record DemoFlow(String name, long count, Opener opener) {
             }
             return count;
         } catch (IOException | UncheckedIOException e) {
-            throw new IllegalArgumentException(
-                    "invalid value: --flow=" + file + ", accepted: a LOBSTER message file; " + reason(e), e);
+            throw LobsterFlow.invalidOption(file, e);
         }
-    }
-
-    private static String reason(Exception e) {
-        Throwable cause = e instanceof UncheckedIOException unchecked ? unchecked.getCause() : e;
-        // The message of NoSuchFileException is only the path.
-        return cause instanceof NoSuchFileException ? "there is no such file" : String.valueOf(cause.getMessage());
     }
 }

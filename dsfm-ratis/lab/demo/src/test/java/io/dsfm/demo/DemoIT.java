@@ -45,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
-/** The demo with real processes. {@code ArchiveIT} runs it with nodes that warm up. */
+/** The demo with real processes. */
 @Timeout(300)
 @ExtendWith(ColdNodes.class)
 class DemoIT {
@@ -69,6 +69,7 @@ class DemoIT {
         assertThat(report.get("ratisTakeoverMillis")).hasSize(1);
         assertThat(report.at("/faults/0/underWay").asLong()).isPositive();
         assertThat(report.at("/phases/failover/orders").asLong()).isPositive();
+        assertThat(report.at("/phases/singleOrder/orders").asLong()).isEqualTo(60);
         assertThat(report.get("phases").findValues("orders").stream()
                         .mapToLong(JsonNode::asLong)
                         .sum())
@@ -76,7 +77,7 @@ class DemoIT {
                 .isEqualTo(3_000);
         assertThat(report.path("wins").path("tree").asLong()).isPositive();
         assertThat(report.path("wins").path("ladder").asLong()).isPositive();
-        assertThat(Files.readString(html)).contains("SIGKILL");
+        assertThat(Files.readString(html)).contains("SIGKILL", "single order");
     }
 
     @Test

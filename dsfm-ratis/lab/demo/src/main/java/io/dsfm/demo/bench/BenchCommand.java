@@ -129,6 +129,13 @@ final class BenchCommand implements Callable<Integer> {
     private List<String> payloads = new ArrayList<>();
 
     @Option(
+            names = "--flow",
+            paramLabel = "FILE",
+            description = "Send the orders of a LOBSTER message file from one client, instead of generated ones. At the"
+                    + " end of the file, the book is emptied and the file repeats.")
+    private @Nullable Path flowFile;
+
+    @Option(
             names = "--clients",
             paramLabel = "K",
             split = ",",
@@ -246,8 +253,10 @@ final class BenchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         List<BenchOptions> runs;
+        RepeatedFlow recorded;
         try {
             runs = runs();
+            recorded = recordedFlow();
             OutputFile.requireWritable("--report", report);
             OutputFile.requireWritable("--html", html);
         } catch (IllegalArgumentException e) {
@@ -260,8 +269,11 @@ final class BenchCommand implements Callable<Integer> {
             for (BenchOptions options : runs) {
                 progress("run " + (results.size() + 1) + " of " + runs.size());
                 Path directory = scratch.resolve("run-" + (results.size() + 1));
-                BenchReport result =
-                        Bench.run(options, client -> flow(options.subject(), client), directory, this::progress);
+                BenchReport result = Bench.run(
+                        options,
+                        client -> recorded == null ? flow(options.subject(), client) : recorded.start(),
+                        directory,
+                        this::progress);
                 results.add(result);
                 FileTree.delete(directory); // after each run, because large inputs can fill the disk
                 print(result.text());
@@ -307,6 +319,18 @@ final class BenchCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new CommandException(ExitCode.FAILED, "cannot write the report: " + e, e);
         }
+    }
+
+    private @Nullable RepeatedFlow recordedFlow() {
+        if (flowFile == null) {
+            return null;
+        }
+        OptionCheck.require(
+                payloads.isEmpty() && clients.equals(List.of("1")),
+                "flow",
+                flowFile,
+                "none with --payload or several clients");
+        return RepeatedFlow.read(flowFile);
     }
 
     /** Each client has its own flow, so that it refers only to its own orders. */

@@ -43,6 +43,7 @@ public final class OrderLoad implements Trader.Listener {
 
     private long heldNanos;
     private long revoked;
+    private volatile boolean isLoadOver;
     private volatile long submitted;
     private volatile long acknowledged;
     private volatile @Nullable Throwable failure;
@@ -75,11 +76,11 @@ public final class OrderLoad implements Trader.Listener {
     /**
      * Submits the whole flow, and waits for all results.
      *
-     * @param timeoutNanos how long to wait for room in the window, and for the last results
+     * @param timeout how long to wait for room in the window, and for the last results
      * @throws IOException if a journal cannot be written
      */
-    public void run(OrderFlow flow, long timeoutNanos) throws IOException, InterruptedException {
-        Duration timeout = Duration.ofNanos(timeoutNanos);
+    public void run(OrderFlow flow, Duration timeout) throws IOException, InterruptedException {
+
         traders.forEach(trader -> trader.listener(this));
         byte[] first = flow.next();
         heldNanos = System.nanoTime() - latencies.startNanos(); // opening the flow is not the group's latency
@@ -97,18 +98,45 @@ public final class OrderLoad implements Trader.Listener {
             }
         }
         throttle.drain(timeout);
+        rethrowJournalFailure();
+    }
+
+    /**
+     * Submits each order of the flow once the previous one has its final result. Call it after {@link #run}. These orders
+     * count for {@link Phase#SINGLE_ORDER}, and not for {@link #latencies}.
+     */
+    public void runSingly(OrderFlow flow, Duration timeout) throws IOException, InterruptedException {
+        isLoadOver = true;
+        for (byte[] input = flow.next(); input != null && isIdle(); input = flow.next()) {
+            throttle.tryAcquire(); // the window is empty
+            submit(input, System.nanoTime());
+            throttle.drain(timeout);
+        }
+        rethrowJournalFailure();
+    }
+
+    /** Whether every order so far has its final result. */
+    private boolean isIdle() {
+        return failure == null && throttle.inFlight() == 0;
+    }
+
+    private void rethrowJournalFailure() throws IOException {
         if (failure instanceof UncheckedIOException broken) {
             throw broken.getCause();
         }
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
     private void submitNext(byte[] input, Duration timeout) throws IOException, InterruptedException {
         long dueNanos = throttle.acquire(timeout);
         if (dueNanos == Throttle.TIMED_OUT) {
             onStalled(timeout);
             return;
         }
+        submit(input, dueNanos);
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    private void submit(byte[] input, long dueNanos) throws IOException {
         submitted++;
         traders.get(owner(input)).submit(submitted, dueNanos, input);
     }
@@ -138,8 +166,12 @@ public final class OrderLoad implements Trader.Listener {
     @Override
     public synchronized void onReleased(long order, long dueNanos) {
         long now = System.nanoTime();
-        latencies.record(dueNanos, now);
-        phases.record(dueNanos, now);
+        if (isLoadOver) {
+            phases.record(Phase.SINGLE_ORDER, dueNanos, now);
+        } else {
+            latencies.record(dueNanos, now);
+            phases.record(dueNanos, now);
+        }
         listener.onResult(order, now);
     }
 

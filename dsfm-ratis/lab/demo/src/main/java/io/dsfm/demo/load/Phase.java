@@ -15,5 +15,8 @@ public enum Phase {
     FAILOVER,
     /** While a killed or paused node, or a killed client, comes back and catches up. */
     @JsonProperty("recovery")
-    RECOVERY
+    RECOVERY,
+    /** After the load and all recoveries, with one order in flight. */
+    @JsonProperty("singleOrder")
+    SINGLE_ORDER
 }

@@ -60,9 +60,11 @@ public final class PhaseRecorder {
         if (latencies.isEmpty()) {
             firstDueNanos = dueNanos;
         }
-        latencies
-                .computeIfAbsent(phaseOf(dueNanos), phase -> new Histogram(DIGITS))
-                .recordValue(Math.max(0, nowNanos - dueNanos));
+        record(phaseOf(dueNanos), dueNanos, nowNanos);
+    }
+
+    synchronized void record(Phase phase, long dueNanos, long nowNanos) {
+        latencies.computeIfAbsent(phase, absent -> new Histogram(DIGITS)).recordValue(Math.max(0, nowNanos - dueNanos));
     }
 
     private Phase phaseOf(long dueNanos) {

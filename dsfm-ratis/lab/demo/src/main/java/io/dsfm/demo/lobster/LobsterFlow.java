@@ -5,6 +5,7 @@ import io.dsfm.sample.matching.flow.OrderFlow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -57,6 +58,15 @@ public final class LobsterFlow implements OrderFlow, AutoCloseable {
             messages.close();
             throw e;
         }
+    }
+
+    /** Turns a failure to open or read the file into the rejection of the option {@code --flow}. */
+    public static IllegalArgumentException invalidOption(Path messageFile, Exception failure) {
+        Throwable cause = failure instanceof UncheckedIOException unchecked ? unchecked.getCause() : failure;
+        // The message of NoSuchFileException is only the path.
+        String reason = cause instanceof NoSuchFileException ? "there is no such file" : cause.getMessage();
+        return new IllegalArgumentException(
+                "invalid value: --flow=" + messageFile + ", accepted: a LOBSTER message file; " + reason, failure);
     }
 
     /** The orderbook file that belongs to a message file, if it exists. */

@@ -89,7 +89,10 @@ public final class DemoDocument {
                                         latency("median", Series.BLUE, TimelinePoint::p50Micros))))
                 .section(Layout.HALF, "Throughput over time", "Results per second, by arrival time.", throughput())
                 .section(
-                        Layout.HALF, "Latency by percentile", "Over the whole run, including failovers.", percentiles())
+                        Layout.HALF,
+                        "Latency by percentile",
+                        "Over the whole load, including failovers.",
+                        percentiles())
                 .section(Layout.HALF, "Checks", "Against an independent model outside the group.", checks())
                 .section(Layout.HALF, "Run", "", facts())
                 .section(Layout.HALF, "Failover", FAILOVER, faults(), failoverSummary())
@@ -130,8 +133,12 @@ public final class DemoDocument {
         String scope = steady == null ? " latency" : ", steady state";
         figures.put("median" + scope, time(typical.p50()));
         figures.put("p99" + scope, time(typical.p99()));
+        PhaseLine single = report.phases().get(Phase.SINGLE_ORDER);
+        if (single != null) {
+            figures.put("median, single order", time(single.latencyMicros().p50()));
+        }
         figures.put(
-                steady == null ? "max latency" : "max, whole run",
+                steady == null ? "max latency" : "max, whole load",
                 time(report.latencyMicros().max()));
         List<Double> failovers = report.failoverMillis();
         if (!failovers.isEmpty()) {

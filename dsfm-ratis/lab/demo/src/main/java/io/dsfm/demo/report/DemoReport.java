@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param checks its fields appear at the top level of the JSON
  * @param ratisFailoverMillis the failover times of plain Ratis with the same election timeouts, rate and machine; empty if not measured
- * @param latencyMicros from each order's due time to its result
- * @param phases the same latencies, for each phase that had an order; empty for a drill
- * @param throughputPerSecond results per second, from the first order's due time to the last result
+ * @param latencyMicros from each order's due time to its result, without the single orders after the load
+ * @param phases the latencies of each phase that had an order; empty for a drill
+ * @param throughputPerSecond results per second, from the first order's due time to the last result of the load
  * @param wins how often each variant's output came first on its node, summed over all nodes and restarts
  * @param instances the final state of each instance
  * @param memory the final heap usage of each node

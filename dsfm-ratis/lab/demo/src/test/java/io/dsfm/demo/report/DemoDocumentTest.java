@@ -27,9 +27,9 @@ class DemoDocumentTest {
                 .containsPattern("steady state +28,900 +1.1 ms +1.5 ms +2.7 ms")
                 .containsPattern("failover +240 +45 ms")
                 .containsPattern("recovery +8,360 +1.3 ms")
-                .containsPattern("whole run +50,000 .* 4.2 ms +71 ms +88 ms");
+                .containsPattern("whole load +50,000 .* 4.2 ms +71 ms +88 ms");
         assertThat(new DemoDocument(SampleReport.of(SampleReport.CLEAN, List.of())).html())
-                .contains("Latency by phase", "cold start", "p99, steady state", "whole run");
+                .contains("Latency by phase", "cold start", "p99, steady state", "whole load");
     }
 
     @Test

@@ -42,7 +42,7 @@ public final class Throttle {
     }
 
     /** Takes a slot in the window if one is free, regardless of the pace. */
-    boolean tryAcquire() {
+    public boolean tryAcquire() {
         return room.tryAcquire();
     }
 
