@@ -89,6 +89,7 @@ final class ArchitectureTest {
                     RATIS + "raft.server",
                     RATIS + "raft.rpc",
                     RATIS + "raft.storage",
+                    RATIS + "raft.log",
                     RATIS + "raft.segment",
                     RATIS + "bench..")
             .should()

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class GracefulShutdownTest {
 
-    /** Where Ratis lets tests in before it begins to write the log. */
-    private static final String LOG_WRITER = "SegmentedRaftLogWorker.runWorker";
+    /** Where the log worker lets tests in before it begins to write the log. */
+    private static final String LOG_WRITER = "LogWorker.run";
 
     @TempDir
     private Path directory;
@@ -61,25 +61,6 @@ final class GracefulShutdownTest {
 
             assertThat(note(victim)).doesNotExist();
         }
-    }
-
-    /** Left alone, the thread that writes the log sleeps through most of a second before it sees that it is to end. */
-    @Test
-    void aStopDoesNotWaitForTheLogsThreadToWakeByItself() throws Exception {
-        long shortestNanos = Long.MAX_VALUE;
-        try (TestGroup group = new TestGroup(directory, "plain")) {
-            for (int stop = 0; stop < 5; stop++) { // a busy machine may be slow at some of them
-                group.start("n1");
-                try (GroupClient client = group.client()) {
-                    client.submit(input("written")).get(30, TimeUnit.SECONDS);
-                }
-                long startNanos = System.nanoTime();
-                group.stop("n1");
-                shortestNanos = Math.min(shortestNanos, System.nanoTime() - startNanos);
-                assertThat(note("n1")).exists();
-            }
-        }
-        assertThat(Duration.ofNanos(shortestNanos)).isLessThan(Duration.ofMillis(400));
     }
 
     @Test

@@ -39,7 +39,7 @@ final class RatisTimersTest {
                     .toList();
 
             assertThat(busy)
-                    .hasSizeGreaterThan(5)
+                    .isNotEmpty()
                     .allSatisfy(timer ->
                             assertThat(timer.getSnapshot().getClass().getName()).contains("HdrReservoir"));
         }

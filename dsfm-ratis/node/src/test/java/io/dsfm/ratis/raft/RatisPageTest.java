@@ -31,6 +31,7 @@ final class RatisPageTest {
             "server/raftlog",
             "server/raftlog/segmented",
             "server/storage",
+            "statemachine/impl",
             "metrics/impl",
             "util");
 

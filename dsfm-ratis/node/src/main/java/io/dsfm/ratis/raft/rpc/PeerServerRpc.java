@@ -6,6 +6,7 @@ import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.GroupTime;
 import io.dsfm.ratis.raft.PeerWiring;
+import io.dsfm.ratis.raft.log.SegmentLog;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -98,7 +99,8 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
                 RatisState.stopTimer(division);
             }
             RatisState.setExecutor(division, adapter.executor());
-            RatisState.wrapAfterFlush(division.getRaftLog(), report -> () -> onFlushed(report));
+            Runnable report = () -> RatisState.updateCommit(division);
+            ((SegmentLog) division.getRaftLog()).setAfterFlush(() -> onFlushed(report));
         }
         network.start(adapter);
     }

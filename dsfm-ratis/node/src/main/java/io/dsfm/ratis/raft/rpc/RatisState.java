@@ -1,25 +1,24 @@
 package io.dsfm.ratis.raft.rpc;
 
+import io.dsfm.ratis.raft.log.SegmentLog;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.raftlog.RaftLogBase;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.jspecify.annotations.Nullable;
@@ -51,51 +50,39 @@ public final class RatisState {
     private static final Field UPDATER_STATE = field(UPDATER.getReturnType(), "state");
     private static final Field UPDATER_LOG = field(UPDATER.getReturnType(), "raftLog");
     private static final Field UPDATER_SUPPLIER = field(STATE.getReturnType(), "stateMachineUpdater");
-    private static final Method TRANSACTIONS = method("RaftServerImpl", "getTransactionManager");
-    private static final Field TRANSACTION_MAP = field(TRANSACTIONS.getReturnType(), "contexts");
+
     private static final Method IS_TRANSFERRING = method("RaftServerImpl", "isSteppingDown");
     private static final Method LEADER = method("RoleInfo", "getLeaderState");
     private static final Method NOTIFY_APPENDERS = method("LeaderStateImpl", "notifySenders");
     private static final Method STOP_TIMER = method("RoleInfo", "shutdownFollowerState");
-    private static final Field WORKER = field(SegmentedRaftLog.class, "fileLogWorker");
-    private static final Field WORKER_RUNNING = field(WORKER.getType(), "running");
-
-    private static final Field AFTER_FLUSH = field(WORKER.getType(), "submitUpdateCommitEvent");
-    private static final Field CACHE = field(SegmentedRaftLog.class, "cache");
-    private static final Method OPEN_SEGMENT = method(CACHE.getType(), "getOpenSegment");
-    private static final Method ROLL = method(CACHE.getType(), "rollOpenSegment", boolean.class);
-    private static final Method HAS_ENTRIES = method(OPEN_SEGMENT.getReturnType(), "hasEntries");
-    private static final Method CLOSE_FILE = method(WORKER.getType(), "closeLogSegment", OPEN_SEGMENT.getReturnType());
+    private static final Method UPDATE_COMMIT = method("RaftServerImpl", "submitUpdateCommitEvent");
+    private static final Method LOAD_CONFIGURATION = method("ServerState", "setRaftConf", LogEntryProto.class);
     private static final Field EXECUTOR = field(STATE.getDeclaringClass(), "serverExecutor");
     private static final Field LOG_SUPPLIER = field(STATE.getReturnType(), "log");
-    private static final Field LOG_LOCK = field(RaftLogBase.class, "lock");
 
     private RatisState() {}
 
-    /**
-     * Gives the division's log a non-fair lock. Call it before the division starts.
-     *
-     * <p>A fair lock also queues a reader behind readers that have been woken but have no core yet. While a node catches
-     * up on busy cores, that queue never empties, and each read of an entry waits for the scheduler. Nothing depends on
-     * the order in which threads get the lock.
-     *
-     * <p>The lock is replaced after Ratis has opened the log and before it publishes the log, so no thread holds or awaits
-     * the old lock. The log's worker never takes it, and its eviction thread only after a read or an append.
-     */
-    public static void useNonFairLogLock(RaftServer.Division division) throws IOException {
+    /** Makes the division open a {@link SegmentLog} instead of Ratis's own log. Call it before the division starts. */
+    public static void replaceLog(RaftServer.Division division) throws IOException {
         Object state = call(STATE, division);
-        Supplier<?> open = (Supplier<?>) read(LOG_SUPPLIER, state);
         write(LOG_SUPPLIER, state, MemoizedSupplier.valueOf(() -> {
-            Object log = open.get();
-            write(LOG_LOCK, log, new ReentrantReadWriteLock());
+            Path directory =
+                    division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
+            SegmentLog log =
+                    new SegmentLog(division, directory, division.getRaftServer().getProperties());
+            log.setAfterFlush(() -> updateCommit(division));
+            try {
+                log.open(log.getSnapshotIndex(), entry -> callWithoutIo(LOAD_CONFIGURATION, state, entry));
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot open the log", e);
+            }
             return log;
         }));
     }
 
-    /** Wraps the call with which the log worker tells a leader of a new flush index. The worker makes it in every role. */
-    static void wrapAfterFlush(RaftLog log, UnaryOperator<Runnable> wrap) {
-        Object worker = read(WORKER, log);
-        write(AFTER_FLUSH, worker, wrap.apply((Runnable) read(AFTER_FLUSH, worker)));
+    /** Lets a leader recompute its commit index. Does nothing in other roles, and needs no monitor. */
+    static void updateCommit(RaftServer.Division division) {
+        callWithoutIo(UPDATE_COMMIT, division);
     }
 
     /** Replaces the division's thread pool. The old one has no permanent threads. */
@@ -112,17 +99,6 @@ public final class RatisState {
             write(UPDATER_LOG, updater, wrap.apply((RaftLog) read(UPDATER_LOG, updater)));
             return updater;
         }));
-    }
-
-    /** Keeps a follower from storing each entry's transaction, which only a client's reply would remove. Call it at startup. */
-    @SuppressWarnings("serial")
-    public static void discardTransactions(RaftServer.Division division) throws IOException {
-        write(TRANSACTION_MAP, call(TRANSACTIONS, division), new ConcurrentHashMap<Object, Object>() {
-            @Override
-            public Object computeIfAbsent(Object entry, Function<? super Object, ?> start) {
-                return start.apply(entry);
-            }
-        });
     }
 
     /** Whether a leadership transfer is in progress, during which the leader must not append. */
@@ -178,26 +154,6 @@ public final class RatisState {
         ((CompletableFuture<?>) call(STOP_TIMER, call(ROLE, division))).join();
     }
 
-    /** Lets the log worker exit after its current task, as closing the log does. */
-    public static void stopLogWorker(RaftLog log) {
-        write(WORKER_RUNNING, read(WORKER, log), false);
-    }
-
-    /** Closes the open segment as the installation of a snapshot does, which holds only the division's monitor. */
-    @SuppressWarnings("try")
-    public static void closeSegment(RaftServer.Division division) throws IOException {
-        SegmentedRaftLog log = (SegmentedRaftLog) division.getRaftLog();
-        synchronized (division) {
-            try (var locked = log.writeLock()) {
-                Object open = log.isOpened() ? call(OPEN_SEGMENT, read(CACHE, log)) : null;
-                if (open != null && (boolean) call(HAS_ENTRIES, open)) {
-                    call(CLOSE_FILE, read(WORKER, log), open);
-                    call(ROLL, read(CACHE, log), false);
-                }
-            }
-        }
-    }
-
     /** Makes a configuration of the log known. Does nothing if it already is. */
     static void addConfiguration(RaftServer.Division division, RaftConfiguration members) throws IOException {
         call(ADD_CONFIGURATION, call(STATE, division), members);
@@ -205,10 +161,14 @@ public final class RatisState {
 
     /** Unlike Ratis's public request, this works before the division has started. */
     public static void setElectionsPaused(RaftServer.Division division, boolean isPaused) {
+        callWithoutIo(PAUSE, callWithoutIo(ROLE, division), isPaused);
+    }
+
+    private static @Nullable Object callWithoutIo(Method method, @Nullable Object target, Object... arguments) {
         try {
-            call(PAUSE, call(ROLE, division), isPaused);
+            return call(method, target, arguments);
         } catch (IOException e) {
-            throw new IllegalStateException("setting a flag failed", e);
+            throw new IllegalStateException("Ratis failed in " + method.getName(), e);
         }
     }
 

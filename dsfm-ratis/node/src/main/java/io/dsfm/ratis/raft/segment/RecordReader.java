@@ -1,7 +1,5 @@
 package io.dsfm.ratis.raft.segment;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -10,12 +8,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the records of a segment in Ratis's format: an 8-byte header, then for each entry a varint length, the entry
- * and a CRC-32C of both. Zeros follow the last record, because files are preallocated.
+ * and a CRC-32C of both. Preallocated zeros may follow the last record.
  *
  * <p>Ratis's own reader is unsuitable: its public entry point deletes an empty segment, and it cannot tell a torn last
  * record, which is normal, from corruption.
@@ -25,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: {@code SegmentedRaftLogFormat}, {@code SegmentedRaftLogReader} and {@code SegmentedRaftLogOutputStream} of
  * Apache Ratis 3.3.0.
  */
-final class RecordReader {
+public final class RecordReader {
 
-    private static final byte[] HEADER = "RaftLog1".getBytes(US_ASCII);
-    static final int CRC_BYTES = 4;
+    public static final String HEADER = "RaftLog1";
+    public static final int CRC_BYTES = 4;
     private static final int VARINT_BYTES_MAX = 5;
 
     /** Above the largest entry size that can be configured. */
@@ -44,7 +41,7 @@ final class RecordReader {
     private final boolean mayBeWritten;
     private final Runnable pause;
     /** The file position of the next record. */
-    private long position = HEADER.length;
+    private long position = HEADER.length();
 
     private String torn = "";
 
@@ -68,9 +65,9 @@ final class RecordReader {
 
     /** Whether the segment has a complete header. Like Ratis, callers ignore a segment without one. */
     boolean hasHeader() throws IOException, DamagedSegmentException {
-        for (int i = 0; i < HEADER.length; i++) {
+        for (int i = 0; i < HEADER.length(); i++) {
             int value = window.at(i);
-            if (value != HEADER[i]) {
+            if (value != HEADER.charAt(i)) {
                 if (window.isZeroFrom(i)) {
                     return false;
                 }
@@ -86,7 +83,7 @@ final class RecordReader {
      * @throws DamagedSegmentException if a record is damaged, as opposed to torn at the end of the log
      */
     @Nullable
-    LogEntryProto next() throws IOException, DamagedSegmentException {
+    StoredEntry next() throws IOException, DamagedSegmentException {
         for (int attempt = 1; ; attempt++) {
             String problem;
             int first = window.at(position);
@@ -100,8 +97,8 @@ final class RecordReader {
                 int lengthBytes = CodedOutputStream.computeUInt32SizeNoTag(length);
                 long end = position + lengthBytes + length + CRC_BYTES;
                 byte[] bytes = window.bytes(position, lengthBytes + length + CRC_BYTES);
-                if (bytes != null && hasValidChecksum(bytes)) {
-                    LogEntryProto entry = parse(bytes, lengthBytes, length);
+                if (bytes != null && hasValidChecksum(bytes, 0, bytes.length)) {
+                    StoredEntry entry = parse(bytes);
                     position = end;
                     return entry;
                 }
@@ -150,17 +147,24 @@ final class RecordReader {
     }
 
     /** Whether the last four bytes of a record are the checksum of the rest. */
-    static boolean hasValidChecksum(byte[] record) {
-        int end = record.length - CRC_BYTES;
+    static boolean hasValidChecksum(byte[] bytes, int offset, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(record, 0, end);
-        return (int) crc.getValue() == ByteBuffer.wrap(record).getInt(end);
+        crc.update(bytes, offset, length - CRC_BYTES);
+        return (int) crc.getValue() == ByteBuffer.wrap(bytes).getInt(offset + length - CRC_BYTES);
     }
 
-    private LogEntryProto parse(byte[] bytes, int offset, int length) throws DamagedSegmentException {
+    /** Checks and parses a record whose extent is known. */
+    public static LogEntryProto decode(byte[] bytes, int offset, int length) throws IOException {
+        if (!hasValidChecksum(bytes, offset, length)) {
+            throw new IOException("record checksum mismatch");
+        }
+        return StoredEntry.parse(bytes, offset, length);
+    }
+
+    private StoredEntry parse(byte[] record) throws DamagedSegmentException {
         try {
-            return LogEntryProto.parser().parseFrom(bytes, offset, length);
-        } catch (InvalidProtocolBufferException e) {
+            return new StoredEntry(record);
+        } catch (IOException e) {
             throw new DamagedSegmentException(path, "record is not a log entry (" + e.getMessage() + ")" + where());
         }
     }

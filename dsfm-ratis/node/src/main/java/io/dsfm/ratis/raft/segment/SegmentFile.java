@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
  * One log segment, held open so that it stays readable if a running node renames or deletes it.
@@ -19,6 +18,9 @@ public final class SegmentFile implements Closeable {
 
     /** The end index of a segment to which a node may still append. */
     public static final long OPEN_END = Long.MAX_VALUE;
+
+    /** The log is fsynced at least every this many entries, which limits the extent of a torn write. */
+    public static final int UNSYNCED_ENTRIES_MAX = 128;
 
     private final SegmentName name;
     private final FileChannel channel;
@@ -45,13 +47,13 @@ public final class SegmentFile implements Closeable {
         RecordReader records = new RecordReader(name.path(), channel, name.isOpen());
         long next = name.firstIndex();
         if (records.hasHeader()) {
-            for (LogEntryProto entry = records.next(); entry != null; entry = records.next()) {
+            for (StoredEntry entry = records.next(); entry != null; entry = records.next()) {
                 requireNext(next, entry, records);
                 next++;
-                if (!reader.onEntry(new StoredEntry(entry))) {
+                if (!reader.onEntry(entry)) {
                     return new SegmentEnd(next - 1, "", true);
                 }
-                if (entry.getIndex() == name.endIndex()) { // ignore any bytes after the last entry
+                if (entry.index() == name.endIndex()) { // ignore any bytes after the last entry
                     return new SegmentEnd(name.endIndex(), "", false);
                 }
             }
@@ -78,7 +80,7 @@ public final class SegmentFile implements Closeable {
         long next = name.firstIndex();
         DamagedSegmentException damage = null;
         while (true) {
-            LogEntryProto entry;
+            StoredEntry entry;
             try {
                 entry = records.next();
             } catch (DamagedSegmentException e) {
@@ -89,7 +91,7 @@ public final class SegmentFile implements Closeable {
                 break;
             }
             requireNext(next, entry, records);
-            if (!reader.onEntry(new StoredEntry(entry))) {
+            if (!reader.onEntry(entry)) {
                 return Optional.empty();
             }
             next++;
@@ -107,10 +109,10 @@ public final class SegmentFile implements Closeable {
                         name.path(), records.position(), next, scan.lastIndex(), tail == Tail.OUT_OF_ORDER));
     }
 
-    private void requireNext(long next, LogEntryProto entry, RecordReader records) throws DamagedSegmentException {
-        if (entry.getIndex() != next) {
+    private void requireNext(long next, StoredEntry entry, RecordReader records) throws DamagedSegmentException {
+        if (entry.index() != next) {
             throw new DamagedSegmentException(
-                    name.path(), "found entry " + entry.getIndex() + " instead of entry " + next + records.where());
+                    name.path(), "found entry " + entry.index() + " instead of entry " + next + records.where());
         }
     }
 

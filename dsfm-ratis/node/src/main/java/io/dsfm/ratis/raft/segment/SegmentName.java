@@ -29,6 +29,16 @@ public record SegmentName(Path path, long firstIndex, long endIndex) {
         return Optional.of(new SegmentName(path, first, isOpen ? SegmentFile.OPEN_END : Long.parseLong(name.group(3))));
     }
 
+    /** The name of a new segment. */
+    public static SegmentName open(Path directory, long firstIndex) {
+        return new SegmentName(directory.resolve("log_inprogress_" + firstIndex), firstIndex, SegmentFile.OPEN_END);
+    }
+
+    /** This segment's name once it is closed. */
+    public SegmentName endingAt(long lastIndex) {
+        return new SegmentName(path.resolveSibling("log_" + firstIndex + "-" + lastIndex), firstIndex, lastIndex);
+    }
+
     /** Lists the segments in a directory in index order. */
     public static List<SegmentName> in(Path directory) throws IOException {
         return FileTree.list(directory, "log_*").stream()
@@ -38,7 +48,7 @@ public record SegmentName(Path path, long firstIndex, long endIndex) {
     }
 
     /** Whether a node may still append to the segment. */
-    boolean isOpen() {
+    public boolean isOpen() {
         return endIndex == SegmentFile.OPEN_END;
     }
 }

@@ -15,11 +15,6 @@ final class TailScan {
     /** The unit that a disk writes atomically. */
     private static final int SECTOR_BYTES = 512;
 
-    /** Ratis fsyncs its log at least every this many entries. */
-    private static final int UNSYNCED_ENTRIES_MAX = 128;
-
-    private static final int TERM_TAG = 1 << 3;
-    private static final int INDEX_TAG = 2 << 3;
     private static final int VARINT_BYTES_MAX = 10;
 
     private final FileWindow window;
@@ -78,7 +73,7 @@ final class TailScan {
         }
         lastIndex = last;
         if (firstValid >= 0) {
-            boolean mayBeOneWrite = last - nextIndex < UNSYNCED_ENTRIES_MAX;
+            boolean mayBeOneWrite = last - nextIndex < SegmentFile.UNSYNCED_ENTRIES_MAX;
             return mayBeOneWrite && hasHole(firstValid) ? Tail.OUT_OF_ORDER : Tail.CORRUPT;
         }
         return recordEnd(position) == contentEnd && !hasHole(contentEnd) ? Tail.CORRUPT : Tail.TORN;
@@ -117,7 +112,7 @@ final class TailScan {
         }
         int length = (int) (end - at);
         byte[] bytes = window.bytes(at, length);
-        return bytes != null && RecordReader.hasValidChecksum(bytes) ? length : 0;
+        return bytes != null && RecordReader.hasValidChecksum(bytes, 0, length) ? length : 0;
     }
 
     /** Returns the end of the record at this position according to its length, or -1 if the length is invalid. */
@@ -131,11 +126,11 @@ final class TailScan {
     /** Returns the index field of the record at this position, or -1 if the bytes do not look like a record. */
     private long indexAt(long at) throws IOException {
         long term = at + varintBytes(at);
-        if (window.at(term) != TERM_TAG) {
+        if (window.at(term) != StoredEntry.TERM_TAG) {
             return -1;
         }
         long index = term + 1 + varintBytes(term + 1);
-        return window.at(index) == INDEX_TAG ? varint(index + 1) : -1;
+        return window.at(index) == StoredEntry.INDEX_TAG ? varint(index + 1) : -1;
     }
 
     private long varint(long at) throws IOException {

@@ -13,9 +13,9 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads entries from Ratis's log.
+ * Reads entries from the division's log.
  *
- * <p>Threading: any thread; takes the log's read lock.
+ * <p>Threading: any thread; takes the log's lock.
  */
 record RatisLogReader(RatisReplica log) implements LogReader {
 
@@ -35,7 +35,7 @@ record RatisLogReader(RatisReplica log) implements LogReader {
 
     @Override
     public long termOfInputsAt(long index) {
-        // Ratis keeps every entry's header in memory, so a long log is not read from disk again.
+        // The log keeps every entry's header in memory, so a long log is not read from disk again.
         LogEntryHeader[] found;
         try {
             found = entries().getEntries(index, index + 1);

@@ -11,6 +11,7 @@ import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.raft.RaftListener;
 import io.dsfm.ratis.raft.ReplicationDelay;
+import io.dsfm.ratis.raft.log.SegmentLog;
 import io.dsfm.ratis.raft.rpc.PeerRpcType;
 import io.dsfm.ratis.raft.rpc.RatisState;
 import io.dsfm.ratis.raft.rpc.ReadQuorum;
@@ -107,7 +108,7 @@ public final class RatisReplica implements Raft {
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         division = built.getDivision(RatisSettings.groupId(config.group()));
-        RatisState.useNonFairLogLock(division);
+        RatisState.replaceLog(division);
         server = built;
         writeRequest = request(RaftClientRequest.writeRequestType());
     }
@@ -123,7 +124,7 @@ public final class RatisReplica implements Raft {
         server.close();
     }
 
-    /** Ratis drops unwritten entries when it closes. */
+    /** The log drops unwritten entries when it closes. */
     private void awaitFlushed(RaftLog log, Duration timeout) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (log.isOpened() && log.getFlushIndex() < log.getNextIndex() - 1) {
@@ -193,12 +194,12 @@ public final class RatisReplica implements Raft {
     public void purge(long index) {
         // After a restart from a local snapshot, the instances are ahead of Ratis, which still reads every entry.
         long purgeable = Math.min(index, appliedIndex());
-        LogPurge.begin(directory.segments(), purgeable, division.getRaftLog()::purge);
+        division.getRaftLog().purge(purgeable);
     }
 
     @Override
-    public void closeSegment() throws IOException {
-        RatisState.closeSegment(division);
+    public void closeSegment() {
+        ((SegmentLog) division.getRaftLog()).closeSegment();
     }
 
     private RaftClientRequest request(RaftClientRequest.Type type) {

@@ -20,7 +20,6 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
@@ -51,7 +50,6 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
     private volatile long firstAppendedIndex = Long.MAX_VALUE;
 
     private volatile RaftServer.Division division;
-    private volatile @Nullable Thread logWorker;
 
     RatisStateMachine(RaftListener listener, LeaderAppends appends, RaftDirectory directory, Fatal fatal) {
         this.listener = listener;
@@ -65,7 +63,6 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
         super.initialize(server, groupId, storage);
         division = server.getDivision(groupId);
         RatisState.wrapAppliedLog(division, applied::viewOf);
-        RatisState.discardTransactions(division);
         getLifeCycle().startAndTransition(() -> continueAfter(listener.onOpening()));
     }
 
@@ -143,12 +140,10 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
         }
     }
 
-    /** Ratis calls this before each fsync. */
+    /** The log worker calls this before each fsync. */
     @Override
     public CompletableFuture<Void> flush(long writtenIndex) {
-        if (logWorker == null) {
-            logWorker = Thread.currentThread();
-        }
+
         listener.onFlushing(writtenIndex);
         return CompletableFuture.completedFuture(null);
     }
@@ -234,24 +229,12 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
         getLifeCycle().checkStateAndClose(() -> {
             try {
                 listener.onClosing();
-                stopIdleLogWorker();
+
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted while the instances stopped", e);
             }
         });
-    }
-
-    /** Ratis closes the log next, and an idle worker would take up to a second to notice. */
-    private void stopIdleLogWorker() {
-        Thread worker = logWorker;
-        RaftLog log = division.getRaftLog();
-        if (worker != null && log.isOpened() && log.getFlushIndex() >= log.getNextIndex() - 1) {
-            RatisState.stopLogWorker(log);
-            if (worker.getState() == Thread.State.TIMED_WAITING) { // an interrupt would close a file that it is writing
-                worker.interrupt();
-            }
-        }
     }
 
     /** The node takes snapshots on its own schedule, so this only reports the newest. */

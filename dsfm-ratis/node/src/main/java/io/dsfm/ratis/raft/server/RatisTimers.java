@@ -3,16 +3,13 @@ package io.dsfm.ratis.raft.server;
 import io.dsfm.ratis.support.metrics.MetricFamily.Kind;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.impl.RatisMetricRegistryImpl;
-import org.apache.ratis.server.metrics.RaftLogMetricsBase;
 import org.apache.ratis.server.metrics.RaftServerMetricsImpl;
-import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.thirdparty.com.codahale.metrics.MetricRegistry;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
 
@@ -25,13 +22,7 @@ final class RatisTimers {
 
     /** Per-entry and per-request timers that {@link RatisMetric} does not list. A test checks that none is missing. */
     private static final Map<String, List<String>> OTHERS = Map.of(
-            RaftLogMetricsBase.RATIS_LOG_WORKER_METRICS,
-            List.of(
-                    SegmentedRaftLogMetrics.RAFT_LOG_FLUSH_TIME,
-                    SegmentedRaftLogMetrics.RAFT_LOG_TASK_ENQUEUE_DELAY,
-                    String.format(Locale.ROOT, SegmentedRaftLogMetrics.RAFT_LOG_TASK_EXECUTION_TIME, "writelog")),
-            RaftServerMetricsImpl.RATIS_SERVER_METRICS,
-            List.of(RaftServerMetricsImpl.RAFT_CLIENT_WRITE_REQUEST));
+            RaftServerMetricsImpl.RATIS_SERVER_METRICS, List.of(RaftServerMetricsImpl.RAFT_CLIENT_WRITE_REQUEST));
 
     private RatisTimers() {}
 

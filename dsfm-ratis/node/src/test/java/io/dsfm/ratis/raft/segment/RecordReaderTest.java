@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -111,8 +110,8 @@ final class RecordReaderTest {
         try (FileChannel channel = FileChannel.open(file)) {
             RecordReader reader = new RecordReader(file, channel, mayBeWritten, pause);
             if (reader.hasHeader()) {
-                for (LogEntryProto entry = reader.next(); entry != null; entry = reader.next()) {
-                    indices.add(entry.getIndex());
+                for (StoredEntry entry = reader.next(); entry != null; entry = reader.next()) {
+                    indices.add(entry.index());
                 }
             }
         }

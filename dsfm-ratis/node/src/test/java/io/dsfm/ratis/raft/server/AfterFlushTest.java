@@ -11,6 +11,7 @@ import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.PeerListener;
 import io.dsfm.ratis.raft.ReplicationDelay;
 import io.dsfm.ratis.raft.rpc.PeerRpcType;
+import io.dsfm.ratis.raft.rpc.RatisState;
 import io.dsfm.ratis.raft.rpc.Stub;
 import io.dsfm.ratis.raft.rpc.TestWiring;
 import java.io.IOException;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks on real servers that Ratis makes the call after an fsync, since a new version could silently stop doing so. */
+/** Checks on real servers that the transport hears of each fsync. */
 @Tag("slow")
 @Timeout(120)
 final class AfterFlushTest {
@@ -123,6 +124,7 @@ final class AfterFlushTest {
                 .setStateMachine(new SlowDisk(disk))
                 .setOption(RaftStorage.StartupOption.FORMAT)
                 .build();
+        RatisState.replaceLog(server.getDivision(group.getGroupId()));
         server.start();
         return server;
     }
