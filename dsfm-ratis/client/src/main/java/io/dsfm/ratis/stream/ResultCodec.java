@@ -117,8 +117,13 @@ public final class ResultCodec {
     }
 
     /** Returns the client id of a valid record. */
-    static long clientId(byte[] record) {
+    public static long clientId(byte[] record) {
         return (long) LONGS.get(record, CLIENT_AT);
+    }
+
+    /** Returns the request number of a valid record. */
+    public static long number(byte[] record) {
+        return (long) LONGS.get(record, NUMBER_AT);
     }
 
     /** Returns the chain digest of a valid record. */

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.stored.results;
 
 import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.ratis.stream.ResultCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,8 +15,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The result records on disk: a contiguous series of segment files, of which the oldest are deleted as new ones are
- * added.
+ * The results on disk: a contiguous series of segment files, of which the oldest are deleted as new ones are added.
+ *
+ * <p>Results are packed into blocks, except large ones and the first of each file. That record gives the file's age. It
+ * also makes version 1.0 report a file that it cannot read, which it would otherwise delete as empty.
  *
  * <p>Threading: one thread. The {@link Sealer}'s thread fsyncs the files.
  *
@@ -30,10 +33,12 @@ final class DiskLog {
     private final StoreLimits limits;
     private final Sealer sealer;
     private final Deque<Segment> segments = new ArrayDeque<>();
-    /** Unwritten records, which the newest segment already counts. */
+    /** The newest results, which no segment counts yet. */
+    private final BlockWriter block = new BlockWriter();
+    /** Unwritten frames, which the newest segment already counts. */
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
 
-    private final ByteBuffer chunk = Segment.newChunk();
+    private final ByteBuffer chunk = FrameCursor.newChunk();
 
     /** The most log time that a segment may span, and the time at which the newest one starts. */
     long spanNanos = Long.MAX_VALUE;
@@ -49,6 +54,7 @@ final class DiskLog {
     /** Opens the results in a directory, creating it if it is missing. */
     static DiskLog open(Path directory, StoreLimits limits, Sealer sealer) throws IOException {
         Files.createDirectories(directory);
+        ResultsDowngrade.deleteUnfinished(directory);
         DiskLog log = new DiskLog(directory, limits, sealer);
         List<Path> files = files(directory);
         if (!files.isEmpty()) {
@@ -71,12 +77,11 @@ final class DiskLog {
      * first read.
      */
     private void load(List<Path> files) throws IOException {
-        Segment newest = Segment.resume(files.get(files.size() - 1));
-        segments.add(newest);
+        segments.add(Segment.resume(files.get(files.size() - 1)));
         for (int i = files.size() - 2; i >= 0; i--) {
             segments.addFirst(Segment.found(files.get(i), first() - 1));
         }
-        if (newest.results() == 0) { // it has no complete record, so continue writing the previous file
+        while (!isEmpty() && segments.getLast().results() == 0) { // continue writing the previous file
             segments.removeLast().delete();
             if (!segments.isEmpty()) {
                 segments.add(Segment.resume(segments.removeLast().file()));
@@ -99,38 +104,78 @@ final class DiskLog {
     }
 
     long lastOfFirstFile() {
-        return segments.getFirst().lastSequence();
+        return segments.size() == 1 ? last() : segments.getFirst().lastSequence();
     }
 
     /** Returns the newest sequence. The log must not be empty. */
     long last() {
-        return segments.getLast().lastSequence();
+        return segments.getLast().lastSequence() + block.results();
     }
 
     /** Appends the record with the next sequence, which is in the first {@code length} bytes of the array. */
     void append(byte[] record, int length) throws IOException {
         long sequence = ResultCodec.sequence(record);
-        Segment newest = segments.peekLast();
-        boolean isFull = newest == null
-                || newest.sizeBytes() + length > limits.segmentBytes() && newest.results() > 0
-                || newest.results() >= limits.segmentResults();
-        if (isFull || ResultCodec.timestampNanos(record) - startedNanos > spanNanos) {
+        boolean isFirst = needsSegment(ResultCodec.timestampNanos(record), length);
+        if (isFirst) {
             startedNanos = ResultCodec.timestampNanos(record);
-            newest = startSegment(sequence);
+            startSegment(sequence);
         }
-        newest.onAppended(sequence, length);
-
-        if (buffer.remaining() < length) {
-            flush();
-        }
-        if (buffer.remaining() < length) {
-            newest.write(ByteBuffer.wrap(record, 0, length), sealer);
+        if (isFirst || length > BlockWriter.RECORD_BYTES_MAX) {
+            finishBlock();
+            appendFrame(ByteBuffer.wrap(record, 0, length), sequence);
         } else {
-            buffer.put(record, 0, length);
+            openBlock().add(record);
         }
     }
 
-    private Segment startSegment(long sequence) throws IOException {
+    /** Appends the results with the next sequences, without encoding their records. */
+    void append(ResultRun run) throws IOException {
+        for (long position = run.firstPosition(); position <= run.lastPosition(); position++) {
+            if (needsSegment(run.timestampNanos(), 0)) {
+                byte[] record = OutcomeCodec.encode(run.at(position));
+                append(record, record.length);
+            } else {
+                openBlock().add(run, position);
+            }
+        }
+    }
+
+    private boolean needsSegment(long timestampNanos, int addedBytes) {
+        Segment newest = segments.peekLast();
+        return newest == null
+                || newest.sizeBytes() + block.sizeBytes() + addedBytes > limits.segmentBytes()
+                || newest.results() + block.results() >= limits.segmentResults()
+                || timestampNanos - startedNanos > spanNanos;
+    }
+
+    /** Returns a block with room for another result. */
+    private BlockWriter openBlock() throws IOException {
+        if (block.isFull()) {
+            finishBlock();
+        }
+        return block;
+    }
+
+    private void finishBlock() throws IOException {
+        if (block.results() > 0) {
+            long lastSequence = last();
+            appendFrame(block.finish(segments.getLast().lastSequence() + 1), lastSequence);
+        }
+    }
+
+    private void appendFrame(ByteBuffer frame, long lastSequence) throws IOException {
+        segments.getLast().onAppended(lastSequence, frame.remaining());
+        if (buffer.remaining() < frame.remaining()) {
+            writeBuffer();
+        }
+        if (buffer.remaining() < frame.remaining()) {
+            segments.getLast().write(frame, sealer);
+        } else {
+            buffer.put(frame);
+        }
+    }
+
+    private void startSegment(long sequence) throws IOException {
         flush();
         sealer.check();
         segments.forEach(segment -> segment.seal(sealer));
@@ -138,11 +183,15 @@ final class DiskLog {
         while (segments.size() > 1 && exceedsLimits()) {
             segments.removeFirst().delete();
         }
-        return segments.getLast();
     }
 
-    /** Writes buffered records to the operating system, so that they survive a process crash. */
+    /** Writes buffered results to the operating system, so that they survive a process crash. */
     void flush() throws IOException {
+        finishBlock();
+        writeBuffer();
+    }
+
+    private void writeBuffer() throws IOException {
         if (buffer.position() > 0) {
             segments.getLast().write(buffer.flip(), sealer);
             buffer.clear();
@@ -167,6 +216,7 @@ final class DiskLog {
     void dropThrough(long sequence) throws IOException {
         while (!segments.isEmpty() && segments.getFirst().firstSequence() <= sequence) {
             if (segments.size() == 1) {
+                block.clear();
                 buffer.clear();
             }
             segments.removeFirst().delete();
@@ -192,6 +242,7 @@ final class DiskLog {
     }
 
     void clear() throws IOException {
+        block.clear();
         buffer.clear();
         while (!segments.isEmpty()) {
             segments.removeLast().delete(); // newest first, so that an interruption leaves no gap

@@ -56,7 +56,9 @@ final class MemoryRing {
 
     /** Clears the ring, so that the next record is {@code sequence + 1}. */
     void restart(long sequence) {
-        Arrays.fill(blocks, null);
+        for (long held = first; held <= last; held++) {
+            blocks[slot(held)] = null;
+        }
         full.clear();
         first = sequence + 1;
         last = sequence;

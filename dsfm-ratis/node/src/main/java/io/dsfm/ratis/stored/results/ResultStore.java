@@ -1,9 +1,9 @@
 package io.dsfm.ratis.stored.results;
 
 import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.ratis.stream.ResultCodec;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Predicate;
@@ -13,7 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The results that a node retains: the newest in memory, and more on disk.
+ * The results that a node retains: the newest in memory, and more on disk. Most nodes have no subscribers, so
+ * runs of results bypass the memory until {@link #startCaching}.
  *
  * <p>After a restart, results are produced again from the node's snapshot on. Results that are already stored are
  * skipped, and the chain digest of the last one verifies that the stored history matches the re-execution. After a gap,
@@ -33,6 +34,7 @@ public final class ResultStore {
     private final StoreLimits limits;
     private final MemoryRing memory;
     private @Nullable DiskLog disk;
+    private boolean isCaching;
     private long last;
     /** The chain digest of the last record, if {@code hasLastChain}. */
     private long lastChain;
@@ -58,6 +60,7 @@ public final class ResultStore {
     /** Creates a store that is in memory only until {@link #open}. */
     public ResultStore(StoreLimits limits) {
         this.limits = limits;
+        this.isCaching = !limits.diskCoversMemory();
         this.memory = new MemoryRing(limits.memoryResults(), limits.memoryBytes());
     }
 
@@ -75,7 +78,7 @@ public final class ResultStore {
                 readDisk(opened, last, record -> {
                     lastChain = ResultCodec.chainDigest(record);
                     hasLastChain = true;
-                    foundIndex = ResultCodec.decode(ByteBuffer.wrap(record)).index();
+                    foundIndex = ResultCodec.index(record);
                     return false;
                 });
             }
@@ -105,6 +108,33 @@ public final class ResultStore {
         lastChain = chainDigest;
         hasLastChain = true;
         return wasEmpty;
+    }
+
+    /** Keeps all new results in memory too, so that subscribers need not read and decode blocks. */
+    public void startCaching() {
+        isCaching = true;
+    }
+
+    /** Appends or skips a whole run if that needs no records. Otherwise the caller must {@link #append} each result. */
+    public boolean tryAppend(ResultRun run) {
+        long through = run.sequenceAt(run.lastPosition());
+        if (!isWanted(through)) {
+            return true;
+        }
+        if (isCaching || disk == null || run.sequenceAt(run.firstPosition()) != last + 1) {
+            return false;
+        }
+        try {
+            disk.append(run);
+        } catch (IOException e) {
+            abandonDisk(e);
+            return false;
+        }
+        last = through;
+        lastChain = run.chainDigestAt(run.lastPosition());
+        hasLastChain = true;
+        memory.restart(through);
+        return true;
     }
 
     /** Appends a record, which may repeat a stored one. The store may keep the array. */

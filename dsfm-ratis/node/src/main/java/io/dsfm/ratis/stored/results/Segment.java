@@ -4,12 +4,12 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.dsfm.ratis.stream.ResultCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -19,23 +19,23 @@ import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of consecutive result records, named after its first sequence.
+ * One file of consecutive results in {@linkplain Frame frames}, named after its first sequence.
  *
  * <p>Threading: one thread.
  *
- * <p>Invariants: the file's first {@code sizeBytes} bytes are the records {@code firstSequence} to
- * {@code lastSequence}, and {@code offsets} is a sparse index of every {@link #INDEX_INTERVAL}th record. For an
- * existing file, both are unverified until it has been scanned.
+ * <p>Invariants: the file's first {@code sizeBytes} bytes are the results {@code firstSequence} to
+ * {@code lastSequence}. {@code offsets} and {@code sequences} are a sparse index of where frames start. For an existing
+ * file, all this is unverified until it has been scanned.
  */
 final class Segment {
 
     private static final Pattern NAME = Pattern.compile("([0-9]{19})\\.results");
-    private static final int INDEX_INTERVAL = 64;
-    private static final int CHUNK_BYTES = 256 << 10;
+    private static final int INDEX_INTERVAL_BYTES = 8 << 10;
 
     private final Path file;
     private final long firstSequence;
     private final LongArrayList offsets = new LongArrayList();
+    private final LongArrayList sequences = new LongArrayList();
     private long lastSequence;
     private long sizeBytes;
     private boolean isSurveyed;
@@ -72,12 +72,12 @@ final class Segment {
         return segment;
     }
 
-    /** Opens an existing file for appending, and truncates anything after its last valid record. */
+    /** Opens an existing file for appending, and truncates anything after its last valid frame. */
     static Segment resume(Path file) throws IOException {
         return resume(file, Long.MAX_VALUE);
     }
 
-    /** Like {@link #resume(Path)}, and also truncates the records after {@code throughSequence}. */
+    /** Like {@link #resume(Path)}, and also truncates the results after {@code throughSequence}. */
     static Segment resume(Path file, long throughSequence) throws IOException {
         Segment segment = new Segment(file, firstSequence(file), firstSequence(file) - 1);
         segment.channel = FileChannel.open(file, READ, WRITE);
@@ -92,26 +92,27 @@ final class Segment {
         }
     }
 
-    /** Writes records that {@link #onAppended} has already counted. */
-    void write(ByteBuffer records, Sealer sealer) throws IOException {
+    /** Writes frames that {@link #onAppended} has already counted. */
+    void write(ByteBuffer frames, Sealer sealer) throws IOException {
         FileChannel open = channel;
         if (open == null) {
             throw new IllegalStateException("result file is sealed: file=" + file);
         }
-        int bytes = records.remaining();
-        while (records.hasRemaining()) {
-            open.write(records);
+        int bytes = frames.remaining();
+        while (frames.hasRemaining()) {
+            open.write(frames);
         }
         sealer.onWritten(open, bytes);
     }
 
-    /** Counts a record that is about to be written. */
-    void onAppended(long sequence, int recordBytes) {
-        if ((sequence - firstSequence) % INDEX_INTERVAL == 0) {
+    /** Counts a frame that is about to be written, and ends with this sequence. */
+    void onAppended(long sequence, int frameBytes) {
+        if (offsets.isEmpty() || sizeBytes - offsets.getLong(offsets.size() - 1) >= INDEX_INTERVAL_BYTES) {
             offsets.addLong(sizeBytes);
+            sequences.addLong(lastSequence + 1);
         }
         lastSequence = sequence;
-        sizeBytes += recordBytes;
+        sizeBytes += frameBytes;
     }
 
     /** Ends writing, and has the file fsynced and closed. */
@@ -125,7 +126,7 @@ final class Segment {
     /**
      * Passes records to the reader, from a sequence in this file on, until it returns false.
      *
-     * @param chunk a buffer from {@link #newChunk}
+     * @param chunk a buffer from {@link FrameCursor#newChunk}
      * @throws IOException if the file cannot be read, or is damaged before the reader stops
      */
     void read(long from, ByteBuffer chunk, Predicate<byte[]> reader) throws IOException {
@@ -141,78 +142,40 @@ final class Segment {
                         + ", expected=" + expected);
             }
         }
-        int slot = (int) ((from - firstSequence) / INDEX_INTERVAL);
-        long sequence = firstSequence + (long) slot * INDEX_INTERVAL;
-        Predicate<byte[]> fromOn = record -> ResultCodec.sequence(record) < from || reader.test(record);
-        if (!scan(in, chunk, offsets.getLong(slot), sequence, sizeBytes, fromOn)) {
+        int found = Collections.binarySearch(sequences, from);
+        int slot = found >= 0 ? found : -found - 2;
+        FrameCursor frames = new FrameCursor(in, chunk, offsets.getLong(slot), sequences.getLong(slot), sizeBytes);
+        while (frames.next()) {
+            if (!frames.read(from, reader)) {
+                return;
+            }
+        }
+        if (!frames.isAtEnd()) {
             throw new IOException("damaged result file: file=" + file + ", from=" + from);
         }
     }
 
-    static ByteBuffer newChunk() {
-        return ByteBuffer.allocateDirect(CHUNK_BYTES);
-    }
-
+    /** Indexes the valid frames. If a block continues after {@code throughSequence}, it is shortened in the file. */
     private void survey(FileChannel in, long throughSequence) throws IOException {
         offsets.clear();
+        sequences.clear();
         lastSequence = firstSequence - 1;
         sizeBytes = 0;
-        scan(in, newChunk(), 0, firstSequence, in.size(), record -> {
-            onAppended(lastSequence + 1, record.length);
-            return lastSequence < throughSequence;
-        });
-        isSurveyed = true;
-    }
-
-    /** Reads consecutive records from a file offset, and returns false if it meets an invalid one. */
-    static boolean scan(
-            FileChannel in, ByteBuffer buffer, long from, long firstSequence, long end, Predicate<byte[]> reader)
-            throws IOException {
-        ByteBuffer chunk = buffer.clear().limit(0);
-        long at = from; // the file offset of the chunk's position
-        long sequence = firstSequence;
-        while (at < end) {
-            if (chunk.remaining() < ResultCodec.PREFIX_BYTES) {
-                chunk = load(in, at, end, chunk, CHUNK_BYTES);
-            }
-            if (chunk.remaining() < ResultCodec.PREFIX_BYTES) {
-                return false;
-            }
-            long recordBytes = ResultCodec.sizeBytes(chunk, chunk.position());
-            if (recordBytes < ResultCodec.PREFIX_BYTES || recordBytes > end - at) {
-                return false;
-            }
-            if (chunk.remaining() < recordBytes) {
-                chunk = load(in, at, end, chunk, (int) Math.max(CHUNK_BYTES, recordBytes));
-                if (chunk.remaining() < recordBytes) {
-                    return false;
+        FrameCursor frames = FrameCursor.of(in, firstSequence);
+        while (lastSequence < throughSequence && frames.next()) {
+            if (frames.lastSequence() <= throughSequence) {
+                onAppended(frames.lastSequence(), frames.frameBytes());
+            } else {
+                // In place and before the truncation, so that a crash does not lose the block's earlier results.
+                ByteBuffer block = frames.block().cutAfter(throughSequence);
+                while (block.hasRemaining()) {
+                    in.write(block, sizeBytes + block.position());
                 }
-            }
-            byte[] record = new byte[(int) recordBytes];
-            chunk.get(record);
-            if (!ResultCodec.isWhole(record) || ResultCodec.sequence(record) != sequence) {
-                return false;
-            }
-            at += recordBytes;
-            sequence++;
-            if (!reader.test(record)) {
-                return true;
+                in.force(false);
+                onAppended(throughSequence, block.limit());
             }
         }
-        return true;
-    }
-
-    /**
-     * Reads the file from {@code at} up to {@code end} into {@code reused}, or into a new buffer if {@code reused} is
-     * smaller than {@code bytes}.
-     */
-    static ByteBuffer load(FileChannel in, long at, long end, ByteBuffer reused, int bytes) throws IOException {
-        ByteBuffer chunk = reused.capacity() < bytes ? ByteBuffer.allocate(bytes) : reused;
-        chunk.clear().limit((int) Math.min(chunk.capacity(), end - at));
-        while (chunk.hasRemaining() && in.read(chunk, at + chunk.position()) >= 0) {
-            // read until the chunk is full or the file ends
-        }
-        return chunk.flip();
+        isSurveyed = true;
     }
 
     /** Closes the file, ignoring errors. */

@@ -18,6 +18,11 @@ public record StoreLimits(int memoryResults, long memoryBytes, long diskResults,
     /** Segments grow beyond the usual size to stay under this count, because readers and backups hold them open. */
     private static final int SEGMENTS_MANY = 128;
 
+    /** Whether the disk always retains the results that would be in memory, even just after it has dropped a file. */
+    boolean diskCoversMemory() {
+        return diskResults / 2 >= memoryResults && diskBytes / 2 >= memoryBytes;
+    }
+
     /** Returns the size at which a new segment is started. */
     long segmentBytes() {
         long bytes = Math.max(Math.min(SEGMENT_BYTES_USUAL, diskBytes / SEGMENTS), diskBytes / SEGMENTS_MANY);

@@ -1,6 +1,6 @@
 /**
- * Retention for the result stream: the newest results in memory and more on disk, in files that contain only result
- * records. It knows nothing of the network, Raft or subscribers.
+ * Retention for the result stream: the newest results in memory and more on disk, in files that contain only
+ * results. It knows nothing of the network, Raft or subscribers.
  */
 @NullMarked
 package io.dsfm.ratis.stored.results;

@@ -196,20 +196,21 @@ final class ResultStoreTest {
 
     @Test
     void aTornEndIsCutOffWhereverItIsTorn() throws IOException {
-        int recordBytes = Records.record(1, 10, HISTORY).length;
-        for (int torn = 1; torn <= 2 * recordBytes; torn++) {
-            ResultStore killed = open(SMALL);
-            killed.discard(0);
-            fill(killed, 1, 5);
-            killed.flush();
-            Path file = newest();
-            byte[] bytes = Files.readAllBytes(file);
-            Files.write(file, Arrays.copyOf(bytes, bytes.length - torn));
+        ResultStore before = open(SMALL);
+        fill(before, 1, 3);
+        before.flush();
+        Path file = newest();
+        long blockEnd = Files.size(file);
+        fill(before, 4, 5);
+        before.close();
+        byte[] bytes = Files.readAllBytes(file);
+        for (int kept = Records.record(1, 10, HISTORY).length; kept < bytes.length; kept++) {
+            Files.write(file, Arrays.copyOf(bytes, kept));
 
             ResultStore store = open(SMALL);
 
-            int whole = 5 - (torn + recordBytes - 1) / recordBytes;
-            assertThat(store.last()).as("torn %d", torn).isEqualTo(whole);
+            int whole = kept < blockEnd ? 1 : 3;
+            assertThat(store.last()).as("kept %d", kept).isEqualTo(whole);
             fill(store, whole + 1, 9);
             assertAllThere(store);
             reopened(store, SMALL);
@@ -248,7 +249,9 @@ final class ResultStoreTest {
     @Test
     void theNewestWholeResultIsFoundBeforeAnythingIsCutOff() throws IOException {
         ResultStore killed = open(SMALL);
-        fill(killed, 1, 40);
+        fill(killed, 1, 39);
+        killed.flush();
+        fill(killed, 40, 40);
         killed.flush();
         Path torn = newest();
         Files.write(torn, Arrays.copyOf(Files.readAllBytes(torn), (int) Files.size(torn) - 1));
@@ -266,7 +269,7 @@ final class ResultStoreTest {
         before.close();
         Path file = directory.resolve("0000000000000000051.results");
         byte[] bytes = Files.readAllBytes(file);
-        bytes[bytes.length / 2 + 30] ^= 1; // in the middle of a record
+        bytes[bytes.length / 2 + 30] ^= 1; // in the middle of a block
         Files.write(file, bytes);
 
         ResultStore store = open(SMALL);

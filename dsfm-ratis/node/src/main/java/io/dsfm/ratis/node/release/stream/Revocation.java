@@ -73,6 +73,11 @@ final class Revocation {
         isLosing = false;
     }
 
+    /** Whether the next results, which start at this sequence, are valid without a call of {@link #admit}. */
+    boolean admitsAllFrom(long sequence) {
+        return !isLosing && sequence > last.chosen().sequence();
+    }
+
     /** Takes the next result, and returns false if it is revoked. */
     boolean admit(long sequence, long chainDigest) {
         isLosing |= sequence == last.chosen().sequence()

@@ -411,6 +411,9 @@ public final class StreamAgent implements Runnable {
     }
 
     private void take(ResultRun run) {
+        if (revocation.admitsAllFrom(run.sequenceAt(run.firstPosition())) && store.tryAppend(run)) {
+            return;
+        }
         for (long position = run.firstPosition(); position <= run.lastPosition(); position++) {
             long sequence = run.sequenceAt(position);
             if (accept(sequence, run.chainDigestAt(position))) {
@@ -499,6 +502,7 @@ public final class StreamAgent implements Runnable {
                 request.hasPreviousChainDigest() ? request.getPreviousChainDigest() : null,
                 request.getCreditBytes(),
                 config.stall().toNanos());
+        store.startCaching();
         subscriptions.add(subscription);
         subscribers = subscriptions.size();
         subscription.begin(store);

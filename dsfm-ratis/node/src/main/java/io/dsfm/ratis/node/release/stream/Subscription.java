@@ -196,7 +196,7 @@ final class Subscription {
     }
 
     private static final class Batch {
-        private final ByteString.Output records = ByteString.newOutput(BATCH_BYTES);
+        private final ByteString.Output records = ByteString.newOutput();
         private long scannedBytes;
     }
 

@@ -7,15 +7,19 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.Decisions;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.outcome.Outcome;
+import io.dsfm.ratis.core.base.outcome.OutcomeRun;
 import io.dsfm.ratis.network.gateway.StreamSink;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribe;
 import io.dsfm.ratis.proto.Subscribed;
+import io.dsfm.ratis.stored.results.RandomResults;
 import io.dsfm.ratis.stream.Records;
 import io.dsfm.statemachine.Digest64;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -136,6 +140,22 @@ final class StreamAgentTest {
 
         assertThat(stream.read(1, 999).get()).hasSize(revokedFrom);
         assertThat(stream.chainDigest(revokedFrom).get()).isEqualTo(chosen.chainDigest());
+        stream.stop();
+    }
+
+    @Test
+    void revokedResultsDoNotArriveInRuns() throws Exception {
+        List<OutcomeRun> runs = RandomResults.of(new Random(1), 20);
+        OutcomeRun revoked =
+                runs.stream().filter(run -> run.size() > 2).findFirst().orElseThrow();
+        long revokedFrom = revoked.sequenceAt(revoked.lastPosition() - 1);
+        StreamAgent stream = startOnDisk();
+        stream.onChosen(new Decisions.Choice(999, new Input.Checkpoint(revokedFrom, 77)));
+        assertThat(stream.read(1, 999).get()).isEmpty();
+
+        runs.forEach(stream::onCommitted);
+
+        assertThat(stream.read(1, 999).get()).hasSize((int) revokedFrom - 1);
         stream.stop();
     }
 
