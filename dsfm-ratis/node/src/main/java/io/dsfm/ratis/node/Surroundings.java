@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS settings for client connections; null for plaintext
  * @param epochNanos the wall clock, in nanoseconds since 1970-01-01T00:00:00Z; may go backwards, and is read by any
  *     thread
- * @param entryBytesMax the largest {@code limits.entry-bytes} that any node of the group has, or ever had. The log's
- *     write buffer has this size, and a larger entry stops the node.
+ * @param entryBytesMax the largest {@code limits.entry-bytes} that any node of the group has, or ever had. As a
+ *     leader, the node appends no larger entry.
  */
 public record Surroundings(
         PeerNetwork network, Transport clients, @Nullable NodeTls tls, LongSupplier epochNanos, int entryBytesMax) {
@@ -126,7 +126,7 @@ public record Surroundings(
         return new Surroundings(other, clients, tls, epochNanos, entryBytesMax);
     }
 
-    /** Returns a copy for a throwaway group whose nodes all have these limits, which saves memory. */
+    /** Returns a copy for a throwaway group whose nodes all have these limits. */
     public Surroundings withOnly(NodeConfig.Limits limits) {
         return new Surroundings(network, clients, tls, epochNanos, limits.entryBytes());
     }

@@ -91,10 +91,7 @@ final class RacingGroup implements AutoCloseable {
                     Pause.on(
                             node,
                             () -> DsfmNode.start(
-                                    config,
-                                    LedgerMachine.catalog(),
-                                    Surroundings.ofSockets(config, links.of(node))
-                                            .withOnly(Limits.DEFAULT))));
+                                    config, LedgerMachine.catalog(), Surroundings.ofSockets(config, links.of(node)))));
         }
         require(
                 "all nodes have joined",

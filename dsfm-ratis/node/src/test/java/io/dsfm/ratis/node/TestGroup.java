@@ -80,7 +80,6 @@ public final class TestGroup implements AutoCloseable {
     private UnaryOperator<NodeConfig> configure = UnaryOperator.identity();
     private StateMachineCatalog catalog = LedgerMachine.catalog();
     private long nextClientId = 1;
-    private boolean hasLargeEntries;
 
     public TestGroup(Path directory, String... variantsOfNodes) {
         this.directory = directory;
@@ -168,7 +167,7 @@ public final class TestGroup implements AutoCloseable {
 
     TestGroup with(Limits bounds) {
         limits = bounds;
-        hasLargeEntries |= bounds.entryBytes() > Limits.DEFAULT.entryBytes();
+
         return this;
     }
 
@@ -247,10 +246,9 @@ public final class TestGroup implements AutoCloseable {
         });
     }
 
-    /** Adds the partition, and shrinks the log's write buffer, whose allocation would take half of a node's start. */
+    /** Adds the partition. */
     private Surroundings adapt(String node, Surroundings real) {
-        Surroundings partitioned = real.with(partition.around(node, real.network()));
-        return hasLargeEntries ? partitioned : partitioned.withOnly(Limits.DEFAULT);
+        return real.with(partition.around(node, real.network()));
     }
 
     private DsfmNode add(String node, Callable<DsfmNode> starter) throws Exception {

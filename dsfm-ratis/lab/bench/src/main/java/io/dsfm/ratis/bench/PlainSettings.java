@@ -23,6 +23,7 @@ import org.apache.ratis.netty.NettyConfigKeys;
 import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
+import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /** The settings of the plain Ratis servers. Durability is configured separately. */
@@ -53,6 +54,9 @@ public enum PlainSettings {
     RaftProperties server(NodeConfig config, PlainTransport transport, Path storage, Durability durability) {
         RaftProperties properties =
                 this == TUNED ? RatisSettings.properties(config, storage, durability) : new RaftProperties();
+        if (this == TUNED) {
+            tuneLog(properties);
+        }
         RatisSettings.setDurability(properties, durability);
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.valueOf(transport.name()));
         HostPort address = config.self().raftAddress();
@@ -66,6 +70,15 @@ public enum PlainSettings {
         // leader, which Ratis 3.3.0 cannot do over Netty, and the client would hang.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.DEFAULT);
         return properties;
+    }
+
+    /** A DSFM node has a log of its own, so its settings do not cover Ratis's. */
+    private static void tuneLog(RaftProperties properties) {
+        Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
+        // Ratis needs room for a whole record.
+        Log.setWriteBufferSize(properties, SizeInBytes.valueOf(RatisSettings.ENTRY_BYTES_MAX + 1_024));
+        Log.setQueueElementLimit(properties, RaftServerConfigKeys.Write.elementLimit(properties));
+        Log.setSegmentCacheNumMax(properties, 2);
     }
 
     /** A client of the server's group. Its properties do not depend on the server settings. */

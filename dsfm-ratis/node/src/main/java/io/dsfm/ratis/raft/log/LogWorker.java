@@ -294,6 +294,8 @@ final class LogWorker {
             if (write.done != null) {
                 complete(write.done, write.entry.getIndex());
             }
+        }
+        for (Write write : batch) {
             metrics.queueTime.update(takenNanos - write.queuedNanos, TimeUnit.NANOSECONDS);
             metrics.appendTime.update(nowNanos - write.queuedNanos, TimeUnit.NANOSECONDS);
         }

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentLog implements RaftLog {
 
+    /** So many of the entries appended last are in memory, unless they are very large. */
+    public static final int RECENT_ENTRIES = 128;
+
     private static final long ROOM_CHECK_MILLIS = 5;
 
     private final RaftServer.Division division;

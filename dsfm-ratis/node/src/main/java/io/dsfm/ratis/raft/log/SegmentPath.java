@@ -1,10 +1,13 @@
 package io.dsfm.ratis.raft.log;
 
 import io.dsfm.ratis.raft.segment.SegmentName;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -12,27 +15,51 @@ import java.nio.file.StandardOpenOption;
 /**
  * A segment's file, whose name changes when the segment is closed or truncated.
  *
- * <p>Threading: any thread. The monitor keeps the worker from renaming or deleting the file during a read.
+ * <p>Threading: any thread reads, and only the worker changes the file.
  */
 final class SegmentPath {
 
-    private SegmentName name;
+    /** The JDK keeps a direct buffer of a read's size for each thread. */
+    private static final int READ_BYTES_MAX = 128 << 10;
+
+    private volatile SegmentName name;
 
     SegmentPath(SegmentName name) {
         this.name = name;
     }
 
-    synchronized Path path() {
+    Path path() {
         return name.path();
     }
 
-    /** Reads without a channel, on which an interrupt would look like a failure of the disk. */
-    synchronized byte[] read(int position, int length) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(name.path().toFile(), "r")) {
-            byte[] bytes = new byte[length];
-            file.seek(position);
-            file.readFully(bytes);
-            return bytes;
+    /** Defers an interrupt, which would look like a failure of the disk. */
+    byte[] read(int position, int length) throws IOException {
+        try (FileChannel file = open()) {
+            ByteBuffer bytes = ByteBuffer.allocate(length);
+            while (bytes.position() < length) {
+                bytes.limit(Math.min(length, bytes.position() + READ_BYTES_MAX));
+                if (file.read(bytes, position + bytes.position()) < 0) {
+                    throw new EOFException("the segment is too short: file=" + path());
+                }
+            }
+            return bytes.array();
+        } catch (ClosedByInterruptException e) {
+            Thread.interrupted();
+            try {
+                return read(position, length);
+            } finally {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private FileChannel open() throws IOException {
+        try {
+            return FileChannel.open(path(), StandardOpenOption.READ);
+        } catch (NoSuchFileException e) {
+            synchronized (this) { // waits for a concurrent rename
+                return FileChannel.open(path(), StandardOpenOption.READ);
+            }
         }
     }
 
@@ -44,7 +71,7 @@ final class SegmentPath {
     }
 
     /** Removes any bytes after the last record. */
-    synchronized void trim(int sizeBytes) throws IOException {
+    void trim(int sizeBytes) throws IOException {
         if (Files.size(name.path()) > sizeBytes) {
             try (FileChannel file = FileChannel.open(name.path(), StandardOpenOption.WRITE)) {
                 file.truncate(sizeBytes);
@@ -52,7 +79,7 @@ final class SegmentPath {
         }
     }
 
-    synchronized void delete() throws IOException {
+    void delete() throws IOException {
         Files.deleteIfExists(name.path());
     }
 }

@@ -16,6 +16,9 @@ final class Segments {
     private static final int CACHED_BYTES_MAX = 4 << 20;
     static final int CACHED_ENTRIES_MAX = 2_048;
 
+    /** Large entries may exceed the limit up to this one, to keep {@link SegmentLog#RECENT_ENTRIES}. */
+    private static final int RECENT_BYTES_MAX = 24 << 20;
+
     private final List<Segment> all = new ArrayList<>();
 
     private volatile long firstIndex = RaftLog.INVALID_LOG_INDEX;
@@ -82,7 +85,7 @@ final class Segments {
 
     /** Shrinks the cache to its limits, but keeps the entries after {@code index}. */
     void evictThrough(long index) {
-        while ((cachedEntries > CACHED_ENTRIES_MAX || cachedBytes > CACHED_BYTES_MAX) && firstCachedIndex() <= index) {
+        while (isCacheFull() && firstCachedIndex() <= index) {
             evict(firstCachedIndex());
         }
     }
@@ -114,6 +117,11 @@ final class Segments {
         }
         publishFirstIndex();
         return purged;
+    }
+
+    private boolean isCacheFull() {
+        int bytesMax = cachedEntries > SegmentLog.RECENT_ENTRIES ? CACHED_BYTES_MAX : RECENT_BYTES_MAX;
+        return cachedEntries > CACHED_ENTRIES_MAX || cachedBytes > bytesMax;
     }
 
     private long firstCachedIndex() {

@@ -16,8 +16,8 @@ final class FollowerWindow {
 
     /**
      * The limit on entries in flight. It is high because a follower replies only after its fsync, and entries must keep
-     * reaching its memory while its disk stalls. It is below {@link PeerRpcType#UNFLUSHED_ENTRIES_MAX}, at which the
-     * follower's Ratis would wait for the disk while holding the locks that votes, heartbeats and the status need.
+     * reaching its memory while its disk stalls. It is below {@link PeerRpcType#UNFLUSHED_ENTRIES_MAX}, at which a
+     * follower of 1.0 would wait for the disk while holding the locks that votes, heartbeats and the status need.
      */
     static final int IN_FLIGHT_MAX = 8_192;
 

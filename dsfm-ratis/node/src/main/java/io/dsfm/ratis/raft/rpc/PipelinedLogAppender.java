@@ -1,6 +1,7 @@
 package io.dsfm.ratis.raft.rpc;
 
 import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.raft.log.SegmentLog;
 import io.dsfm.ratis.raft.rpc.FollowerWindow.Sent;
 import io.dsfm.ratis.support.thread.DutyCycle;
 import io.dsfm.ratis.wire.RateLimitedWarning;
@@ -60,7 +61,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
     private static final long HELD_MILLIS = 2;
 
     /** Beyond this lag, in entries, the log may have to be read from disk, which only the daemon may do. */
-    static final long BEHIND_MAX = 128;
+    static final long BEHIND_MAX = SegmentLog.RECENT_ENTRIES;
 
     /** How often the follower's commit index is reported to Ratis. The call is costly and only feeds a metric. */
     private static final long COMMIT_REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

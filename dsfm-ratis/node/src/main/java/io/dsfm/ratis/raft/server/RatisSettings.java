@@ -37,17 +37,8 @@ public final class RatisSettings {
      */
     public static final int ENTRY_BYTES_MAX = NodeConfig.Limits.ENTRY_BYTES_MAX + ENTRY_OVERHEAD_BYTES;
 
-    /** Ratis needs room for a whole entry plus some slack. */
-    private static final int WRITE_BUFFER_SLACK_BYTES = 1_024;
-
-    /** Small, because a new leader starts a new segment and clients wait for its preallocation. */
-    private static final int PREALLOCATED_BYTES = 256 << 10;
-
     /** Takes one second at 1 Mbit/s, so that a follower on a slow link still hears from its leader between chunks. */
     private static final SizeInBytes SNAPSHOT_CHUNK = SizeInBytes.valueOf("128KB");
-
-    /** Closed segments cached in addition to the open one. */
-    private static final int CACHED_SEGMENTS = 2;
 
     private RatisSettings() {}
 
@@ -106,13 +97,9 @@ public final class RatisSettings {
         return properties;
     }
 
-    /**
-     * Maps {@link Durability#RELAXED} to Ratis's unsafe flush. Ratis's asynchronous flush is never used: when an fsync
-     * ends, even a failed one, it marks all queued entries as flushed, including unwritten ones. It also has a race
-     * that can leave the last entry waiting for the next.
-     */
+    /** Maps {@link Durability#RELAXED} to Ratis's unsafe flush, which DSFM's log also honors. */
     public static void setDurability(RaftProperties properties, Durability durability) {
-        RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
+
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, durability == Durability.RELAXED);
     }
 
@@ -158,37 +145,27 @@ public final class RatisSettings {
         int entryBytes = config.limits().entryBytes() + ENTRY_OVERHEAD_BYTES;
         int segmentBytes = Math.max(config.snapshots().segmentBytes(), 2 * entryBytes);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
-        RaftServerConfigKeys.Log.setPreallocatedSize(
-                properties, SizeInBytes.valueOf(Math.min(segmentBytes, PREALLOCATED_BYTES)));
+
         setEntryBytesMax(properties, NodeConfig.Limits.ENTRY_BYTES_MAX);
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.valueOf(0, TimeUnit.MILLISECONDS));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SNAPSHOT_CHUNK);
-        RaftServerConfigKeys.Log.setQueueElementLimit(properties, PeerRpcType.UNFLUSHED_ENTRIES_MAX);
+
         // Append on the receiving thread, so that no vote can come between the check of the term and the append.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
-        // Older segments are read only for a lagging follower.
-        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, CACHED_SEGMENTS);
+
         // Otherwise each commit would write a metadata entry.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-        // The node decides when to purge, and Ratis must then do so immediately.
-        RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     }
 
-    /**
-     * Sets the size of the largest entry that the log can write and read, not counting Ratis's own fields. Ratis
-     * allocates a direct buffer of this size.
-     */
+    /** Sets the size of the largest entry that a leader appends, not counting Ratis's own fields. */
     public static void setEntryBytesMax(RaftProperties properties, int entryBytes) {
         int storedBytes = entryBytes + ENTRY_OVERHEAD_BYTES;
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(storedBytes));
-        RaftServerConfigKeys.Log.setWriteBufferSize(
-                properties, SizeInBytes.valueOf(storedBytes + WRITE_BUFFER_SLACK_BYTES));
     }
 
     /** Whether a server with these properties fsyncs an entry before it counts. */
     public static boolean isForced(RaftProperties properties) {
-        return !RaftServerConfigKeys.Log.unsafeFlushEnabled(properties)
-                && !RaftServerConfigKeys.Log.asyncFlushEnabled(properties);
+        return !RaftServerConfigKeys.Log.unsafeFlushEnabled(properties);
     }
 
     private static TimeDuration duration(Duration duration) {

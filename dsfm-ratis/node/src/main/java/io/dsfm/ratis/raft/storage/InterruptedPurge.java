@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes an interrupted log purge. Ratis deletes obsolete segments newest first, so a crash during a purge leaves a
- * gap. Ratis refuses to start on a log with a gap, even though everything before the gap is obsolete.
+ * Completes an interrupted log purge. Deletions are not fsynced, so a crash during a purge can leave a
+ * gap. A log with a gap cannot be opened, even though everything before the gap is obsolete.
  *
  * <p>The gap can also follow the last segment: after a crash during a snapshot installation, or a power failure that
- * lost the end of the log, the log ends before the snapshot. Ratis starts on such a log but then rejects every append.
+ * lost the end of the log, the log ends before the snapshot.
  */
 public final class InterruptedPurge {
 

@@ -14,9 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the log before Ratis opens it, and truncates a torn write at its end, on which Ratis would refuse to start.
- * Given a damaged log, Ratis would delete what it cannot parse, would not name the damaged file, and would not notice
- * missing entries.
+ * Checks the log before it is opened, names damaged files and missing entries, and truncates a torn write at its end.
  *
  * <p>A damaged entry may look like a torn write, so the stored results are consulted to see what was committed. If the
  * log lacks committed entries, the node fetches them from its peers. Until then it neither leads nor votes for a
@@ -94,7 +92,7 @@ public record LogRecovery(RaftDirectory group, Watermark newest, boolean isAlone
     }
 
     /**
-     * Fsyncs the open segment, which a killed process may have left in the page cache. Ratis assumes that everything it
+     * Fsyncs the open segment, which a killed process may have left in the page cache. The log assumes that everything it
      * finds is durable and acknowledges it, so a later power failure could lose committed entries.
      */
     private static void fsyncOpenSegment(Path segments) throws IOException {

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
@@ -81,7 +82,7 @@ final class SegmentLogTest {
     }
 
     @Test
-    void equalsAModelThroughAppendsTruncationsPurgesSnapshotsAndRestarts() throws Exception {
+    void takesTurnsWithRatisThroughAppendsTruncationsPurgesSnapshotsAndRestarts() throws Exception {
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(4_096));
         restart(-1);
         TreeMap<Long, LogEntryProto> model = new TreeMap<>();
@@ -102,10 +103,18 @@ final class SegmentLogTest {
                     log.onSnapshotInstalled(snapshot);
                 }
                 case 4 -> log.closeSegment();
-                case 5, 6 -> {
+                case 5 -> {
                     model.put(next, entry(term, next, 1));
                     log.appendEntry(model.get(next)).get();
                     assertThat(log.getFlushIndex()).as("-Ddsfm.seed=%d", SEED).isEqualTo(next);
+                    log.close();
+                    try (RaftLog ratis = openWithRatis(snapshot)) {
+                        assertHolds(ratis, List.copyOf(model.values()));
+                        model.put(next + 1, entry(term + random.nextInt(2), next + 1, 100));
+                        ratis.appendEntry(model.get(next + 1)).get();
+                        term = ratis.getLastEntryTermIndex().getTerm();
+                        stop(ratis);
+                    }
                     restart(snapshot);
                 }
                 default -> added = entries(term, next, 1 + random.nextInt(20), random.nextInt(600));
@@ -121,22 +130,18 @@ final class SegmentLogTest {
     }
 
     @Test
-    void ratisContinuesItsFilesAndViceVersa() throws Exception {
+    void ratisReadsEntriesThatExceedTheWriteBuffer() throws Exception {
         List<LogEntryProto> all = new ArrayList<>(entries(1, 0, 3, 700_000));
         append(all);
         all.set(2, entry(2, 2, 0));
         append(all);
         log.close();
 
-        try (RaftLog ratis = SegmentedRaftLog.newBuilder()
-                .setMemberId(member)
-                .setStorage(storage)
-                .setProperties(properties)
-                .build()) {
-            ratis.open(-1, entry -> {});
+        try (RaftLog ratis = openWithRatis(-1)) {
             assertHolds(ratis, all);
             all.add(entry(2, 3, 5_000));
             ratis.appendEntry(all.get(3)).get();
+            stop(ratis);
         }
 
         open(-1);
@@ -207,6 +212,17 @@ final class SegmentLogTest {
     }
 
     @Test
+    void anInterruptDoesNotFailARead() throws Exception {
+        append(entries(1, 0, 1, 100));
+        restart(-1);
+
+        Thread.currentThread().interrupt();
+
+        assertThat(log.get(0)).isNotNull();
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
     void damageAfterTheStartFailsTheRead() throws Exception {
         append(entries(1, 0, 1, 100));
         restart(-1);
@@ -246,6 +262,23 @@ final class SegmentLogTest {
                 .setIndex(index)
                 .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(data)))
                 .build();
+    }
+
+    private RaftLog openWithRatis(long snapshotIndex) throws IOException {
+        RaftLog ratis = SegmentedRaftLog.newBuilder()
+                .setMemberId(member)
+                .setStorage(storage)
+                .setProperties(properties)
+                .build();
+        ratis.open(snapshotIndex, entry -> {});
+        return ratis;
+    }
+
+    /** Ratis's idle worker would take a second to notice that its log is closed. */
+    private static void stop(RaftLog ratis) {
+        assertThat(ratis)
+                .extracting("fileLogWorker.workerThreadExecutor")
+                .isInstanceOfSatisfying(ExecutorService.class, ExecutorService::shutdownNow);
     }
 
     private void restart(long snapshotIndex) throws IOException {

@@ -37,14 +37,6 @@ final class RatisSettingsTest {
     }
 
     @Test
-    void neverTakesForForcedWhatWasNotEvenWritten() {
-        for (Durability durability : Durability.values()) {
-            RaftProperties properties = properties(durability);
-            assertThat(RaftServerConfigKeys.Log.asyncFlushEnabled(properties)).isFalse();
-        }
-    }
-
-    @Test
     void theDurabilityOfAProcessIsSyncedUnlessItsPropertySaysOtherwise() {
         assertThat(Durability.ofProcess()).isEqualTo(Durability.SYNCED);
         System.setProperty(Durability.PROPERTY, "relaxed");
@@ -57,20 +49,6 @@ final class RatisSettingsTest {
         } finally {
             System.clearProperty(Durability.PROPERTY);
         }
-    }
-
-    @Test
-    void theWriteBufferFitsAnEntryOfAnyNodeUnlessAllLimitsAreKnown() {
-        RaftProperties properties = properties(Durability.SYNCED);
-        assertThat(RaftServerConfigKeys.Log.writeBufferSize(properties).getSizeInt())
-                .isGreaterThan(RatisSettings.ENTRY_BYTES_MAX);
-        assertThat(RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties).getSizeInt())
-                .isEqualTo(RatisSettings.ENTRY_BYTES_MAX);
-
-        RatisSettings.setEntryBytesMax(properties, 1 << 20);
-
-        assertThat(RaftServerConfigKeys.Log.writeBufferSize(properties).getSizeInt())
-                .isBetween(1 << 20, 2 << 20);
     }
 
     private static boolean isUnsafe(Durability durability) {
