@@ -115,10 +115,13 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
         // The peer sends nothing before WELCOME, so the old decoder has no buffered bytes.
         channel.pipeline().replace(HelloDecoder.class, "frames", Frame.decoder(Frame.LENGTH_MAX));
         channel.pipeline().addBefore("frames", "keepalive", new KeepAliveHandler());
-        out = new SendQueue(channel, level);
-        onWelcome.accept(hello, out);
-        // Precedes any message queued by other threads.
-        Frame.send(channel, Frame.WELCOME, 0, 0, FeatureGate.welcome());
+        SendQueue back = new SendQueue(channel, level);
+        out = back;
+        back.sendTogether(() -> {
+            onWelcome.accept(hello, back);
+            // Precedes any message queued by other threads.
+            Frame.send(channel, Frame.WELCOME, 0, 0, FeatureGate.welcome());
+        });
     }
 
     private void answer(String node, PeerMessage message, long correlationId, ByteBuffer body) {

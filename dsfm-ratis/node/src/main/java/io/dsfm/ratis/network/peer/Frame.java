@@ -8,6 +8,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -56,28 +57,32 @@ final class Frame {
     private Frame() {}
 
     static ByteBuf encode(ByteBufAllocator allocator, int kind, int message, long correlationId, byte[] body) {
-        return begin(allocator, kind, message, correlationId, body.length).writeBytes(body);
+        return encode(allocator, kind, message, correlationId, PeerBody.of(body));
     }
 
     static ByteBuf encode(ByteBufAllocator allocator, int kind, int message, long correlationId, PeerBody body) {
-        int sizeBytes = body.sizeBytes();
-        ByteBuf frame = begin(allocator, kind, message, correlationId, sizeBytes);
+        int sizeBytes = sizeBytes(body.sizeBytes());
+        ByteBuf frame = allocator.ioBuffer(sizeBytes);
         try {
-            body.writeTo(frame.nioBuffer(frame.writerIndex(), sizeBytes));
+            encode(frame.nioBuffer(0, sizeBytes), kind, message, correlationId, body);
         } catch (RuntimeException e) {
             frame.release();
             throw e;
         }
-        return frame.writerIndex(frame.writerIndex() + sizeBytes);
+        return frame.writerIndex(sizeBytes);
     }
 
-    private static ByteBuf begin(ByteBufAllocator allocator, int kind, int message, long correlationId, int bodyBytes) {
-        return allocator
-                .ioBuffer(4 + HEADER_BYTES + bodyBytes)
-                .writeInt(HEADER_BYTES + bodyBytes)
-                .writeByte(kind)
-                .writeByte(message)
-                .writeLong(correlationId);
+    /** Fills a buffer that has exactly the frame's size remaining. */
+    static void encode(ByteBuffer target, int kind, int message, long correlationId, PeerBody body) {
+        target.putInt(target.remaining() - Integer.BYTES)
+                .put((byte) kind)
+                .put((byte) message)
+                .putLong(correlationId);
+        body.writeTo(target);
+    }
+
+    static int sizeBytes(int bodyBytes) {
+        return Integer.BYTES + HEADER_BYTES + bodyBytes;
     }
 
     static void send(Channel channel, int kind, int message, long correlationId, byte[] body) {

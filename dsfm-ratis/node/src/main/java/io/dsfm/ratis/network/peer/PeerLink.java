@@ -200,6 +200,10 @@ final class PeerLink {
     void close() {
         isClosed = true;
         checks.forEach(check -> check.cancel(false));
+        SendQueue up = out;
+        if (up != null) {
+            up.endDirectWrites();
+        }
         Channel open = attempt;
         if (open != null) {
             open.close();
@@ -227,6 +231,8 @@ final class PeerLink {
                         connected.config().setRecvByteBufAllocator(Frame.readBuffers());
                         if (tls != null) {
                             connected.pipeline().addLast(tls.connecting(connected.alloc()));
+                        } else {
+                            DirectWriter.addTo(connected);
                         }
                         connected.pipeline().addLast(Frame.decoder(Frame.LENGTH_MAX), new Handler());
                     }

@@ -228,6 +228,8 @@ public final class PeerSockets implements PeerNetwork {
                         channel.config().setRecvByteBufAllocator(Frame.readBuffers());
                         if (tls != null) {
                             tls.accepting(channel, PeerSockets::needsTls);
+                        } else {
+                            DirectWriter.addTo(channel);
                         }
                         HelloCheck check =
                                 new HelloCheck(group, self, membersDigest, () -> introduction, links.keySet());

@@ -11,12 +11,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one connection's outbound frames in order. In Netty, a write from the event loop overtakes writes queued by
  * other threads, and a follower rejects entries that arrive out of order.
  *
- * <p>Threading: any thread sends without blocking; the channel's event loop writes all queued frames with one flush.
+ * <p>Threading: any thread sends without blocking, through the {@link DirectWriter} if possible. Otherwise the channel's
+ * event loop writes all queued frames with one flush.
  *
  * <p>Failure: frames that cannot be written are dropped.
  */
@@ -25,6 +27,11 @@ final class SendQueue {
     private final Channel channel;
     private final FeatureLevel peerLevel;
     private final Queue<ByteBuf> frames = new ConcurrentLinkedQueue<>();
+    private final @Nullable DirectWriter direct;
+
+    /** The queued frames that have not reached the channel yet. A direct write must not overtake them. */
+    private final AtomicInteger queued = new AtomicInteger();
+
     /** Whether a write task is queued on the event loop. */
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     /** Calls of {@link #sendTogether} in progress. */
@@ -33,6 +40,7 @@ final class SendQueue {
     SendQueue(Channel channel, FeatureLevel peerLevel) {
         this.peerLevel = peerLevel;
         this.channel = channel;
+        this.direct = channel.pipeline().get(DirectWriter.class);
     }
 
     Channel channel() {
@@ -53,11 +61,24 @@ final class SendQueue {
     }
 
     void send(int kind, int message, long correlationId, byte[] body) {
-        send(Frame.encode(channel.alloc(), kind, message, correlationId, body));
+        send(kind, message, correlationId, PeerBody.of(body));
     }
 
     void send(int kind, int message, long correlationId, PeerBody body) {
-        send(Frame.encode(channel.alloc(), kind, message, correlationId, body));
+        boolean isWritten = direct != null
+                && holds.get() == 0
+                && queued.get() == 0
+                && direct.tryWrite(kind, message, correlationId, body);
+        if (!isWritten) {
+            send(Frame.encode(channel.alloc(), kind, message, correlationId, body));
+        }
+    }
+
+    /** Precedes the shutdown of the event loop, which closes the socket without telling any handler first. */
+    void endDirectWrites() {
+        if (direct != null) {
+            direct.end();
+        }
     }
 
     /** Runs {@code sends} and starts no write until it returns, so that its frames can share one. */
@@ -72,6 +93,7 @@ final class SendQueue {
     }
 
     private void send(ByteBuf frame) {
+        queued.incrementAndGet();
         frames.add(frame);
         if (holds.get() == 0) { // read after adding, so that a hold that is ending writes this frame
             startWrite();
@@ -99,6 +121,7 @@ final class SendQueue {
         boolean isWritten = false;
         for (ByteBuf frame = frames.poll(); frame != null; frame = frames.poll()) {
             channel.write(frame, channel.voidPromise());
+            queued.decrementAndGet();
             isWritten = true;
         }
         if (isWritten) {

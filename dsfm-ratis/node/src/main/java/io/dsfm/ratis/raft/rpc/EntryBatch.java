@@ -29,7 +29,7 @@ final class EntryBatch {
      */
     static List<LogEntryProto> take(Source log, long firstIndex, long nextIndex, long sizeBytesMax)
             throws RaftLogIOException {
-        List<LogEntryProto> entries = new ArrayList<>();
+        List<LogEntryProto> entries = new ArrayList<>((int) Math.max(0, nextIndex - firstIndex));
         long sizeBytes = 0;
         for (long index = firstIndex; index < nextIndex; index++) {
             LogEntryProto entry;

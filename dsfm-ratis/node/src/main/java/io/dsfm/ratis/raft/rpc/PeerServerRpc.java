@@ -4,7 +4,6 @@ import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.ElectionGuard;
-import io.dsfm.ratis.raft.GroupTime;
 import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.log.SegmentLog;
 import io.dsfm.ratis.support.thread.Daemons;
@@ -330,17 +329,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
 
     @Override
     public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(AppendEntriesRequestProto request) {
-        String node = target(request.getServerRequest());
-        return append(node, request)
-                .thenApply(reply -> parse(node, PeerMessage.APPEND_ENTRIES, reply, AppendEntriesReplyProto.parser()));
-    }
-
-    /** Sends entries or a heartbeat, and returns the serialized reply. */
-    CompletableFuture<byte[]> append(String node, AppendEntriesRequestProto request) {
-        long nanos = request.getEntriesCount() == 0 ? wiring.time().now() : GroupTime.UNKNOWN;
-        AppendEntriesRequestProto extended =
-                nanos == GroupTime.UNKNOWN ? request : ExtraFields.withTime(request, nanos);
-        return network.ask(node, PeerMessage.APPEND_ENTRIES, new ProtobufBody(extended));
+        return ask(PeerMessage.APPEND_ENTRIES, request.getServerRequest(), request, AppendEntriesReplyProto.parser());
     }
 
     @Override
@@ -390,7 +379,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
     }
 
     /** Parses a node's reply; throws {@link IllegalStateException} if it is malformed. */
-    static <T> T parse(String node, PeerMessage message, byte[] reply, Parser<T> parser) {
+    private static <T> T parse(String node, PeerMessage message, byte[] reply, Parser<T> parser) {
         try {
             return parser.parseFrom(reply);
         } catch (InvalidProtocolBufferException e) {

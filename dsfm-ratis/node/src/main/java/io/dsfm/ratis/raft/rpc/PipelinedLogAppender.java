@@ -1,6 +1,7 @@
 package io.dsfm.ratis.raft.rpc;
 
 import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.raft.GroupTime;
 import io.dsfm.ratis.raft.log.SegmentLog;
 import io.dsfm.ratis.raft.rpc.FollowerWindow.Sent;
 import io.dsfm.ratis.support.thread.DutyCycle;
@@ -13,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -69,6 +69,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
     private static final long NOT_WAITING = Long.MIN_VALUE;
 
     private final PeerServerRpc rpc;
+    private final RaftLog log;
     private final String node;
     private final long term;
     private final RequestTemplate template = new RequestTemplate();
@@ -118,6 +119,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         super(server, leaderState, follower);
         this.signal = signal;
         rpc = (PeerServerRpc) getServerRpc();
+        log = server.getRaftLog();
         node = follower.getId().toString();
         term = server.getInfo().getCurrentTerm();
         pacer = new SendPacer(rpc.wiring().delay(), rpc.timer(node), this::drain);
@@ -139,6 +141,12 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
     @Override
     public long confirmedRound() {
         return confirmedRound;
+    }
+
+    /** Ratis allocates on each lookup. */
+    @Override
+    public RaftLog getRaftLog() {
+        return log;
     }
 
     @Override
@@ -245,7 +253,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         return false;
     }
 
-    private void processReplies() {
+    private void processReplies() throws IOException {
         for (Completed completed = completions.poll(); completed != null; completed = completions.poll()) {
             Sent sent = completed.sent();
             if (isRunning()) {
@@ -255,13 +263,11 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         }
     }
 
-    private void take(Completed completed) {
+    private void take(Completed completed) throws IOException {
         Sent sent = completed.sent();
         byte[] reply = completed.reply();
         if (reply != null) {
-            onReply(
-                    sent,
-                    PeerServerRpc.parse(node, PeerMessage.APPEND_ENTRIES, reply, AppendEntriesReplyProto.parser()));
+            onReply(sent, AppendReply.parse(reply));
         } else if (window.isCurrent(sent)) {
             String reason = String.valueOf(completed.failure());
             LOG.debug("{}: request failed: firstIndex={}, {}", this, sent.firstIndex(), reason);
@@ -269,49 +275,47 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         }
     }
 
-    private void onReply(Sent sent, AppendEntriesReplyProto reply) {
+    private void onReply(Sent sent, AppendReply reply) {
         FollowerInfo follower = getFollower();
         follower.updateLastRpcResponseTime();
         follower.updateLastRespondedAppendEntriesSendTime(sent.at());
-        switch (reply.getResult()) {
+        switch (reply.result()) {
             case SUCCESS -> {
                 window.onSuccess();
                 rpc.wiring().lease().onHeard(node, sent.atNanos());
                 if (sent.atNanos() - commitReportedNanos >= COMMIT_REPORT_NANOS) {
                     commitReportedNanos = sent.atNanos();
-                    getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
+                    getLeaderState().onFollowerCommitIndex(follower, reply.commitIndex());
                 }
                 // A successful heartbeat does not imply that the follower's entries are flushed.
-                if (sent.entries() > 0 && follower.updateMatchIndex(reply.getMatchIndex())) {
-                    follower.updateNextIndex(reply.getMatchIndex() + 1);
+                if (sent.entries() > 0 && follower.updateMatchIndex(reply.matchIndex())) {
+                    follower.updateNextIndex(reply.matchIndex() + 1);
                     rpc.onMatched(
-                            matchReport,
-                            reply.getTerm() == getServer().getInfo().getCurrentTerm());
+                            matchReport, reply.term() == getServer().getInfo().getCurrentTerm());
                 }
             }
-            case NOT_LEADER -> onFollowerTerm(reply.getTerm());
+            case NOT_LEADER -> onFollowerTerm(reply.term());
             case INCONSISTENCY -> {
                 if (window.isCurrent(sent)) {
                     startEpoch();
                     // A follower whose first entry conflicts also asks for index 0, but its log is not empty.
-                    isFollowerEmpty = reply.getNextIndex() == RaftLog.LEAST_VALID_LOG_INDEX
+                    isFollowerEmpty = reply.nextIndex() == RaftLog.LEAST_VALID_LOG_INDEX
                             && sent.firstIndex() > RaftLog.LEAST_VALID_LOG_INDEX + 1;
                     // Heartbeats carry the previous entry too, so a follower that has lost entries is repaired without
                     // waiting for a new append.
-                    follower.setNextIndex(getNextIndexForInconsistency(sent.firstIndex(), reply.getNextIndex()));
+                    follower.setNextIndex(getNextIndexForInconsistency(sent.firstIndex(), reply.nextIndex()));
                 }
                 // The follower may have received its entries from an earlier appender. On an idle log, no successful
                 // append would ever report them.
-                long committed =
-                        Math.min(reply.getFollowerCommit(), getRaftLog().getLastCommittedIndex());
+                long committed = Math.min(reply.commitIndex(), log.getLastCommittedIndex());
                 if (follower.updateMatchIndex(committed)) {
                     getLeaderState().onFollowerSuccessAppendEntries(follower);
                 }
             }
-            default -> warning.log(LOG, Level.WARN, "unknown", this + ": unknown reply: " + reply.getResult());
+            default -> warning.log(LOG, Level.WARN, "unknown", this + ": unknown reply: " + reply.result());
         }
         // A follower with a different log still acknowledges the leader, unless it is in a later term.
-        if (sent.round() > confirmedRound && reply.getResult() != AppendResult.NOT_LEADER && reply.getTerm() <= term) {
+        if (sent.round() > confirmedRound && reply.result() != AppendResult.NOT_LEADER && reply.term() <= term) {
             confirmedRound = sent.round();
             rpc.reads().onConfirmed(getServer());
         }
@@ -380,8 +384,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
                 }
                 return;
             }
-            if (maySend
-                    && needsDaemon(getRaftLog().getNextIndex() - getFollower().getNextIndex())) {
+            if (maySend && needsDaemon(log.getNextIndex() - getFollower().getNextIndex())) {
                 signal.signal();
                 return;
             }
@@ -390,12 +393,12 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
             }
             long urgent =
                     rpc.wiring().delay().urgent(); // read first, so that the request includes these urgent entries
-            AppendEntriesRequestProto request = newAppendEntriesRequest(callIds.getAndIncrement(), isHeartbeatDue);
+            AppendRequest request = nextRequest(callIds.getAndIncrement(), isHeartbeatDue);
             // After a step-down, the entries and the commit index may have been read from different leaders' logs.
             if (request == null || !isRunning()) {
                 return;
             }
-            if (request.getEntriesCount() > 0) {
+            if (request.entryCount() > 0) {
                 pacer.onSending(urgent);
             }
             send(request);
@@ -403,9 +406,8 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
     }
 
     /** Returns null if there is nothing to send. A heartbeat has no entries, so its reply never waits for the disk. */
-    @Override
-    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
-            throws RaftLogIOException {
+    @Nullable
+    AppendRequest nextRequest(long callId, boolean heartbeat) throws RaftLogIOException {
         FollowerInfo follower = getFollower();
         long firstIndex = follower.getNextIndex();
         TermIndex previous = getPrevious(firstIndex);
@@ -417,7 +419,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
                 && firstIndex != follower.getSnapshotIndex() + 1) {
             return null; // the previous entry was purged, so the follower needs a snapshot
         }
-        RaftLog log = getRaftLog();
+
         long nextIndex = Math.min(log.getNextIndex(), firstIndex + REQUEST_ENTRIES_MAX);
         List<LogEntryProto> entries = EntryBatch.take(log::get, firstIndex, nextIndex, REQUEST_BYTES_MAX);
         if (entries.isEmpty()) {
@@ -428,9 +430,9 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
             retryAfter(HELD_MILLIS);
             return null;
         }
-        AppendEntriesRequestProto lean = previous == null
+        AppendRequest lean = previous == null
                 ? null
-                : template.tryBuild(entries, previous, log.getLastCommittedIndex(), callId, System.nanoTime());
+                : template.tryBuild(entries, previous, log.getLastCommittedIndex(), System.nanoTime());
         return lean != null ? lean : newRequest(entries, previous, callId);
     }
 
@@ -438,14 +440,21 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
      * Clears the {@code initializing} flag for established members. Ratis never marks a node that was added as a
      * non-voter as caught up. If that node restarted before its log named it, it would wait forever and never vote.
      */
-    private AppendEntriesRequestProto newRequest(
-            List<LogEntryProto> entries, @Nullable TermIndex previous, long callId) {
+    private AppendRequest newRequest(List<LogEntryProto> entries, @Nullable TermIndex previous, long callId) {
         AppendEntriesRequestProto request =
                 getLeaderState().newAppendEntriesRequestProto(getFollower(), entries, previous, callId);
         template.onBuilt(request, System.nanoTime());
-        return request.getInitializing() && isMember()
-                ? request.toBuilder().setInitializing(false).build()
-                : request;
+        AppendEntriesRequestProto header = request.toBuilder()
+                .setInitializing(request.getInitializing() && !isMember())
+                .clearPreviousLog()
+                .clearEntries()
+                .clearLeaderCommit()
+                .build();
+        long nanos = entries.isEmpty() ? rpc.wiring().time().now() : GroupTime.UNKNOWN;
+        if (nanos != GroupTime.UNKNOWN) {
+            header = ExtraFields.withTime(header, nanos);
+        }
+        return new AppendRequest(header.toByteString(), previous, entries, request.getLeaderCommit());
     }
 
     /** One round is asked at a time, so that queries which arrive meanwhile share the next. */
@@ -455,14 +464,12 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
 
     /** With entries in flight, the commit index waits for their replies. */
     private boolean isCommitIndexDue(boolean hasEntries) {
-        return !hasEntries
-                && window.inFlight() == 0
-                && commitNotifier.isDue(getRaftLog().getLastCommittedIndex());
+        return !hasEntries && window.inFlight() == 0 && commitNotifier.isDue(log.getLastCommittedIndex());
     }
 
     private boolean isStored(RaftPeerId voter, long index) {
         boolean isSelf = voter.equals(getServer().getId());
-        long storedIndex = isSelf ? getRaftLog().getFlushIndex() : rpc.matchIndex(voter, term);
+        long storedIndex = isSelf ? log.getFlushIndex() : rpc.matchIndex(voter, term);
         return storedIndex >= index;
     }
 
@@ -492,29 +499,20 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         return rpc.isConnected(node);
     }
 
-    /** For a heartbeat, the index of the next entry to send. */
-    private static long firstIndexOf(AppendEntriesRequestProto request) {
-        if (request.getEntriesCount() > 0) {
-            return request.getEntries(0).getIndex();
-        }
-        return request.hasPreviousLog() ? request.getPreviousLog().getIndex() + 1 : RaftLog.LEAST_VALID_LOG_INDEX;
-    }
-
-    private void send(AppendEntriesRequestProto request) {
-        int entries = request.getEntriesCount();
-        long firstIndex = firstIndexOf(request);
+    private void send(AppendRequest request) {
+        int entries = request.entryCount();
+        long firstIndex = request.firstIndex();
         long round = rpc.reads().round();
-        Sent sent = window.onSending(firstIndex, entries, request.getSerializedSize(), round);
+        Sent sent = window.onSending(firstIndex, entries, request.sizeBytes(), round);
         if (entries == 0) {
             askedRound = sent.round();
         } else {
             isFollowerEmpty = false; // even if no reply arrives
-            long lastIndex = request.getEntries(entries - 1).getIndex();
-            getFollower().increaseNextIndex(lastIndex + 1);
+            getFollower().increaseNextIndex(firstIndex + entries);
         }
-        commitNotifier.onSent(Math.min(request.getLeaderCommit(), CommitBound.of(request)));
+        commitNotifier.onSent(request.commitIndex());
         getFollower().updateLastRpcSendTime(entries == 0);
-        rpc.append(node, request).whenComplete((reply, failure) -> {
+        rpc.wiring().network().ask(node, PeerMessage.APPEND_ENTRIES, request).whenComplete((reply, failure) -> {
             completions.add(new Completed(sent, reply, failure));
             drain();
         });

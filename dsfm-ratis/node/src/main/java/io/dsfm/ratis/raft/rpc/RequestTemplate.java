@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +20,8 @@ final class RequestTemplate {
     /** How long a template is used, which bounds the age of the follower's metric. */
     static final long VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Holds only the fields that are constant during a term. */
-    private @Nullable AppendEntriesRequestProto template;
+    /** The fields that are constant during a term, serialized. The call id is repeated, because a follower only echoes it. */
+    private @Nullable ByteString template;
 
     private long builtNanos;
 
@@ -32,22 +33,16 @@ final class RequestTemplate {
                 : AppendEntriesRequestProto.newBuilder()
                         .setServerRequest(request.getServerRequest())
                         .setLeaderTerm(request.getLeaderTerm())
-                        .build();
+                        .build()
+                        .toByteString();
     }
 
     /** Returns the request, or null if Ratis has to build this one. */
     @Nullable
-    AppendEntriesRequestProto tryBuild(
-            List<LogEntryProto> entries, TermIndex previous, long commitIndex, long callId, long nowNanos) {
+    AppendRequest tryBuild(List<LogEntryProto> entries, TermIndex previous, long commitIndex, long nowNanos) {
         if (template == null || nowNanos - builtNanos >= VALID_NANOS) {
             return null;
         }
-        return AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(template.getServerRequest().toBuilder().setCallId(callId))
-                .setLeaderTerm(template.getLeaderTerm())
-                .setPreviousLog(previous.toProto())
-                .addAllEntries(entries)
-                .setLeaderCommit(Math.min(commitIndex, previous.getIndex() + entries.size()))
-                .build();
+        return new AppendRequest(template, previous, entries, commitIndex);
     }
 }

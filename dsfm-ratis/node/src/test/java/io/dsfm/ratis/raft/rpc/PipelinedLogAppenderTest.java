@@ -94,7 +94,7 @@ final class PipelinedLogAppenderTest {
         long nextIndex = leader.appender.getFollower().getNextIndex();
         assertThat(nextIndex).isBetween((long) FollowerWindow.IN_FLIGHT_MAX, FollowerWindow.IN_FLIGHT_MAX + 101L);
 
-        assertThat(leader.appender.newAppendEntriesRequest(0, false).getEntriesCount())
+        assertThat(leader.appender.nextRequest(0, false).entryCount())
                 .isEqualTo(PipelinedLogAppender.REQUEST_ENTRIES_MAX);
     }
 

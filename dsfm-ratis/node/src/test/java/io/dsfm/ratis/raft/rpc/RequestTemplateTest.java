@@ -2,6 +2,7 @@ package io.dsfm.ratis.raft.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -19,31 +20,32 @@ final class RequestTemplateTest {
     private final RequestTemplate template = new RequestTemplate();
 
     @Test
-    void buildsRatisRequestWithoutTheCommitInfos() {
+    void buildsRatisRequestWithoutTheCommitInfos() throws IOException {
         template.onBuilt(ofRatis(TermIndex.valueOf(5, 3), 2, 1), 0);
 
-        assertThat(template.tryBuild(ENTRIES, PREVIOUS, 9, 2, 0))
+        assertThat(AppendEntriesRequestProto.parseFrom(
+                        template.tryBuild(ENTRIES, PREVIOUS, 9, 0).toArray()))
                 .isEqualTo(
-                        ofRatis(PREVIOUS, 9, 2).toBuilder().clearCommitInfos().build());
+                        ofRatis(PREVIOUS, 9, 1).toBuilder().clearCommitInfos().build());
     }
 
     @Test
     void neverCommitsBeyondTheRequestsLastEntry() {
         template.onBuilt(ofRatis(PREVIOUS, 9, 1), 0);
 
-        assertThat(template.tryBuild(ENTRIES, PREVIOUS, 50, 2, 0))
-                .extracting(AppendEntriesRequestProto::getLeaderCommit)
+        assertThat(template.tryBuild(ENTRIES, PREVIOUS, 50, 0))
+                .extracting(AppendRequest::commitIndex)
                 .isEqualTo(11L);
     }
 
     @Test
     void leavesTheFirstRequestAndOneInEachPeriodToRatis() {
-        assertThat(template.tryBuild(ENTRIES, PREVIOUS, 9, 1, 0)).isNull();
+        assertThat(template.tryBuild(ENTRIES, PREVIOUS, 9, 0)).isNull();
         template.onBuilt(ofRatis(PREVIOUS, 9, 1), 0);
 
-        assertThat(template.tryBuild(ENTRIES, PREVIOUS, 9, 2, RequestTemplate.VALID_NANOS - 1))
+        assertThat(template.tryBuild(ENTRIES, PREVIOUS, 9, RequestTemplate.VALID_NANOS - 1))
                 .isNotNull();
-        assertThat(template.tryBuild(ENTRIES, PREVIOUS, 9, 3, RequestTemplate.VALID_NANOS))
+        assertThat(template.tryBuild(ENTRIES, PREVIOUS, 9, RequestTemplate.VALID_NANOS))
                 .isNull();
     }
 
@@ -52,7 +54,7 @@ final class RequestTemplateTest {
         template.onBuilt(
                 ofRatis(PREVIOUS, 9, 1).toBuilder().setInitializing(true).build(), 0);
 
-        assertThat(template.tryBuild(ENTRIES, PREVIOUS, 9, 2, 0)).isNull();
+        assertThat(template.tryBuild(ENTRIES, PREVIOUS, 9, 0)).isNull();
     }
 
     private static AppendEntriesRequestProto ofRatis(TermIndex previous, long commitIndex, long callId) {
