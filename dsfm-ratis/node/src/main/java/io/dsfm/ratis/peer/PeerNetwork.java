@@ -99,7 +99,13 @@ public interface PeerNetwork extends AutoCloseable {
         replies.run();
     }
 
-    /** The thread that reads the node's requests and writes the replies, if it accepts tasks. They must not block. */
+    /**
+     * The thread that reads the node's requests and writes the replies, if it accepts tasks.
+     *
+     * @deprecated not called; a reply may complete on any thread
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // there is no replacement
     default Optional<Executor> replyLoop(String node) {
         return Optional.empty();
     }

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -329,11 +328,6 @@ final class Partition {
             @Override
             public void replyTogether(String node, Runnable replies) {
                 network.replyTogether(node, replies);
-            }
-
-            @Override
-            public Optional<Executor> replyLoop(String node) {
-                return network.replyLoop(node);
             }
 
             @Override

@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -247,11 +246,6 @@ public final class MemoryNetwork implements PeerNetwork {
 
     private PeerReceiver receiver() {
         return Objects.requireNonNull(receiver);
-    }
-
-    @Override
-    public Optional<Executor> replyLoop(String node) {
-        return Optional.of(arrivals);
     }
 
     @Override

@@ -36,7 +36,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -308,12 +307,6 @@ public final class PeerSockets implements PeerNetwork {
         } else {
             back.sendTogether(replies);
         }
-    }
-
-    @Override
-    public Optional<Executor> replyLoop(String node) {
-        return Optional.ofNullable(connected.get(node))
-                .map(back -> back.channel().eventLoop());
     }
 
     @Override

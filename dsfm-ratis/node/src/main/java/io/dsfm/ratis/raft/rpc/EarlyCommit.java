@@ -1,12 +1,13 @@
 package io.dsfm.ratis.raft.rpc;
 
 import io.dsfm.ratis.raft.PeerListener;
-import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -41,6 +42,11 @@ final class EarlyCommit {
     private final Executor executor;
     /** The highest index reported so far. A committed entry is never truncated, so this holds across terms. */
     private final AtomicLong reportedIndex = new AtomicLong(CommitRule.NONE);
+
+    /** Cached, because Ratis allocates whenever it lists them. */
+    private volatile @Nullable Voters voters;
+
+    private record Voters(RaftConfiguration members, List<RaftPeerId> ids) {}
 
     /**
      * Creates the check.
@@ -95,22 +101,32 @@ final class EarlyCommit {
         if (!division.getInfo().isLeader() || !members.getPreviousPeers().isEmpty()) {
             return null;
         }
-        Collection<RaftPeer> voters = members.getCurrentPeers();
-        long[] matched = new long[voters.size()];
-        int next = 0;
-        for (RaftPeer voter : voters) {
-            if (voter.getId().equals(division.getId())) {
-                matched[next++] = division.getRaftLog().getFlushIndex();
+        List<RaftPeerId> ids = votersOf(members);
+        long[] matched = new long[ids.size()];
+        for (int i = 0; i < matched.length; i++) {
+            if (ids.get(i).equals(division.getId())) {
+                matched[i] = division.getRaftLog().getFlushIndex();
                 continue;
             }
-            Follower follower = followers.apply(voter.getId().toString());
+            Follower follower = followers.apply(ids.get(i).toString());
             // An appender from an earlier term may have matched entries that have since been replaced.
             if (follower == null || follower.term() != term) {
                 return null;
             }
-            matched[next++] = follower.matchIndex();
+            matched[i] = follower.matchIndex();
         }
         return matched;
+    }
+
+    private List<RaftPeerId> votersOf(RaftConfiguration members) {
+        Voters known = voters;
+        if (known == null || !known.members().equals(members)) {
+            known = new Voters(
+                    members,
+                    members.getCurrentPeers().stream().map(RaftPeer::getId).toList());
+            voters = known;
+        }
+        return known.ids();
     }
 
     private long termOf(long index) {

@@ -75,6 +75,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
     private final Map<String, PipelinedLogAppender> appenders = new ConcurrentHashMap<>();
     private final ReadQuorum reads = new ReadQuorum(appenders::get);
     private final CommitPacer commits = new CommitPacer();
+    private final ReplyExecutor executor = new ReplyExecutor();
     private final VoteTally tally = new VoteTally();
     /** Null until this node has had a follower. */
     private volatile @Nullable EarlyCommit earlyCommit;
@@ -97,7 +98,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
             if (division.getInfo().isListener()) {
                 RatisState.stopTimer(division);
             }
-            RatisState.setExecutor(division, adapter.executor());
+            RatisState.setExecutor(division, executor);
             Runnable report = () -> RatisState.updateCommit(division);
             ((SegmentLog) division.getRaftLog()).setAfterFlush(() -> onFlushed(report));
         }
@@ -268,7 +269,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
 
     /** This node's log worker has changed the flush index. */
     private void onFlushed(Runnable report) {
-        adapter.executor().onFlushed();
+        executor.onFlushed();
         commits.report(report);
         EarlyCommit check = earlyCommit;
         if (check != null) {

@@ -82,8 +82,6 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     /** Admits one append or chunk at a time. Unlike the {@link DivisionLock}, it can be tried without blocking. */
     private final Lock logLock = new ReentrantLock();
 
-    private final ReplyExecutor executor = new ReplyExecutor(() -> offloaded.get() > 0 || chunks.get() > 0);
-
     /** The server's only division, cached on first use. */
     private volatile RaftServer.@Nullable Division division;
 
@@ -151,7 +149,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
      * are offloaded too, which preserves that order.
      */
     private CompletableFuture<byte[]> appendInOrder(String from, AppendEntriesRequestProto request) throws IOException {
-        executor.replyOn(wiring.network().replyLoop(from).orElse(null));
+
         if (offloaded.get() == 0 && !mayBlock(request) && logLock.tryLock()) {
             try {
                 return append(from, request, false);
@@ -173,10 +171,6 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
             answer.completeExceptionally(closing());
         }
         return answer;
-    }
-
-    ReplyExecutor executor() {
-        return executor;
     }
 
     private boolean mayBlock(AppendEntriesRequestProto request) throws IOException {

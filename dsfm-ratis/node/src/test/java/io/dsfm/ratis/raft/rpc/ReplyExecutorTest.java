@@ -2,26 +2,16 @@ package io.dsfm.ratis.raft.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The test's thread plays both the log worker and the event loop. */
+/** The test's thread plays the log worker. */
 @Timeout(60)
 final class ReplyExecutorTest {
 
-    private final Queue<Runnable> eventLoop = new ArrayDeque<>();
-    private boolean mayBlock;
-    private final ReplyExecutor executor = new ReplyExecutor(() -> mayBlock);
-
-    @BeforeEach
-    void connect() {
-        executor.replyOn(eventLoop::add);
-    }
+    private final ReplyExecutor executor = new ReplyExecutor();
 
     @AfterEach
     void shutDown() {
@@ -29,31 +19,15 @@ final class ReplyExecutorTest {
     }
 
     @Test
-    void theLogWorkersTaskRunsOnTheEventLoop() {
+    void theLogWorkerRunsItsOwnTask() {
         executor.onFlushed();
-        CompletableFuture<Thread> ranOn = submit();
-        assertThat(ranOn).isNotDone();
 
-        eventLoop.remove().run();
-
-        assertThat(ranOn).isCompletedWithValue(Thread.currentThread());
-    }
-
-    @Test
-    void theEventLoopHandsItOnIfTheDiskHasFallenBehindMeanwhile() throws Exception {
-        executor.onFlushed();
-        CompletableFuture<Thread> ranOn = submit();
-
-        mayBlock = true;
-        eventLoop.remove().run();
-
-        assertThat(ranOn.get()).isNotSameAs(Thread.currentThread());
+        assertThat(submit()).isCompletedWithValue(Thread.currentThread());
     }
 
     @Test
     void otherTasksRunOnThePool() throws Exception {
         assertThat(submit().get()).isNotSameAs(Thread.currentThread());
-        assertThat(eventLoop).isEmpty();
     }
 
     private CompletableFuture<Thread> submit() {

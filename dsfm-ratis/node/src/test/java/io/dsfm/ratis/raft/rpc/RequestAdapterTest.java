@@ -15,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -76,7 +75,7 @@ final class RequestAdapterTest {
     private final RequestAdapter adapter = new RequestAdapter(
             server(),
             TestWiring.of(
-                    Stub.of(PeerNetwork.class, Map.of("replyLoop", args -> Optional.empty())),
+                    Stub.of(PeerNetwork.class, Map.of()),
                     Stub.of(ElectionGuard.class, Map.of()),
                     new LeaderLease(1),
                     Stub.of(PeerListener.class, Map.of("onEntriesFrom", args -> null)),
@@ -155,8 +154,6 @@ final class RequestAdapterTest {
                                 Map.of(
                                         "start",
                                         args -> receiver.complete((PeerReceiver) args[0]),
-                                        "replyLoop",
-                                        args -> Optional.empty(),
                                         "close",
                                         args -> null)),
                         Stub.of(ElectionGuard.class, Map.of()),
