@@ -12,7 +12,7 @@
 
     <name>DSFM</name>
     <description>Data Synchronization and Failover Management: replicated state machines for Java.</description>
-    <url>https://dsfm.io</url>
+    <!-- The publisher supplies url and scm: see docs/internals/releasing.md. -->
     <licenses>
         <license>
             <name>Apache-2.0</name>
@@ -23,16 +23,8 @@
     <developers>
         <developer>
             <name>The DSFM project</name>
-            <organizationUrl>https://dsfm.io</organizationUrl>
         </developer>
     </developers>
-    <scm child.scm.connection.inherit.append.path="false"
-         child.scm.developerConnection.inherit.append.path="false"
-         child.scm.url.inherit.append.path="false">
-        <connection>scm:git:https://dsfm.io/dsfm.git</connection>
-        <developerConnection>scm:git:https://dsfm.io/dsfm.git</developerConnection>
-        <url>https://dsfm.io</url>
-    </scm>
 
     <modules>
         <module>dsfm-statemachine-api</module>

@@ -353,7 +353,7 @@ public record NodeConfig(
 
     /** What happens when instances diverge and no output has a majority. */
     public enum Dispute {
-        /** Stop releasing results (default). With two instances, the next log entry may end the halt, except under {@code agree:2}. */
+        /** Stop releasing results until an operator decides (default). The halt lasts through restarts and failovers. */
         HALT,
         /** Trust the earliest output and quarantine the instances that disagree. */
         TRUST_EARLIEST

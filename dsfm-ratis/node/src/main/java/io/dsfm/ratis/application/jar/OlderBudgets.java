@@ -66,7 +66,7 @@ public final class OlderBudgets implements ClassTransformer {
                 : "rebuild the same version of the service with the current dsfm-service";
         return "the jar's older dsfm-service reports that " + overrun.split(";", 2)[0]
                 + "; if the call succeeded in the group, " + remedy
-                + " (see 'Budget failures' in docs/operating/upgrading-dsfm.md)";
+                + " (see 'Budget failures' in docs/operating/before-1.0.md)";
     }
 
     /** Returns the JVM options that give a child process the same budget. */
