@@ -41,6 +41,7 @@ final class LocalSnapshotJob {
     private final List<Runnable> unpins = new ArrayList<>();
     private final AtomicLong pauseNanos = new AtomicLong();
     private long writeNanos;
+    private volatile boolean hasExceededCopy;
 
     /**
      * What to take.
@@ -105,6 +106,10 @@ final class LocalSnapshotJob {
     /** The longest time for which an instance executed nothing. */
     long pauseNanos() {
         return pauseNanos.get();
+    }
+
+    boolean hasExceededCopy() {
+        return hasExceededCopy;
     }
 
     long writeNanos() {
@@ -173,10 +178,15 @@ final class LocalSnapshotJob {
     private Optional<LocalPart> tryFreeze(Instance instance, Replica replica) throws IOException {
         long startNanos = System.nanoTime();
         try {
-            return isSuitable(replica)
-                    ? Optional.ofNullable(LocalPart.tryFreeze(
-                            instance, replica, steps.origin(instance, replica), plan.copyBytesMax()))
-                    : Optional.empty();
+            if (!isSuitable(replica)) {
+                return Optional.empty();
+            }
+            LocalPart part =
+                    LocalPart.tryFreeze(instance, replica, steps.origin(instance, replica), plan.copyBytesMax());
+            if (part == null) {
+                hasExceededCopy = true;
+            }
+            return Optional.ofNullable(part);
         } finally {
             pauseNanos.accumulateAndGet(System.nanoTime() - startNanos, Math::max);
         }

@@ -193,7 +193,11 @@ public final class LocalSnapshots {
             return null;
         }
         Snapshots.Taken taken = attempt(steps, () -> take(steps, portable.latestIndex(), portable.latestBytes()));
-        replay.onOutcome(taken != null);
+        if (taken == null) {
+            replay.onNotTaken();
+        } else {
+            replay.onTaken(doResultsWait());
+        }
         return taken;
     }
 
@@ -207,11 +211,18 @@ public final class LocalSnapshots {
             return job.run(buildOfVersion);
         } finally {
             replay.onAttempt(System.nanoTime(), job.pauseNanos(), job.writeNanos());
+            if (job.hasExceededCopy()) {
+                replay.onTooLarge();
+            }
         }
     }
 
+    private boolean doResultsWait() {
+        return execution.release().isLeader() || conditions.awaitsFollowers();
+    }
+
     private int copyBytesMax() {
-        if (execution.release().isLeader() || conditions.awaitsFollowers() || incrementalParts > 0) {
+        if (doResultsWait() || incrementalParts > 0) {
             return JobSteps.COPY_BYTES_MAX;
         }
         int roomBytes = SnapshotJob.copyBytesInTurn() / execution.instances().size();

@@ -45,8 +45,18 @@ final class ReplayCostTest {
         assertThat(secondsUntilDue(10_000, 10_000, false, 0)).isEqualTo(2);
 
         cost.onAttempt(nowNanos, 0, 0);
-        cost.onOutcome(false);
+        cost.onNotTaken();
         assertThat(secondsUntilDue(10_000, 10_000, false, 0)).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 50", "true, 600"})
+    void aLongPauseIsRareIfResultsWaitForIt(boolean doResultsWait, int seconds) {
+        cost.onAttempt(0, 100 * MILLI, 0);
+        cost.onAttempt(0, 100 * MILLI, 0);
+        cost.onTaken(doResultsWait);
+
+        assertThat(secondsUntilDue(10_000, 10_000, false, 0)).isEqualTo(seconds);
     }
 
     @Test
