@@ -126,7 +126,7 @@ final class KeyRetention extends ScenarioCommand {
         long start = System.nanoTime();
         try (LocalSnapshot frozen = Objects.requireNonNull(LocalSnapshot.tryFreeze(replica, Integer.MAX_VALUE))) {
             out().printf("local snapshot pause: %,.1f ms%n", (System.nanoTime() - start) / 1e6);
-            LocalSnapshotDirectory next = store.create(new EntryId(1, replica.lastIndex()), control);
+            LocalSnapshotDirectory next = store.create(new EntryId(1, replica.lastIndex()), control, true);
             next.write(1, out -> {
                 frozen.writeTo(new DataOutputStream(out), next);
                 replica.machine().writeSnapshot(out);
