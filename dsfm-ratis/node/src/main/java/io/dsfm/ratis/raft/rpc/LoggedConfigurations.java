@@ -10,9 +10,9 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Keeps a follower's configuration equal to the last one in its log. Ratis forgets configurations when a request
- * overlaps the log: those in the request if it truncates the log, and those after the request if it does not. The node
- * would then count quorums among former voters, and restore them as the leader.
+ * Keeps a follower's configuration equal to the last one in its log. If the log already has a request's entries, Ratis
+ * forgets the configurations after them. The node would then count quorums among former voters, and restore them as
+ * the leader.
  *
  * <p>Threading: the caller holds the division's monitor, from before the append.
  */
@@ -27,8 +27,7 @@ final class LoggedConfigurations {
         }
         long firstIndex = entries.get(0).getIndex();
         return firstIndex < division.getRaftLog().getNextIndex()
-                && (division.getRaftConf().getLogEntryIndex() >= firstIndex
-                        || entries.stream().anyMatch(LogEntryProto::hasConfigurationEntry));
+                && division.getRaftConf().getLogEntryIndex() >= firstIndex;
     }
 
     /** Adds the log's configurations that are newer than the division's. */
