@@ -1,7 +1,6 @@
 package io.dsfm.ratis.raft.rpc;
 
 import io.dsfm.ratis.peer.PeerException;
-import java.io.IOException;
 import java.util.Iterator;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +12,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
  * Delays an AppendEntries reply until the entries that it acknowledges are fsynced. Ratis does this only for new
@@ -24,13 +22,11 @@ import org.apache.ratis.util.function.CheckedSupplier;
  */
 final class DurableReplies {
 
-    /** Polling is acceptable because duplicates are rare, and Ratis has no callback for an fsync. */
+    /** Polling is acceptable because duplicates are rare. */
     private static final long POLL_MILLIS = 1;
 
     private final ScheduledExecutorService timer;
     private final Queue<Held> held = new ConcurrentLinkedQueue<>();
-    /** Completes when pending truncations are on disk. Until then the flush index may refer to truncated entries. */
-    private volatile CompletableFuture<?> truncation = CompletableFuture.completedFuture(null);
 
     private final AtomicBoolean isPollScheduled = new AtomicBoolean();
 
@@ -44,38 +40,6 @@ final class DurableReplies {
 
     DurableReplies(ScheduledExecutorService timer) {
         this.timer = timer;
-    }
-
-    /**
-     * Runs an append that truncates the log. The truncation is registered first, because another connection may deliver
-     * the same entries concurrently.
-     */
-    CompletableFuture<AppendEntriesReplyProto> whileTruncating(
-            CheckedSupplier<CompletableFuture<AppendEntriesReplyProto>, IOException> append) throws IOException {
-        CompletableFuture<Void> end = new CompletableFuture<>();
-        synchronized (this) {
-            truncation = CompletableFuture.allOf(truncation, end);
-        }
-        boolean isBegun = false;
-        try {
-            CompletableFuture<AppendEntriesReplyProto> answer = append.get();
-            answer.whenComplete((given, failure) -> end.complete(null));
-            isBegun = true;
-            return answer;
-        } finally {
-            if (!isBegun) {
-                end.complete(null);
-            }
-        }
-    }
-
-    /** A snapshot has replaced the log, and Ratis has dropped the log's pending tasks. */
-    synchronized void onReplaced() {
-        truncation = CompletableFuture.completedFuture(null);
-    }
-
-    boolean isTruncating() {
-        return !truncation.isDone();
     }
 
     /** Completes with {@code reply} once the entries that it acknowledges are on disk. */
@@ -92,7 +56,7 @@ final class DurableReplies {
     private boolean isDurable(RaftLog log, AppendEntriesReplyProto reply) {
         return reply.getResult() != AppendResult.SUCCESS
                 || reply.getMatchIndex() == RaftLog.INVALID_LOG_INDEX
-                || !isTruncating() && reply.getMatchIndex() <= log.getFlushIndex();
+                || reply.getMatchIndex() <= log.getFlushIndex();
     }
 
     private void schedulePoll() {

@@ -81,8 +81,7 @@ final class EarlyCommit {
     }
 
     /**
-     * This node's flush index may have advanced. Called by the log worker, which must not wait for the log's lock: an
-     * append holds that lock while it waits for room in the worker's queue. So the check runs on the executor, an event
+     * This node's flush index may have advanced. Called by the log worker. The check runs on the executor, an event
      * loop that has to wake up anyway to send the results.
      */
     void onFlushed() {

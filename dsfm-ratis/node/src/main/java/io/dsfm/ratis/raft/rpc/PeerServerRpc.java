@@ -292,9 +292,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
         if (!wiring.gate().isOpen()) {
             throw new PeerException("not campaigning: this node has no data yet or is shutting down");
         }
-        if (adapter.isTruncating()) {
-            throw new PeerException("not campaigning: a log truncation is not on disk yet");
-        }
+
         if (!request.getPreVote()) {
             wiring.guard()
                     .onVoted(request.getCandidateTerm(), call.getRequestorId().toStringUtf8());

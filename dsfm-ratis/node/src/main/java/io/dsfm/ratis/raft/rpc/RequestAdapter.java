@@ -12,7 +12,6 @@ import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Termination;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -27,7 +26,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -55,8 +53,8 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     private static final int OFFLOADED_MAX = FollowerWindow.IN_FLIGHT_MAX;
 
     /**
-     * Appends are offloaded once this many entries wait for the disk, because Ratis blocks the caller at
-     * {@link PeerRpcType#UNFLUSHED_ENTRIES_MAX}.
+     * Appends are offloaded once this many entries wait for the disk, because the log blocks the caller if its
+     * worker is far behind.
      */
     private static final int UNWRITTEN_MAX = PeerRpcType.UNFLUSHED_ENTRIES_MAX * 3 / 4;
 
@@ -237,10 +235,8 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
                 DivisionLock.stepDownFor(server, own, request.getServerRequest(), request.getLeaderTerm());
             }
             RaftLog log = own.getRaftLog();
-            boolean isTruncating = isTruncating(log, request.getEntriesList());
-            CompletableFuture<AppendEntriesReplyProto> answer = isTruncating
-                    ? durableReplies.whileTruncating(() -> DivisionLock.append(server, own, request))
-                    : DivisionLock.append(server, own, request);
+
+            CompletableFuture<AppendEntriesReplyProto> answer = DivisionLock.append(server, own, request);
             CompletableFuture<AppendEntriesReplyProto> durable = answer.thenCompose(
                             given -> durableReplies.onReply(log, given))
                     .whenComplete((given, failure) -> unwritten.addAndGet(-entries));
@@ -281,28 +277,6 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         }
     }
 
-    /** Whether any of these entries conflicts with the log, so that appending them truncates it. */
-    private static boolean isTruncating(RaftLog log, List<LogEntryProto> entries) throws PeerException {
-        try {
-            return !entries.isEmpty()
-                    && entries.get(0).getIndex() < log.getNextIndex()
-                    && entries.stream().anyMatch(entry -> {
-                        TermIndex own = log.getTermIndex(entry.getIndex());
-                        return own != null && own.getTerm() != entry.getTerm();
-                    });
-        } catch (IllegalStateException e) {
-            throw closing(); // the log is already closed
-        }
-    }
-
-    /**
-     * Whether a truncation is not on disk yet. If this node became leader now, Ratis would count the truncated entries
-     * as its own flushed ones.
-     */
-    boolean isTruncating() {
-        return durableReplies.isTruncating();
-    }
-
     private MessageLite install(String from, InstallSnapshotRequestProto request) throws IOException {
         if (!wiring.gate().tryBegin()) {
             throw unavailable();
@@ -310,9 +284,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         try {
             return snapshotReceiver.take(from, request);
         } finally {
-            if (request.getSnapshotChunk().getDone()) {
-                durableReplies.onReplaced();
-            }
+
             wiring.gate().end();
         }
     }

@@ -1,11 +1,9 @@
 package io.dsfm.ratis.raft.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
-import io.dsfm.ratis.peer.PeerReceiver;
 import io.dsfm.ratis.raft.AppendGate;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.LeaderLease;
@@ -31,7 +29,6 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
@@ -67,7 +64,6 @@ final class RequestAdapterTest {
 
     private volatile AppendEntriesRequestProto lastRequest = AppendEntriesRequestProto.getDefaultInstance();
     private volatile long logEnd;
-    private volatile long logTerm;
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private volatile RaftPeerRole role = RaftPeerRole.CANDIDATE;
@@ -112,62 +108,6 @@ final class RequestAdapterTest {
         assertThat(sixth).isNotDone();
         flushIndex = 7;
         sixth.get(30, TimeUnit.SECONDS);
-    }
-
-    /** The flush index is that of the entries before, as long as they are to be cut off on disk. */
-    @Test
-    void entriesInThePlaceOfOthersAreConfirmedOnceThoseAreCutOff() throws Exception {
-        follow();
-        flushIndex = 12;
-        logEnd = 13;
-        logTerm = 1; // and the new ones are of another
-        CompletableFuture<AppendEntriesReplyProto> cutting = new CompletableFuture<>();
-        written = cutting;
-        append(1, 1);
-        assertThat(adapter.isTruncating()).isTrue();
-        logTerm = 0;
-        written = CompletableFuture.completedFuture(confirmed(8));
-        CompletableFuture<byte[]> again = append(2, 1);
-        assertThat(again).isNotDone();
-
-        flushIndex = 8;
-        cutting.complete(confirmed(8));
-
-        again.get(30, TimeUnit.SECONDS);
-        assertThat(adapter.isTruncating()).isFalse();
-    }
-
-    /** As the leader, it would take the flush index of the removed entries for that of its own. */
-    @Test
-    void aNodeDoesNotCampaignUntilATruncationIsOnDisk() throws Exception {
-        follow();
-        logEnd = 13;
-        logTerm = 1;
-        written = new CompletableFuture<>();
-        CompletableFuture<PeerReceiver> receiver = new CompletableFuture<>();
-        PeerServerRpc rpc = new PeerServerRpc(
-                new PeerRpcType(),
-                server(),
-                TestWiring.of(
-                        Stub.of(
-                                PeerNetwork.class,
-                                Map.of(
-                                        "start",
-                                        args -> receiver.complete((PeerReceiver) args[0]),
-                                        "close",
-                                        args -> null)),
-                        Stub.of(ElectionGuard.class, Map.of()),
-                        new LeaderLease(1),
-                        Stub.of(PeerListener.class, Map.of("onEntriesFrom", args -> null)),
-                        ReplicationDelay.NONE,
-                        new AppendGate().open()));
-        try (rpc) {
-            rpc.start();
-            assertThat(append(receiver.join(), 1, 1)).isNotDone();
-
-            assertThatThrownBy(() -> rpc.requestVote(RequestVoteRequestProto.getDefaultInstance()))
-                    .hasMessage("not campaigning: a log truncation is not on disk yet");
-        }
     }
 
     /** The leader is another one by then, or asks what the log has. */
@@ -357,10 +297,7 @@ final class RequestAdapterTest {
     }
 
     private CompletableFuture<byte[]> append(long callId, int entries) {
-        return append(adapter, callId, entries);
-    }
 
-    private static CompletableFuture<byte[]> append(PeerReceiver adapter, long callId, int entries) {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.newBuilder()
                 .addAllEntries(Collections.nCopies(entries, LogEntryProto.getDefaultInstance()))
                 .setServerRequest(
@@ -381,7 +318,7 @@ final class RequestAdapterTest {
                         "getNextIndex",
                         args -> logEnd,
                         "getTermIndex",
-                        args -> TermIndex.valueOf(logTerm, (long) args[0])));
+                        args -> TermIndex.valueOf(0, (long) args[0])));
         RaftConfiguration members = Stub.of(RaftConfiguration.class, Map.of("getLogEntryIndex", args -> -1L));
         RaftServer.Division division = Stub.of(
                 RaftServer.Division.class,
