@@ -2,7 +2,6 @@ package io.dsfm.ratis.stored.results;
 
 import io.dsfm.ratis.stream.ResultCodec;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.function.Predicate;
 
 /**
@@ -77,7 +76,8 @@ final class BlockReader {
     }
 
     private byte[] record() {
-        byte[] record = Arrays.copyOf(scratch.array(), scratch.position());
+        byte[] record = new byte[scratch.position()];
+        scratch.get(0, record);
         ResultCodec.writeHeader(record, record.length, sequence, index, timestampNanos, clientId, number, chainDigest);
         return record;
     }
