@@ -10,7 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 /**
- * Reads Protobuf fields in place. Protobuf's own reader would copy a direct buffer first. Internal: the client and the
+ * Reads Protobuf fields in place. Protobuf's own reader would copy a whole direct buffer first. Internal: the client and the
  * gateway share this class, and it may change in any version.
  *
  * <p>Each method takes {@code end}, the exclusive end of the enclosing message, and never uses a byte beyond it.
@@ -34,21 +34,23 @@ public final class FieldReader {
 
     private static final int INT_VARINT_BYTES_MAX = 5;
     private static final byte[] EMPTY = {};
-    /** The start of a word that ends before the first byte. */
-    private static final int NO_WORD = -Long.BYTES;
+    private static final int VARINT_BYTES_MAX = 10;
+    private static final int WINDOW_BYTES = 512;
 
     private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
     private int position;
-    /** The eight bytes from {@link #wordStart} on, lowest first. A buffer's checks cost as much for one as for eight. */
-    private long word;
+    /** A copy of the bytes from {@link #windowStart} on, because a buffer checks every access. */
+    private byte[] window = EMPTY;
 
-    private int wordStart = NO_WORD;
+    private int windowStart;
+    /** A varint that starts before this index is in the window, or else exceeds the buffer. */
+    private int windowEnd;
 
     /** Continues at an index of another buffer. */
     public void wrap(ByteBuf buffer, int index) {
         bytes = buffer;
         position = index;
-        wordStart = NO_WORD;
+        windowEnd = 0;
     }
 
     public int position() {
@@ -71,16 +73,24 @@ public final class FieldReader {
     }
 
     public long varint(int end) {
-        long value = 0;
-        for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {
-            byte next = nextByte(end);
+        int first = firstByte(end);
+        return first >= 0 ? first : restOfVarint(first, end);
+    }
+
+    private long restOfVarint(int first, int end) {
+        int at = position - windowStart;
+        long value = first & 0x7f;
+        int shift = 0;
+        byte next;
+        do {
+            next = window[at++];
+            shift += 7;
             value |= (next & 0x7fL) << shift;
-            if (next >= 0) {
-                return value;
-            }
-        }
-        require(nextByte(end) == 1); // the tenth byte holds only the highest bit
-        return value | Long.MIN_VALUE;
+        } while (next < 0 && shift < Long.SIZE - 1);
+        position = windowStart + at;
+        require(position <= end);
+        require(shift < Long.SIZE - 1 || next == 1); // the tenth byte holds only the highest bit
+        return value;
     }
 
     /** Reads the length of a nested message or of a bytes field, and returns where its content ends. */
@@ -111,7 +121,11 @@ public final class FieldReader {
 
     private int naturalNumber(int end) {
         int start = position;
-        long value = varint(end);
+        int first = firstByte(end);
+        if (first >= 0) {
+            return first;
+        }
+        long value = restOfVarint(first, end);
         require(position - start <= INT_VARINT_BYTES_MAX && value <= Integer.MAX_VALUE);
         return (int) value;
     }
@@ -121,18 +135,24 @@ public final class FieldReader {
         return position + length;
     }
 
-    private byte nextByte(int end) {
+    /** Reads the first byte of a varint, and leaves the others in the window. */
+    private byte firstByte(int end) {
         require(position < end);
-        int index = position++;
-        boolean isInWord = index >= wordStart && index - wordStart < Long.BYTES;
-        if (!isInWord) {
-            if (bytes.writerIndex() - index < Long.BYTES) {
-                return bytes.getByte(index);
-            }
-            word = bytes.getLongLE(index);
-            wordStart = index;
+        if (position >= windowEnd || position < windowStart) {
+            moveWindow();
         }
-        return (byte) (word >>> (Byte.SIZE * (index - wordStart)));
+        return window[position++ - windowStart];
+    }
+
+    private void moveWindow() {
+        int available = bytes.writerIndex() - position;
+        int length = Math.min(available, WINDOW_BYTES);
+        if (window.length < length + VARINT_BYTES_MAX) {
+            window = new byte[length + VARINT_BYTES_MAX];
+        }
+        bytes.getBytes(position, window, 0, Math.min(available, length + VARINT_BYTES_MAX));
+        windowStart = position;
+        windowEnd = position + length;
     }
 
     private void require(boolean isUsual) {
