@@ -3,6 +3,7 @@ package io.dsfm.ratis.application.jar;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sets the thread's context class loader for the duration of a call into a variant's jar. Libraries use that loader to
@@ -22,14 +23,25 @@ record ContextLoader(ClassLoader loader) {
         void run() throws E;
     }
 
-    <T, E extends Exception> T call(Call<T, E> call) throws E {
+    /** Sets the loader, and returns the one to pass to {@link #leave}. */
+    @Nullable
+    ClassLoader enter() {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(loader);
+        return before;
+    }
+
+    void leave(@Nullable ClassLoader before) {
+        Thread.currentThread().setContextClassLoader(before);
+    }
+
+    <T, E extends Exception> T call(Call<T, E> call) throws E {
+        ClassLoader before = enter();
         try {
             return call.run();
         } finally {
-            thread.setContextClassLoader(before);
+            leave(before);
         }
     }
 
@@ -48,13 +60,11 @@ record ContextLoader(ClassLoader loader) {
     }
 
     <E extends Exception> void run(Action<E> action) throws E {
-        Thread thread = Thread.currentThread();
-        ClassLoader before = thread.getContextClassLoader();
-        thread.setContextClassLoader(loader);
+        ClassLoader before = enter();
         try {
             action.run();
         } finally {
-            thread.setContextClassLoader(before);
+            leave(before);
         }
     }
 }

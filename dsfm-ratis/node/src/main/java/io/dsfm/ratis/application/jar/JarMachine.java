@@ -73,7 +73,12 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
 
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-        contextLoader.run(() -> machine.execute(context, input, outputs));
+        ClassLoader before = contextLoader.enter(); // a lambda would be allocated for every input
+        try {
+            machine.execute(context, input, outputs);
+        } finally {
+            contextLoader.leave(before);
+        }
     }
 
     @Override

@@ -242,8 +242,10 @@ public final class ResultPublisher implements ReleaseEffects {
     }
 
     void flush() {
-        unflushed.forEach(OutcomeSink::flush);
-        unflushed.clear();
+        if (!unflushed.isEmpty()) {
+            unflushed.forEach(OutcomeSink::flush);
+            unflushed.clear();
+        }
         stream.flush();
     }
 

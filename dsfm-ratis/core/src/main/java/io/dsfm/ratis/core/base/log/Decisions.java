@@ -72,7 +72,7 @@ public record Decisions(long lastIndex, long haltedSequence, long settledSequenc
 
     /** Whether a snapshot that ends with this entry and this sequence may hold revoked results. */
     public boolean isRevoked(long index, long sequence) {
-        return choices.stream().anyMatch(choice -> choice.revokes(index, sequence));
+        return !choices.isEmpty() && choices.stream().anyMatch(choice -> choice.revokes(index, sequence));
     }
 
     /** Returns the entry, with the chosen digest in place of a revoked checkpoint. */

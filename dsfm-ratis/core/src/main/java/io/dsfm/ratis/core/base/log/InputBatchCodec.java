@@ -76,6 +76,8 @@ public final class InputBatchCodec {
     static final int SKIP = 1;
     static final int LEVEL_SHIFT = 1;
 
+    private static final int NOT_FOUND = -1;
+
     private InputBatchCodec() {}
 
     /**
@@ -100,8 +102,24 @@ public final class InputBatchCodec {
 
     /** Returns an entry's checkpoint, or null. The leader writes at most one, before the clients' requests. */
     public static Input.@Nullable Checkpoint checkpoint(byte[] entry) {
+        int start = checkpointStart(entry);
+        if (start == NOT_FOUND) {
+            return null;
+        }
+        ByteBuffer in = ByteBuffer.wrap(entry);
+        return new Input.Checkpoint(in.getLong(start + 1), in.getLong(start + 1 + Long.BYTES));
+    }
+
+    private static int checkpointStart(byte[] entry) {
+        boolean isFirst = entry.length >= HEADER_BYTES + TWO_LONGS_BYTES
+                && entry[0] == FORMAT
+                && entry[HEADER_BYTES] == CHECKPOINT
+                && entry[HEADER_BYTES + 1] >= 0; // a state checkpoint has a negative sequence
+        if (isFirst) {
+            return HEADER_BYTES; // the usual case needs no reader
+        }
         InputReader reader = new InputReader(0, entry);
-        return reader.seekCheckpoint() ? (Input.Checkpoint) reader.input() : null;
+        return reader.seekCheckpoint() ? reader.start() : NOT_FOUND;
     }
 
     public static boolean isOnlyCheckpoint(byte[] entry) {
@@ -110,11 +128,11 @@ public final class InputBatchCodec {
 
     /** Overwrites the checkpoint of an entry that has one. */
     public static void replaceCheckpoint(byte[] entry, Input.Checkpoint checkpoint) {
-        InputReader reader = new InputReader(0, entry);
-        if (!reader.seekCheckpoint()) {
+        int start = checkpointStart(entry);
+        if (start == NOT_FOUND) {
             throw new IllegalArgumentException("the entry has no checkpoint: bytes=" + entry.length);
         }
-        write(ByteBuffer.wrap(entry).position(reader.start()), checkpoint);
+        write(ByteBuffer.wrap(entry).position(start), checkpoint);
     }
 
     /** Overwrites an entry's state checkpoint with a no-op of the same size, if its sequence is revoked. */

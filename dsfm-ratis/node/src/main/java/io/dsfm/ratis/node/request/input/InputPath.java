@@ -293,7 +293,7 @@ public final class InputPath {
         }
         // Read before the barrier, so that an input that arrives in between cannot precede the term's version marker.
         boolean hasClientInputs = hasWaiting();
-        List<Input> own = new ArrayList<>();
+        List<Input> own = new ArrayList<>(2);
         if (!versions.tryPass(own, log.term(), hasInputs)) {
             return false;
         }
