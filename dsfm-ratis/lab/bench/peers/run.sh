@@ -162,6 +162,18 @@ main_jar() {
     ls -t "$@" | grep -vE -e '-(sources|javadoc|tests)\.jar$' | head -n 1 # the newest: earlier versions may remain
 }
 
+# Copies the counters out of the given demo jar. The rest of that jar would add commands to the nodes, without their libraries.
+pack_counters() (
+    local providers=META-INF/services/io.dsfm.statemachine.StateMachineProvider
+    rm -rf "$here/target/counters"
+    mkdir -p "$here/target/counters"
+    cd "$here/target/counters"
+    "$JAVA_HOME/bin/jar" xf "$1" io/dsfm/demo/bench/counter $providers
+    grep CounterProvider $providers >providers
+    mv providers $providers
+    "$JAVA_HOME/bin/jar" cf ../counters.jar .
+)
+
 # The nodes are started by the launcher, with the benchmark's state machines as the application.
 configure_dsfm() {
     local lib=$root/dsfm-ratis/dist/package/target/lib
@@ -169,7 +181,8 @@ configure_dsfm() {
     client_flags=("-Dbench.launcher=$root/dsfm" -Ddsfm.log.level=OFF --enable-native-access=ALL-UNNAMED)
     server_flags=()
     JAVA_HOME=$("$java" -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')
-    DSFM_CLASSPATH=$(main_jar "$here"/core/target/*.jar):$(main_jar "$here"/dsfm/target/*.jar):$(main_jar "$lib"/lab/dsfm-demo-*.jar)
+    pack_counters "$(main_jar "$lib"/lab/dsfm-demo-*.jar)"
+    DSFM_CLASSPATH=$(main_jar "$here"/core/target/*.jar):$(main_jar "$here"/dsfm/target/*.jar):$here/target/counters.jar
     export JAVA_HOME DSFM_CLASSPATH DSFM_CACHE=$here/target/cache
     unset DSFM_JAVA_OPTS
     "$root/dsfm" prepare >/dev/null

@@ -37,7 +37,7 @@ import java.util.Map;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 
-/** The built-in commands, in the order of the help text. */
+/** The built-in commands. {@link CommandList} has their places in the help text. */
 final class BuiltInCommands {
 
     private static final Map<String, Class<?>> BY_NAME = new LinkedHashMap<>();
@@ -79,22 +79,21 @@ final class BuiltInCommands {
 
     private BuiltInCommands() {}
 
-    static void addAllTo(CommandLine program) {
-        BY_NAME.forEach(program::addSubcommand);
-        program.addSubcommand(new GenerateCompletion());
-        program.addSubcommand(new CommandLine.HelpCommand());
+    /** Whether this is a built-in command that runs without the others. */
+    static boolean has(String name) {
+        return BY_NAME.containsKey(name);
     }
 
-    /**
-     * Adds only the command that will run, because building all of them takes as long as most commands take to run.
-     *
-     * @return false if the first argument is not a built-in command
-     */
-    static boolean tryAddTo(CommandLine program, String... arguments) {
-        Class<?> command = arguments.length == 0 ? null : BY_NAME.get(arguments[0]);
-        if (command != null) {
-            program.addSubcommand(arguments[0], command);
-        }
-        return command != null;
+    static void addTo(CommandLine program, String name) {
+        program.addSubcommand(name, BY_NAME.get(name));
+    }
+
+    /** Adds every command whose name is still free. */
+    static void addMissingTo(CommandLine program) {
+        Map<String, Object> all = new LinkedHashMap<>(BY_NAME);
+        all.put("generate-completion", new GenerateCompletion());
+        all.put("help", new CommandLine.HelpCommand());
+        all.keySet().removeAll(program.getSubcommands().keySet());
+        all.forEach(program::addSubcommand);
     }
 }

@@ -11,6 +11,7 @@ import io.dsfm.ratis.cli.common.StandardOutput;
 import io.dsfm.ratis.cli.connect.GroupOptions;
 import io.dsfm.ratis.cli.connect.SubscriberCommand;
 import io.dsfm.ratis.cli.node.NodeCommand;
+import io.dsfm.ratis.cli.node.WarmUpCommand;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.stored.backup.RestorePoint;
@@ -18,8 +19,10 @@ import io.dsfm.ratis.wire.AddressCache;
 import java.io.InputStream;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.ServiceConfigurationError;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -84,24 +87,32 @@ public final class Dsfm implements Runnable {
         System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
         System.setProperty(JvmFlags.OWN_LOG, Boolean.toString(true));
         JulBridge.install();
-        System.exit(commandLine(System.getenv(), System.in, arguments)
+        // Netty's events would load the flight recorder, and picocli would search every jar for Groovy.
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        System.getProperties().putIfAbsent("picocli.disable.closures", "true");
+        System.exit(exitCodeOf(arguments));
+    }
+
+    private static int exitCodeOf(String[] arguments) {
+        Optional<PlainNodeCommand> node = PlainNodeCommand.parse(List.of(arguments));
+        OptionalInt exitCode = node.isPresent() ? node.get().tryRun(System.getenv()) : OptionalInt.empty();
+        if (exitCode.isPresent()) {
+            return exitCode.getAsInt();
+        }
+        return commandLine(System.getenv(), System.in, arguments)
                 .setOut(StandardOutput.text())
-                .execute(arguments));
+                .execute(arguments);
     }
 
     /**
      * Builds the command line parser.
      *
-     * @param arguments the arguments that will be run; if they start with a built-in command, only that command is
-     *     added, unless the application has commands too
+     * @param arguments the arguments that will be run, so that other commands can be left out
      */
     public static CommandLine commandLine(Map<String, String> environment, InputStream input, String... arguments) {
         Dsfm dsfm = new Dsfm(environment, input);
         CommandLine commandLine = new CommandLine(dsfm);
-        if (ProvidedCommands.hasApplicationCommands() || !BuiltInCommands.tryAddTo(commandLine, arguments)) {
-            BuiltInCommands.addAllTo(commandLine);
-            ProvidedCommands.addTo(commandLine, ApplicationClassPath.ofProcess());
-        }
+        addCommands(commandLine, arguments.length == 0 ? "" : arguments[0]);
         describeExitCodes(commandLine);
         return commandLine
                 .registerConverter(RestorePoint.class, text -> new MomentConverter().convert(text))
@@ -109,7 +120,23 @@ public final class Dsfm implements Runnable {
                 .registerConverter(HostPort.class, GroupOptions::parseAddress)
                 .setExecutionStrategy(dsfm::execute)
                 .setParameterExceptionHandler(FailureReport::onUsageError)
-                .setExecutionExceptionHandler(FailureReport::onFailure);
+                .setExecutionExceptionHandler((failure, command, parsed) -> FailureReport.onFailure(failure, command));
+    }
+
+    /** Adds few commands besides the named one, because building all of them takes as long as most commands take to run. */
+    private static void addCommands(CommandLine program, String name) {
+        boolean isBuiltIn = BuiltInCommands.has(name);
+        boolean hasApplicationCommands = ProvidedCommands.hasApplicationCommands();
+        if (hasApplicationCommands || !isBuiltIn) {
+            ProvidedCommands.addTo(program, ApplicationClassPath.ofProcess());
+        }
+        boolean isProvided = program.getSubcommands().containsKey(name);
+        if (isBuiltIn && !isProvided) {
+            BuiltInCommands.addTo(program, name);
+        } else if (!isProvided || hasApplicationCommands) { // an application's command may call any other
+            BuiltInCommands.addMissingTo(program);
+            CommandList.install(program);
+        }
     }
 
     /** Called when no command was given. */
@@ -130,11 +157,13 @@ public final class Dsfm implements Runnable {
         return input;
     }
 
-    /** Sets the default log level (INFO for a node or an exporter, otherwise WARN) and runs the command. */
+    /** Sets the default log level (INFO for a node, its training or an exporter, otherwise WARN) and runs the command. */
     private int execute(ParseResult parsed) {
         boolean isServer = parsed.subcommands().stream()
                 .map(sub -> sub.commandSpec().userObject())
-                .anyMatch(command -> command instanceof NodeCommand || command instanceof SubscriberCommand);
+                .anyMatch(command -> command instanceof NodeCommand
+                        || command instanceof WarmUpCommand
+                        || command instanceof SubscriberCommand);
         try {
             LogLevel.configure(environment, isServer ? "INFO" : "WARN");
         } catch (IllegalArgumentException e) {
@@ -151,7 +180,7 @@ public final class Dsfm implements Runnable {
         try {
             return new CommandLine.RunLast().execute(parsed);
         } catch (OutputException e) {
-            return FailureReport.onFailure(e, spec.commandLine(), parsed); // while printing help
+            return FailureReport.onFailure(e, spec.commandLine()); // while printing help
         } catch (Error e) {
             return FailureReport.onError(e, spec.commandLine());
         }

@@ -3,13 +3,13 @@ package io.dsfm.ratis.cli;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.joran.JoranConfigurator;
-import ch.qos.logback.classic.pattern.ClassicConverter;
+import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.spi.ContextAwareBase;
@@ -17,7 +17,10 @@ import ch.qos.logback.core.status.StatusUtil;
 import io.dsfm.ratis.application.jar.ApplicationClassPath;
 import io.dsfm.ratis.support.thread.NodeThreads;
 import java.net.URL;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +37,6 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
      * Runs after Logback's file-based configurators and before its fallback, which logs everything to standard output.
      */
     static final int AFTER_FILES = (ConfiguratorRank.NOMINAL + ConfiguratorRank.FALLBACK) / 2;
-
-    private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{0} %msg%n";
 
     /** The levels of Ratis's loggers, unless the environment sets one for all. */
     private static final Map<String, Level> RATIS = Map.of(
@@ -113,19 +114,41 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
         }
     }
 
-    /** Names the group and node where a process has several. The appender formats on the thread that logs. */
-    private static final class LabelledThread extends ClassicConverter {
+    /**
+     * Formats a line without Logback's patterns, whose many converters would slow every start. It runs on the thread that logs,
+     * and names that thread's group and node where a process has several.
+     */
+    private static final class LineLayout extends LayoutBase<ILoggingEvent> {
+        private static final int LEVEL_WIDTH = 5;
+
+        private final ThrowableProxyConverter stackTraces = new ThrowableProxyConverter();
+
+        /** Initialized by the first line, which most commands never log. */
+        private static final class Time {
+            static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern(
+                            "yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
+                    .withZone(ZoneId.systemDefault());
+        }
+
         @Override
-        public String convert(ILoggingEvent event) {
-            return NodeThreads.nameOfCurrent();
+        public void start() {
+            stackTraces.start();
+            super.start();
+        }
+
+        @Override
+        public String doLayout(ILoggingEvent event) {
+            String level = event.getLevel().toString();
+            String logger = event.getLoggerName();
+            return Time.FORMAT.format(event.getInstant()) + " " + level + " ".repeat(LEVEL_WIDTH - level.length())
+                    + " [" + NodeThreads.nameOfCurrent() + "] " + logger.substring(logger.lastIndexOf('.') + 1) + " "
+                    + event.getFormattedMessage() + System.lineSeparator() + stackTraces.convert(event);
         }
     }
 
     private static void useDefaults(LoggerContext context) {
-        PatternLayout layout = new PatternLayout();
+        LineLayout layout = new LineLayout();
         layout.setContext(context);
-        layout.getInstanceConverterMap().put("thread", LabelledThread::new);
-        layout.setPattern(PATTERN);
         layout.start();
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(context);

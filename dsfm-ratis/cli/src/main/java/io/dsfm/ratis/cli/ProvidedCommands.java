@@ -32,7 +32,7 @@ final class ProvidedCommands {
         }
     }
 
-    /** Called after the built-in commands were added. A provider that fails is reported, and loses only its own command. */
+    /** Called before the built-in commands are added. A provider that fails is reported, and loses only its own command. */
     static void addTo(CommandLine program, ApplicationClassPath classPath) {
         Set<String> provided = new HashSet<>();
         // The application's providers come first.
@@ -54,7 +54,6 @@ final class ProvidedCommands {
 
     private static void add(CommandLine program, CommandLine command, Set<String> names) {
         addHelpIfMissing(command.getCommandSpec());
-        remove(program, names);
         try {
             program.addSubcommand(command);
         } catch (CommandLine.InitializationException e) {

@@ -2,7 +2,10 @@ package io.dsfm.ratis.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.cluster.WarmUpMode;
 import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -20,6 +23,39 @@ final class BuiltInCommandsTest {
                     .isEqualTo(command.getUsageMessage());
         });
         assertThat(program("status").getSubcommands()).hasSize(1);
+    }
+
+    @Test
+    void theHelpBeginsWithTheFirstStepsAndGivesEveryCommandATask() {
+        String help = program().getUsageMessage(CommandLine.Help.Ansi.OFF);
+        String others = help.substring(help.indexOf("Other commands:"), help.indexOf("Exit codes:"));
+
+        assertThat(help).containsSubsequence("Get started:", "\n  new ", "Run a group:", "\n  node ");
+        assertThat(others.lines().filter(line -> line.matches("  \\S.*")))
+                .singleElement()
+                .asString()
+                .contains("generate-completion");
+    }
+
+    @Test
+    void onlyPlainFormsOfTheNodeCommandBypassTheParser() {
+        assertThat(PlainNodeCommand.parse(List.of("node", "-c", "a.yaml", "--no-warm-up", "--config=/b c.yaml")))
+                .contains(new PlainNodeCommand(List.of(Path.of("a.yaml"), Path.of("/b c.yaml")), WarmUpMode.NEVER));
+        assertThat(List.of(
+                        "",
+                        "node",
+                        "status -c a",
+                        "node -c",
+                        "node --config=",
+                        "node -c --help",
+                        "node -c @a",
+                        "node -c ~/a",
+                        "node -c a b",
+                        "node -c a -v",
+                        "node -c a --join",
+                        "node -c a --no-warm-up --no-warm-up"))
+                .allMatch(line ->
+                        PlainNodeCommand.parse(List.of(line.split(" ", -1))).isEmpty());
     }
 
     @Test

@@ -117,21 +117,24 @@ final class LauncherTest {
     }
 
     @Test
-    void aNewProjectAndTheDemoRenewAnArchiveThatMavenHasOutdated() throws Exception {
+    void aNewProjectRenewsAMissingOrOutdatedArchiveAndTheDemoRunsWithout() throws Exception {
         Map<String, String> cached =
                 Map.of("DSFM_CACHE", folder.resolve("cache").toString());
+        assertThat(dsfm(cached, "demo").err).contains("building").doesNotContain("CDS archive");
         Path archive = Path.of(archive(dsfm(cached, "prepare").out));
-        assertThat(dsfm(cached, "new").err).as("without an archive").isEmpty();
+        assertThat(dsfm(cached, "new").err).as("without an archive").contains("creating the CDS archive");
+
         writeArchive(archive);
         assertThat(dsfm(cached, "new").err).as("with a current archive").isEmpty();
+        assertThat(dsfm(cached, "demo").out).contains(archive.toString()).doesNotContain("VerifySharedSpaces");
 
-        age(archive);
-
-        assertThat(dsfm(cached, "node").err).isEmpty();
+        age(Path.of(archive + ".txt"));
+        Run node = dsfm(cached, "node");
+        assertThat(node.err).isEmpty();
+        assertThat(node.out).as("the archive is newer than its record").contains("VerifySharedSpaces");
+        assertThat(dsfm(cached, "demo").out).doesNotContain(archive.toString());
         assertThat(dsfm(cached, "new").err).contains("creating the CDS archive");
         assertThat(dsfm(cached, "new").err).as("after the renewal").isEmpty();
-        age(archive);
-        assertThat(dsfm(cached, "demo").err).contains("creating the CDS archive");
     }
 
     @Test

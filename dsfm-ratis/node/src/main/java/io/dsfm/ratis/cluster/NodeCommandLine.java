@@ -58,6 +58,11 @@ public final class NodeCommandLine {
             "-XX:Tier4MinInvocationThreshold=200",
             "-XX:Tier4CompileThreshold=3000");
 
+    /** With profiles in its AOT cache, a JVM compiles eagerly while it starts. Other versions may lack this diagnostic flag. */
+    private static final List<String> NO_PROFILES = Runtime.version().feature() == 25
+            ? List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTRecordTraining")
+            : List.of();
+
     /** The kernel resets a killed process's connections only after freeing its memory, which huge pages speed up. */
     private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
 
@@ -113,12 +118,18 @@ public final class NodeCommandLine {
      * and writes a CDS archive or, on JDK 25 and later, an AOT cache with method profiles.
      */
     public static List<String> ofTraining(Path archive, int heapMegabytes, List<String> arguments) {
+        return ofTraining(archive, heapMegabytes, arguments, true);
+    }
+
+    /** Internal: like {@link #ofTraining(Path, int, List)}, with method profiles only if {@code wantsProfiles}. */
+    public static List<String> ofTraining(
+            Path archive, int heapMegabytes, List<String> arguments, boolean wantsProfiles) {
         boolean isProfiled = Runtime.version().feature() >= JvmFlags.PROFILED_SINCE;
         String flag = (isProfiled ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=") + archive;
         List<String> flags = new ArrayList<>(JvmFlags.objectLayout());
         flags.add(flag);
         if (isProfiled) {
-            flags.addAll(PROFILING);
+            flags.addAll(wantsProfiles ? PROFILING : NO_PROFILES);
         }
         // The JVM cannot create an AOT cache with directories on the class path, although it can use one.
         String classPath =

@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
 import io.dsfm.ratis.node.group.coordination.Ticker;
+import io.dsfm.ratis.node.group.election.FirstElection;
 import io.dsfm.ratis.node.group.election.LeaderReturn;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
@@ -31,6 +32,7 @@ final class PeerEvents implements PeerListener {
     private final NodeConfig config;
     private final Members members;
     private final JoinCoordinator join;
+    private final FirstElection firstElection = new FirstElection();
     private final RecoveryState recovery;
     private final PeerNetwork network;
     private final RatisReplica log;
@@ -210,6 +212,10 @@ final class PeerEvents implements PeerListener {
         join.onProgress();
         if (hasJoined && join.isFounder()) {
             peers.rivals.onFounded(System.currentTimeMillis());
+            firstElection.onFounded(join.directoryId(), join.founders(), config.timeouts());
+        }
+        if (peers.membership.shouldCampaign() && !execution.isRestoring()) {
+            firstElection.onTick(log.elections());
         }
     }
 

@@ -119,7 +119,7 @@ record StoredState(
     private static NodeConfig withVoters(NodeConfig config, MemberList list) {
         List<Member> members = new ArrayList<>(list.voters());
         members.replaceAll(member -> member.node().equals(config.node()) ? config.self() : member);
-        if (!members.contains(config.self())) {
+        if (members.stream().noneMatch(member -> member.node().equals(config.node()))) {
             members.add(config.self());
         }
         return config.withMembers(members);

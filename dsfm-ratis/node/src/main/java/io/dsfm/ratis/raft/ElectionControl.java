@@ -27,6 +27,9 @@ public interface ElectionControl {
     /** Ends {@link #deferFirstElection}, and campaigns. */
     void startFirstElection() throws IOException;
 
+    /** Acts as if the election timeout had expired, unless this node has seen an election. Elections must be enabled. */
+    void expireFirstTimeout() throws IOException;
+
     /** Campaigns at once, without a pre-vote, to succeed {@code leader}. Returns false if the replica refuses. */
     boolean startElection(String leader) throws IOException;
 

@@ -17,7 +17,6 @@ import java.io.PrintWriter;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Prints why a command failed, and determines the exit code. */
@@ -34,7 +33,7 @@ public final class FailureReport {
         return ExitCode.USAGE.code();
     }
 
-    public static int onFailure(Exception failure, CommandLine command, ParseResult parsed) {
+    public static int onFailure(Exception failure, CommandLine command) {
         if (failure instanceof OutputException output && output.isBrokenPipe()) {
             return ExitCode.OK.code();
         }

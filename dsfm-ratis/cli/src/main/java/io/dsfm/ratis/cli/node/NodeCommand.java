@@ -1,35 +1,13 @@
 package io.dsfm.ratis.cli.node;
 
-import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.ConfigOverrides;
 import io.dsfm.ratis.cli.common.DsfmCommand;
-import io.dsfm.ratis.cli.common.OutputException;
-import io.dsfm.ratis.config.Api;
-import io.dsfm.ratis.config.ConfigException;
-import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.cluster.WarmUpMode;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.network.api.ApiPorts;
-import io.dsfm.ratis.node.DsfmNode;
-import io.dsfm.ratis.node.NodeStartException;
-import io.dsfm.ratis.node.StateMachineCatalog;
-import io.dsfm.ratis.node.Surroundings;
-import io.dsfm.ratis.node.preflight.ListenCheck;
-import io.dsfm.ratis.node.preflight.ProcessorCheck;
-import io.dsfm.ratis.node.preflight.VariantCheck;
-import io.dsfm.ratis.stored.directory.DataDirectory;
-import io.dsfm.ratis.support.memory.HeapGauge;
-import io.dsfm.ratis.support.memory.HeapShare;
-import io.dsfm.ratis.support.thread.Daemons;
-import io.dsfm.ratis.tls.NodeTls;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,7 +16,7 @@ import picocli.CommandLine.Option;
 /**
  * {@code dsfm node}: runs a node, or one of each of several groups, until it is stopped.
  *
- * <p>Threading: the main thread; {@link NodeShutdown} handles signals.
+ * <p>Threading: the main thread.
  */
 @Command(
         name = "node",
@@ -93,8 +71,6 @@ public final class NodeCommand extends DsfmCommand {
 
     @Override
     public Integer call() throws Exception {
-        // Ratis registers with JMX before it accepts entries, and starting JMX takes a few hundred milliseconds.
-        Daemons.start("preload", ManagementFactory::getPlatformMBeanServer);
         if (name != null) {
             overrides.set("node", name);
         }
@@ -105,111 +81,14 @@ public final class NodeCommand extends DsfmCommand {
         for (Path file : configFiles) {
             configs.add(overrides.read(file));
         }
-        ConfigClashes.requireNone(configFiles, configs);
-        run(configs, heapGauge());
+        new NodeRun(configFiles, overrides.arguments(configFiles.get(0)), warmUp(), joins, out(), err()).run(configs);
         return ExitCode.OK.code();
     }
 
-    private void run(List<NodeConfig> configs, HeapGauge heap) throws Exception {
-        MemoryWatchdog.start();
-        HeapShare.divideAmong(configs.size());
-        StoppableStart start = new StoppableStart();
-        HostedNodes nodes = null;
-        BackgroundPreparation background = new BackgroundPreparation();
-        AutoCloseable stop = () -> {
-            background.cancel();
-            try (background) {
-                start.stop();
-            }
-        };
-        Duration timeout = Collections.max(
-                configs.stream().map(config -> config.timeouts().shutdown()).toList());
-        try (NodeShutdown shutdown = new NodeShutdown(stop, timeout, err())) {
-            nodes = start.run(() -> prepare(configs, start));
-            shutdown.exitOnUncaught();
-            boolean isRunning = nodes.awaitRestored(node -> {
-                node.watchHeap(heap);
-                announce(node.config());
-            });
-            if (isRunning) {
-                heap.start(); // only now, so that its collections do not slow a restore
-                HeapPacer.start(); // only now, because a state that is being restored is not garbage
-                if (!startsCold) {
-                    NodePreparation.start(
-                            background, nodes.nodes(), overrides.arguments(configFiles.get(0)), warmsUpFirst);
-                }
-            }
-            nodes.awaitTermination();
-        } finally {
-            background.cancel();
-            if (nodes != null) {
-                nodes.close();
-            }
-            background.close();
+    private WarmUpMode warmUp() {
+        if (startsCold) {
+            return WarmUpMode.NEVER;
         }
-    }
-
-    private static HeapGauge heapGauge() throws CommandException {
-        try {
-            return HeapGauge.ofThisJvm();
-        } catch (IllegalArgumentException e) {
-            throw CommandException.usage(String.valueOf(e.getMessage()));
-        }
-    }
-
-    /** Runs the startup checks and an early warm-up, and returns the action that starts the nodes. */
-    private Callable<HostedNodes> prepare(List<NodeConfig> configs, StoppableStart start)
-            throws ConfigException, DamagedDataException, NodeStartException, InterruptedException {
-        List<HostedNodes.Launch> launches = new ArrayList<>();
-        for (int i = 0; i < configs.size(); i++) {
-            launches.add(check(configs.get(i), configFiles.get(i)));
-        }
-        if (warmsUpFirst && !startsCold) {
-            NodePreparation.warmUpFirst(configs.get(0));
-        }
-        return () -> HostedNodes.launch(launches, start::isStopped);
-    }
-
-    private HostedNodes.Launch check(NodeConfig config, Path file)
-            throws ConfigException, DamagedDataException, NodeStartException {
-        StateMachineCatalog catalog = StateMachineCatalog.load(); // for each node, so that they share no provider
-        VariantCheck.Chosen chosen = VariantCheck.choose(config, file.toString(), catalog.providers());
-        NodeTls.load(config, file.toString());
-        // Checked here, so that mistakes are reported before anything is created.
-        ProcessorCheck.check(config, Runtime.getRuntime().availableProcessors() / configFiles.size());
-        ApiPorts.check(config);
-        ListenCheck.check(config);
-        DataDirectory.check(config, chosen.version(config));
-        return new HostedNodes.Launch(
-                config, () -> DsfmNode.launch(config, joins, catalog, Surroundings.ofSockets(config)));
-    }
-
-    /** Synchronized, so that the lines of one node stay together. */
-    private synchronized void announce(NodeConfig config) {
-        announce("node " + config.node() + " of group " + config.group() + " serves clients at "
-                + config.self().clientAddress());
-        Api api = config.api();
-        if (api != null) {
-            announce("its API port serves gRPC and JSON at " + scheme(ApiPorts.usesTls(config)) + api.address());
-        }
-        HostPort http = config.self().httpAddress() == null
-                ? config.listening().httpAddress()
-                : config.self().httpAddress();
-        if (http != null) {
-            announce("the group's live page is " + scheme(config.tls() != null) + http + "/");
-        }
-    }
-
-    private static String scheme(boolean usesTls) {
-        return usesTls ? "https://" : "http://";
-    }
-
-    /** Prints a line, falling back to standard error, because a node can serve without standard output. */
-    private void announce(String line) {
-        try {
-            print(line);
-        } catch (OutputException e) {
-            printError(line + "; " + e.getMessage());
-        }
+        return warmsUpFirst ? WarmUpMode.FIRST : WarmUpMode.BACKGROUND;
     }
 }

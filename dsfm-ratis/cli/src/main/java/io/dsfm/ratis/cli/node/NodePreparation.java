@@ -6,7 +6,6 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.warmup.ClassArchive;
 import io.dsfm.ratis.node.warmup.Headroom;
-import io.dsfm.ratis.node.warmup.RestartTraining;
 import io.dsfm.ratis.node.warmup.Training;
 import io.dsfm.ratis.node.warmup.WarmUp;
 import io.dsfm.ratis.support.disk.TemporaryDirectory;
@@ -39,6 +38,12 @@ final class NodePreparation {
 
     /** Bounds the delay of a node's start on an overloaded machine. */
     private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The profiles of so short a training would slow a node's start, and not shorten its way to full speed. */
+    private static final Duration UNPROFILED_MAX = Duration.ofSeconds(1);
+
+    /** Checking the archive reads all of it, which should not delay a new leader's first results. */
+    private static final Duration ARCHIVE_DELAY = Duration.ofSeconds(1);
 
     private NodePreparation() {}
 
@@ -77,6 +82,7 @@ final class NodePreparation {
         if (archive.isEmpty()) {
             return;
         }
+        Thread.sleep(ARCHIVE_DELAY.toMillis());
         long startNanos = System.nanoTime();
         try {
             if (archive.get().makeIfMissing(training(config, hasTls, TRAINING_LOAD))) {
@@ -99,7 +105,7 @@ final class NodePreparation {
 
     /** Describes the training run that fills the archive. {@code config} holds the arguments that select the configuration. */
     static Training training(List<String> config, boolean hasTls, Duration load) {
-        Duration useful = isProfiled() ? load : Duration.ZERO;
+        Duration useful = isProfiled() && load.compareTo(UNPROFILED_MAX) > 0 ? load : Duration.ZERO;
         List<String> command = new ArrayList<>(List.of(WarmUpCommand.NAME, "--load-millis=" + useful.toMillis()));
         command.addAll(config);
         return new Training(command, useful, hasTls);

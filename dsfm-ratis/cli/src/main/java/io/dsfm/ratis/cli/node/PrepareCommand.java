@@ -41,7 +41,7 @@ public final class PrepareCommand extends DsfmCommand {
             defaultValue = "40s",
             converter = DurationConverter.class,
             description =
-                    "On JDK 25 or later: how long to run a temporary group under load to record JIT profiles (default: ${DEFAULT-VALUE}). An archive with shorter training is replaced.")
+                    "On JDK 25 or later: how long to run a temporary group under load to record JIT profiles (default: ${DEFAULT-VALUE}). With 1s or less there are no profiles: nodes then start sooner, but reach full speed later. An archive with shorter training is replaced.")
     private Duration training;
 
     @Override

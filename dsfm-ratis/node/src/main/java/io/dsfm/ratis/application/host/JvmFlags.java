@@ -40,11 +40,15 @@ public final class JvmFlags {
 
     /**
      * JDK 25 delays profiling by a factor of 100 to 250 for methods that ran in training but were not optimized, so a
-     * busy node would run them unoptimized for minutes. These are diagnostic flags, which other versions may not have.
+     * busy node would run them unoptimized for minutes. It also relocates the whole cache at each start, which JDK 17 does not.
+     * These are diagnostic flags, which other versions may not have.
      */
-    private static final List<String> UNDELAYED_PROFILING = Runtime.version().feature() == 25
+    private static final List<String> CACHE_TUNING = Runtime.version().feature() == 25
             ? List.of(
-                    "-XX:+UnlockDiagnosticVMOptions", "-XX:Tier0ProfileDelayFactor=1", "-XX:Tier2ProfileDelayFactor=1")
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:Tier0ProfileDelayFactor=1",
+                    "-XX:Tier2ProfileDelayFactor=1",
+                    "-XX:ArchiveRelocationMode=0")
             : List.of();
 
     /** Options that select another archive or prevent the JVM from starting with one. */
@@ -103,21 +107,21 @@ public final class JvmFlags {
         }
         boolean isProfiled = Runtime.version().feature() >= PROFILED_SINCE;
         return Stream.of(
-                        UNDELAYED_PROFILING.stream().filter(flag -> !isSet(flag, others)),
-                        Stream.of(
-                                "-D" + ARCHIVE + "=" + file,
-                                "-XX:+VerifySharedSpaces",
-                                (isProfiled ? AOT_CACHE : SHARED_ARCHIVE) + file),
+                        CACHE_TUNING.stream().filter(flag -> !isSet(flag, others)),
+                        isModified(file) ? Stream.of("-XX:+VerifySharedSpaces") : Stream.<String>empty(),
+                        Stream.of("-D" + ARCHIVE + "=" + file, (isProfiled ? AOT_CACHE : SHARED_ARCHIVE) + file),
                         (isProfiled ? Stream.of("aot*", "cds*") : Stream.of("cds*"))
                                 .flatMap(tags -> Stream.of("-Xlog:" + tags + "=off", "-Xlog:" + tags + "=off:stderr")))
                 .flatMap(flags -> flags)
                 .toList();
     }
 
-    /**
-     * Checks the archive's size against its sidecar file. The JVM verifies the content, but crashes on a truncated
-     * file.
-     */
+    /** Whether the archive has been written to since its creation, so that its checksum is worth the time. */
+    private static boolean isModified(String file) {
+        return new File(file).lastModified() > new File(file + ".txt").lastModified();
+    }
+
+    /** Checks the archive's size against its sidecar file, because the JVM crashes on a truncated file. */
     private static boolean isComplete(String file) {
         try {
             return Files.readAllLines(Path.of(file + ".txt")).contains("bytes=" + Files.size(Path.of(file)));

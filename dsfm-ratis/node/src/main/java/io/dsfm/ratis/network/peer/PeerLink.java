@@ -88,6 +88,8 @@ final class PeerLink {
     private @Nullable SocketAddress reachedAt;
 
     private long retryMillis = RETRY_MILLIS_MIN;
+    /** The latest scheduled connection attempt. */
+    private @Nullable Future<?> retry;
     /** Whether the link has been up since the peer was last reported gone. */
     private boolean wasUp;
 
@@ -197,6 +199,16 @@ final class PeerLink {
         return reconnected;
     }
 
+    /** Ends the reconnect backoff, because the peer has connected to this node and so is listening. */
+    void onPeerHeard() {
+        eventLoop.execute(() -> {
+            if (retry != null && retry.cancel(false)) {
+                retry = null;
+                connect();
+            }
+        });
+    }
+
     void close() {
         isClosed = true;
         checks.forEach(check -> check.cancel(false));
@@ -257,7 +269,7 @@ final class PeerLink {
 
     private void connectLater() {
         if (!isClosed && !eventLoop.isShuttingDown()) {
-            eventLoop.schedule(this::connect, retryMillis, TimeUnit.MILLISECONDS);
+            retry = eventLoop.schedule(this::connect, retryMillis, TimeUnit.MILLISECONDS);
             retryMillis = Math.min(2 * retryMillis, RETRY_MILLIS_MAX);
         }
     }

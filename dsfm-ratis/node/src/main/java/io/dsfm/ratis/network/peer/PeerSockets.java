@@ -166,6 +166,10 @@ public final class PeerSockets implements PeerNetwork {
         hellos.put(from, hello);
         secrets.put(from, hello.secret().getBytes(UTF_8));
         firstCallers.onWelcome(peer.channel());
+        PeerLink link = links.get(from);
+        if (link != null && !link.isUp() && link.refusal().isEmpty()) {
+            link.onPeerHeard();
+        }
         if (hello.knowsChanges()) {
             connected.put(from, peer);
             peer.channel().closeFuture().addListener(closed -> connected.remove(from, peer));

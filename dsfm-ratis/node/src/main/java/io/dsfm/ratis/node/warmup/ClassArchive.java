@@ -226,7 +226,8 @@ public final class ClassArchive {
         try (TemporaryDirectory scratch = TemporaryDirectory.create("warm-up")) {
             Path output = scratch.path().resolve("output");
             List<String> command = new ArrayList<>(isBackground ? Nice.prefix(NICENESS) : List.of());
-            command.addAll(NodeCommandLine.ofTraining(fresh, HEAP_MEGABYTES, training.command()));
+            command.addAll(NodeCommandLine.ofTraining(
+                    fresh, HEAP_MEGABYTES, training.command(), !training.load().isZero()));
             // The last option, so that it overrides an inherited one.
             command.add(command.indexOf("-cp"), "-Djava.io.tmpdir=" + scratch.path());
             Process process = new ProcessBuilder(command)

@@ -76,7 +76,7 @@ public final class WarmUp {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(15);
     private static final long POLL_MILLIS = 2;
-    static final StateMachineCatalog CATALOG = new StateMachineCatalog(List.of(
+    public static final StateMachineCatalog CATALOG = new StateMachineCatalog(List.of(
             new WarmUpMachine.Provider(WarmUpMachine.Provider.RESTORED),
             new WarmUpMachine.Provider(WarmUpMachine.Provider.REVERTIBLE)));
 
@@ -362,7 +362,8 @@ public final class WarmUp {
                 NodeConfig.SessionLimits.DEFAULT);
     }
 
-    static List<NodeConfig.Member> members() throws IOException {
+    /** Returns three members with free loopback ports. */
+    public static List<NodeConfig.Member> members() throws IOException {
         List<ServerSocket> reserved = new ArrayList<>();
         try {
             for (int i = 0; i < 2 * NODES; i++) {

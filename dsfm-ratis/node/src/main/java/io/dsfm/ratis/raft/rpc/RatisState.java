@@ -13,12 +13,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import javax.management.ObjectName;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.JmxRegister;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,9 @@ public final class RatisState {
             boolean.class,
             Object.class,
             AtomicBoolean.class);
+    private static final Method CAMPAIGN = method("RaftServerImpl", "changeToCandidate", boolean.class);
+    private static final Field MBEAN = field(STATE.getDeclaringClass(), "jmxAdapter");
+    private static final Field MBEAN_NAME = field(JmxRegister.class, "registeredName");
     private static final Method VOTED_FOR = method("ServerState", "getVotedFor");
     private static final Method GRANT_VOTE = method("ServerState", "grantVote", RaftPeerId.class);
     private static final Method PERSIST = method("ServerState", "persistMetadata");
@@ -149,6 +154,23 @@ public final class RatisState {
         }
     }
 
+    /** Starts a pre-vote as the election timer would, if the division is a running follower that has seen no election. */
+    public static void expireFirstTimeout(RaftServer.Division division) throws IOException {
+        synchronized (division) {
+            DivisionInfo info = division.getInfo();
+            if (info.getLifeCycleState() == LifeCycle.State.RUNNING
+                    && info.isFollower()
+                    && info.getCurrentTerm() == 0) {
+                call(CAMPAIGN, division, false);
+            }
+        }
+    }
+
+    /** Sets the name under which Ratis takes the division's MBean to be registered. With a name, it registers none. */
+    public static void setMBeanName(RaftServer.Division division, @Nullable ObjectName name) {
+        write(MBEAN_NAME, read(MBEAN, division), name);
+    }
+
     /** Stops the election timer, and waits for its thread, which may need the division's monitor. */
     static void stopTimer(RaftServer.Division division) throws IOException {
         ((CompletableFuture<?>) call(STOP_TIMER, call(ROLE, division))).join();
@@ -215,7 +237,7 @@ public final class RatisState {
         }
     }
 
-    private static void write(Field field, @Nullable Object target, Object value) {
+    private static void write(Field field, @Nullable Object target, @Nullable Object value) {
         try {
             field.set(target, value);
         } catch (IllegalAccessException e) {

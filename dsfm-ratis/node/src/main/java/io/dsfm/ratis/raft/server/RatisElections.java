@@ -44,6 +44,11 @@ public record RatisElections(RatisReplica log, PeerNetwork network) implements E
     }
 
     @Override
+    public void expireFirstTimeout() throws IOException {
+        RatisState.expireFirstTimeout(log.division());
+    }
+
+    @Override
     public boolean startElection(String leader) throws IOException {
         EntryId last = log.lastEntry();
         return !last.equals(EntryId.NONE) && startElection(leader, last);

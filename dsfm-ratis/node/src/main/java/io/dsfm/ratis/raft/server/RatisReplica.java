@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import javax.management.MBeanServerFactory;
+import javax.management.ObjectName;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
@@ -115,7 +117,18 @@ public final class RatisReplica implements Raft {
 
     /** Opens the log, and starts the network and the election timer. */
     public void start() throws IOException {
-        server.start();
+        // Starting JMX for Ratis's MBean would take a tenth of a node's start. Whoever monitors JMX has started it
+        // already.
+        if (!MBeanServerFactory.findMBeanServer(null).isEmpty()) {
+            server.start();
+            return;
+        }
+        RatisState.setMBeanName(division, ObjectName.WILDCARD);
+        try {
+            server.start();
+        } finally {
+            RatisState.setMBeanName(division, null);
+        }
     }
 
     /** Closes the server once the whole log is fsynced, or after the timeout. Appends must have stopped. */

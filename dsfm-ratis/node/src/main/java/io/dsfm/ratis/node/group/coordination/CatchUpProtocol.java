@@ -43,7 +43,8 @@ public final class CatchUpProtocol {
         this.log = log;
         this.execution = execution;
         this.lease = lease;
-        Duration failover = electionMax.multipliedBy(3); // allows for a split vote
+        // Allows for a split vote. Duration.multipliedBy would initialize BigDecimal, which slows a start on JDK 25.
+        Duration failover = Duration.ofNanos(3 * electionMax.toNanos());
         this.tolerance = failover.compareTo(TOLERANCE_MIN) > 0 ? failover : TOLERANCE_MIN;
         this.tracker = new CatchUpTracker(tolerance.toNanos(), startNanos);
     }
