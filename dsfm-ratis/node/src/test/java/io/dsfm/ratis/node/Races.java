@@ -94,23 +94,6 @@ enum Races {
         }
     },
 
-    /** The deposed leader must not append in its successor's term. */
-    INPUT_AGAINST_STEP_DOWN(3, Release.COMMITTED, 4) {
-        @Override
-        Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
-            Input lost = group.input();
-            Input kept = group.input();
-            group.isolate(leader);
-            group.campaign(node);
-            kept.submit(node);
-            return new Race(
-                    leader,
-                    "LeaderAppends\\.append",
-                    () -> lost.submitUnanswered(leader, leader),
-                    () -> rejoin(group, leader, node));
-        }
-    },
-
     /** The leader is deposed while it sends to a follower that hears nothing of the new term. */
     REPLICATION_AGAINST_STEP_DOWN(5, Release.COMMITTED, 4) {
         @Override

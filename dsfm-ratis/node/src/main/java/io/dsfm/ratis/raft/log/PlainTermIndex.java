@@ -4,7 +4,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /** Equal to Ratis's own {@link TermIndex}, whose factory interns each value in a map of weak references. */
-record PlainTermIndex(long getTerm, long getIndex) implements TermIndex {
+public record PlainTermIndex(long getTerm, long getIndex) implements TermIndex {
 
     @Override
     public boolean equals(@Nullable Object other) {

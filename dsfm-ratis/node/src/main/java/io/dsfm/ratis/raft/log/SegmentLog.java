@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -136,15 +137,27 @@ public final class SegmentLog implements RaftLog {
         LogEntryProto entry;
         try {
             entry = transaction.preAppendTransaction().initLogEntry(term, index);
-            if (entry.getSerializedSize() > entryBytesMax) {
-                throw new IOException(
-                        "log entry too large: bytes=" + entry.getSerializedSize() + ", max=" + entryBytesMax);
-            }
+            requireFits(entry);
         } catch (IOException e) {
             throw new StateMachineException(division.getMemberId(), e);
         }
         add(entry, null);
         return index;
+    }
+
+    /** Appends this leader's next entry. The state machine may still modify the entry's bytes when it learns of it. */
+    public synchronized void appendInputs(LogEntryProto entry) throws IOException {
+        requireFits(entry);
+        awaitRoom();
+        requireOpen();
+        division.getStateMachine().startTransaction(entry, RaftPeerRole.LEADER);
+        add(entry, null);
+    }
+
+    private void requireFits(LogEntryProto entry) throws IOException {
+        if (entry.getSerializedSize() > entryBytesMax) {
+            throw new IOException("log entry too large: bytes=" + entry.getSerializedSize() + ", max=" + entryBytesMax);
+        }
     }
 
     @Override

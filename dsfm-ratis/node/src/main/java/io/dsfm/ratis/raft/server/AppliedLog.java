@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: only the apply thread reads entries.
  */
 final class AppliedLog {
+    private final LogEntryProto.Builder standIn =
+            LogEntryProto.newBuilder().setMetadataEntry(MetadataProto.getDefaultInstance());
     private @Nullable LogEntryProto hidden;
 
     RaftLog viewOf(RaftLog log) {
@@ -39,11 +41,7 @@ final class AppliedLog {
             return entry;
         }
         hidden = entry;
-        return LogEntryProto.newBuilder()
-                .setTerm(entry.getTerm())
-                .setIndex(entry.getIndex())
-                .setMetadataEntry(MetadataProto.getDefaultInstance())
-                .build();
+        return standIn.setTerm(entry.getTerm()).setIndex(entry.getIndex()).build();
     }
 
     private static @Nullable Object forward(RaftLog log, Method method, Object[] arguments) throws Throwable {

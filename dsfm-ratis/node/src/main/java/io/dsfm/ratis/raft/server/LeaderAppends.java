@@ -2,24 +2,25 @@ package io.dsfm.ratis.raft.server;
 
 import io.dsfm.ratis.raft.LogWriter.Appended;
 import io.dsfm.ratis.raft.LogWriter.Fate;
+import io.dsfm.ratis.raft.log.SegmentLog;
 import io.dsfm.ratis.raft.rpc.RatisState;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
-import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends a leader's entries to Ratis's log, with the same checks and under the same monitor as a client's request. Such a
+ * Appends a leader's entries to the log, with the same checks and under the same monitor as a client's request. Such a
  * request would also pass through Ratis's retry cache and its table of pending requests. DSFM needs neither, because it has its
  * own sessions and limits.
  *
@@ -35,47 +36,51 @@ final class LeaderAppends {
     /** In log order. Guarded by this. */
     private final Queue<Pending> pending = new ArrayDeque<>();
 
-    /**
-     * Appends an entry, and starts its replication.
-     *
-     * @param request any write request; Ratis only requires that a leader's transaction has one
-     */
-    CompletableFuture<Appended> append(
-            RaftServer.Division division, RaftClientRequest request, StateMachineLogEntryProto entry) {
+    // Reused under the division's monitor.
+    private final StateMachineLogEntryProto.Builder body = StateMachineLogEntryProto.newBuilder();
+    private final LogEntryProto.Builder next = LogEntryProto.newBuilder();
+
+    /** Each entry carries {@code clientId}, and the group id is derived from that of the first. */
+    LeaderAppends(ClientId clientId) {
+        body.setClientId(clientId.toByteString());
+    }
+
+    /** Appends an entry, and starts its replication. */
+    CompletableFuture<Appended> append(RaftServer.Division division, byte[] inputs) {
         try {
-            Appended refusal = refusal(division); // without the monitor, which a follower may hold for long
-            if (refusal != null) {
-                return CompletableFuture.completedFuture(refusal);
+            Appended early = refusal(division); // without the monitor, which a follower may hold for long
+            if (early != null) {
+                return CompletableFuture.completedFuture(early);
             }
-            TransactionContext transaction = TransactionContext.newBuilder()
-                    .setStateMachine(division.getStateMachine())
-                    .setClientRequest(request)
-                    .setStateMachineLogEntry(entry)
-                    .build();
-            CompletableFuture<Appended> outcome = appendIfLeader(division, transaction);
+
+            CompletableFuture<Appended> outcome = appendIfLeader(division, inputs);
             RatisState.notifyAppenders(division);
             return outcome;
         } catch (IOException | RuntimeException e) {
-            LOG.debug("failed to append an entry", e);
+            if (division.getInfo().isAlive()) {
+                LOG.warn("failed to append an entry: {}", e.toString());
+            }
             return CompletableFuture.completedFuture(UNKNOWN);
         }
     }
 
     /** A leader commits and steps down under the monitor, so neither can precede the entry's registration. */
-    private CompletableFuture<Appended> appendIfLeader(RaftServer.Division division, TransactionContext transaction)
-            throws IOException {
+    private CompletableFuture<Appended> appendIfLeader(RaftServer.Division division, byte[] inputs) throws IOException {
         synchronized (division) {
             Appended refusal = refusal(division);
             if (refusal != null) {
                 return CompletableFuture.completedFuture(refusal);
             }
             long term = division.getInfo().getCurrentTerm();
-            try {
-                return register(division, term, division.getRaftLog().append(term, transaction));
-            } catch (StateMachineException e) {
-                RatisState.stepDown(division, term + 1); // the instances have an entry that the log rejected
-                throw e;
-            }
+            SegmentLog log = (SegmentLog) division.getRaftLog();
+            long index = log.getNextIndex();
+            // Earlier versions keep a retry cache, for which each entry needs a call id of its own.
+            body.setCallId(body.getCallId() + 1).setLogData(UnsafeByteOperations.unsafeWrap(inputs));
+            log.appendInputs(next.setTerm(term)
+                    .setIndex(index)
+                    .setStateMachineLogEntry(body)
+                    .build());
+            return register(division, term, index);
         }
     }
 

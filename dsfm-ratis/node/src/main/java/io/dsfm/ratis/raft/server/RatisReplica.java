@@ -26,7 +26,6 @@ import java.util.concurrent.locks.LockSupport;
 import javax.management.MBeanServerFactory;
 import javax.management.ObjectName;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -38,7 +37,6 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.Daemon;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +65,8 @@ public final class RatisReplica implements Raft {
     private final LogReader reader = new RatisLogReader(this);
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callId = new AtomicLong();
-    private final LeaderAppends appends = new LeaderAppends();
-    private volatile RaftClientRequest writeRequest;
+    private final LeaderAppends appends = new LeaderAppends(clientId);
+
     private volatile RaftServer server;
     private volatile RaftServer.Division division;
 
@@ -112,7 +110,6 @@ public final class RatisReplica implements Raft {
         division = built.getDivision(RatisSettings.groupId(config.group()));
         RatisState.replaceLog(division);
         server = built;
-        writeRequest = request(RaftClientRequest.writeRequestType());
     }
 
     /** Opens the log, and starts the network and the election timer. */
@@ -176,15 +173,9 @@ public final class RatisReplica implements Raft {
 
     @Override
     public CompletableFuture<Appended> append(byte[] entry, boolean isUrgent) {
-        // Earlier versions keep a retry cache, for which each entry needs a call id of its own.
-        StateMachineLogEntryProto body = StateMachineLogEntryProto.newBuilder()
-                .setClientId(clientId.toByteString())
-                .setCallId(nextCallId())
-                .setLogData(UnsafeByteOperations.unsafeWrap(entry))
-                .build();
         delay.begin(isUrgent);
         try {
-            return appends.append(division, writeRequest, body);
+            return appends.append(division, entry);
         } finally {
             delay.end();
         }
@@ -197,7 +188,7 @@ public final class RatisReplica implements Raft {
 
     /** Ratis waits until this leader is ready, and has applied what is committed. */
     private CompletableFuture<Void> read() {
-        return submit(request(RaftClientRequest.readRequestType())).handle((reply, failure) -> {
+        return submit(readRequest()).handle((reply, failure) -> {
             AdminRequest.requireSuccess(reply, failure);
             return null;
         });
@@ -215,13 +206,13 @@ public final class RatisReplica implements Raft {
         ((SegmentLog) division.getRaftLog()).closeSegment();
     }
 
-    private RaftClientRequest request(RaftClientRequest.Type type) {
+    private RaftClientRequest readRequest() {
         return RaftClientRequest.newBuilder()
                 .setClientId(clientId)
                 .setServerId(server.getId())
                 .setGroupId(division.getMemberId().getGroupId())
                 .setCallId(callId.incrementAndGet())
-                .setType(type)
+                .setType(RaftClientRequest.readRequestType())
                 .setMessage(Message.EMPTY)
                 .build();
     }

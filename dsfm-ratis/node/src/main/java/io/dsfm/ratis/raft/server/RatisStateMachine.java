@@ -2,6 +2,7 @@ package io.dsfm.ratis.raft.server;
 
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.RaftListener;
+import io.dsfm.ratis.raft.log.PlainTermIndex;
 import io.dsfm.ratis.raft.rpc.RatisState;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
@@ -107,22 +108,12 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
         }
     }
 
-    /** An append on the leader. Called in log order, under the log lock. */
+    /** An entry is being appended. Called in log order, under the lock of the log, which needs no transaction. */
     @Override
-    public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
-        byte[] bytes = LogData.of(transaction.getStateMachineLogEntry());
-        long index = division.getRaftLog().getNextIndex();
-        firstAppendedIndex = Math.min(firstAppendedIndex, index);
-        onAppended(division.getInfo().getCurrentTerm(), index, bytes);
-        return transaction;
-    }
-
-    /** An append on a follower. Called in log order, under the log lock. */
-    @Override
-    public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+    public @Nullable TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
         firstAppendedIndex = Math.min(firstAppendedIndex, entry.getIndex());
         reportUnlessHeld(entry);
-        return super.startTransaction(entry, role);
+        return null;
     }
 
     /** Not decoding an entry that the listener holds speeds up the replay of a long log. */
@@ -172,7 +163,7 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
             }
             byte[] inputs = LogData.of(entry.getStateMachineLogEntry());
             listener.onCommitted(entry.getTerm(), entry.getIndex(), inputs);
-            setLastAppliedTermIndex(TermIndex.valueOf(entry.getTerm(), entry.getIndex()));
+            setLastAppliedTermIndex(new PlainTermIndex(entry.getTerm(), entry.getIndex()));
         } catch (IOException | RuntimeException e) {
             fatal.onFatal("cannot execute a log entry: index=" + entry.getIndex() + ", " + e.getMessage(), e);
             if (!tryAbandon()) {
