@@ -384,6 +384,17 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
     /** The last entry that a trusted instance has executed. */
     EntryId mostExecuted() {
+        Progress most = mostProgress();
+        return most == null ? EntryId.NONE : new EntryId(most.term(), most.index());
+    }
+
+    /** The index of {@link #mostExecuted}. Every turn needs it, so it allocates nothing. */
+    long mostExecutedIndex() {
+        Progress most = mostProgress();
+        return most == null ? 0 : most.index();
+    }
+
+    private @Nullable Progress mostProgress() {
         Progress most = null;
         for (Instance instance : instances) {
             Progress progress = instance.progress();
@@ -391,7 +402,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
                 most = progress;
             }
         }
-        return most == null ? EntryId.NONE : new EntryId(most.term(), most.index());
+        return most;
     }
 
     /** The position of the instance's last outcome, or -1 if it cannot answer queries. */

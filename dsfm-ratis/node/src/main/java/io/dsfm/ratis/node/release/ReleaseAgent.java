@@ -181,14 +181,14 @@ public final class ReleaseAgent {
         if (checkpoints.needsReplay()) {
             feed.decisions().choices().forEach(publisher::onChosen);
         }
-        times.onExecuted(arbitration.mostExecuted().index(), lastClockNanos);
+        times.onExecuted(arbitration.mostExecutedIndex(), lastClockNanos);
 
         if (!isSuspended && !checkpoints.needsReplay()) {
             gate.onCommitted(commitIndex);
         }
         times.onCommitted(commitIndex, lastClockNanos);
         if (times.isTracing()) {
-            times.trace(arbitration.mostExecuted().index(), commitIndex);
+            times.trace(arbitration.mostExecutedIndex(), commitIndex);
         }
         if (isLeader && level != ReleaseLevel.COMMITTED) {
             countOwnAcknowledgement();
