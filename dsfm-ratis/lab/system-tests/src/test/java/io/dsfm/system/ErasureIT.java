@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Searches the files of three node processes for a deleted address. One has both engines; the others take local snapshots. */
+/** Searches the files of three node processes for a deleted address. All take local snapshots, and one has both engines. */
 @Timeout(600)
 @Tag("extended")
 final class ErasureIT {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.support.disk.FileTree;
@@ -124,6 +125,21 @@ final class ShortReplayTest {
         assertThat(snapshots().take(true).join().isLocal()).isFalse();
 
         eventually("it is deleted", () -> localIndex() == 0);
+    }
+
+    @Test
+    void oneQuarantinedInstanceVoidsTheSnapshot() throws Exception {
+        start(BOTH);
+        submit(1);
+        takeLocal();
+        Path suspect = published().get(0);
+        var second = group.node("n1").parts().execution().instances().get(1);
+        second.pause(); // so that no rebuild takes a portable snapshot
+        second.execute(replica -> true).join();
+
+        second.distrust(QuarantineReason.DISAGREED);
+
+        eventually("it is deleted", () -> Files.notExists(suspect));
     }
 
     @Test

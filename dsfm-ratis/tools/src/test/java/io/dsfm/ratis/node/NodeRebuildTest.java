@@ -22,6 +22,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.stored.replay.Difference;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -232,6 +233,40 @@ final class NodeRebuildTest extends ReplayedGroup {
                 .isEqualTo(correct);
         submit(List.of("after"));
         awaitHealthy("n1", 3);
+    }
+
+    @Test
+    void aRevokedStateDoesNotSurviveInALocalSnapshot() throws Exception {
+        prepare("deviant+deviant");
+        group.start();
+        submit(List.of("before", "differ"));
+        Path local = store("n1").directory().localSnapshots();
+        eventually("there is one", () -> {
+            group.node("n1").parts().snapshotParts().snapshots().shortenReplay();
+            return hasSnapshot(local);
+        });
+        group.stop("n1");
+        FileTree.copy(local, directory.resolve("revoked"));
+        group.start("n1");
+        awaitHealthy("n1", 2);
+
+        choose(replayedBy("plain"), 0);
+        eventually("it is deleted", () -> !hasSnapshot(local));
+        group.stop("n1");
+        FileTree.delete(local);
+        FileTree.copy(directory.resolve("revoked"), local); // as if the node had crashed before the deletion
+        group.start("n1");
+
+        eventually(
+                "the replay contradicts the choice",
+                () -> execution("n1").alarm().count() > 0);
+        assertThat(hasSnapshot(local)).isFalse();
+    }
+
+    private static boolean hasSnapshot(Path local) {
+        return Stream.ofNullable(local.toFile().listFiles())
+                .flatMap(Stream::of)
+                .anyMatch(each -> new File(each, "state").exists());
     }
 
     @Test

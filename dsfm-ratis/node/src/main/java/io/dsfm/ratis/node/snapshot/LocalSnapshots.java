@@ -125,7 +125,19 @@ public final class LocalSnapshots {
 
     /** Whether a replay would cost clearly more than a snapshot, as of the last {@link #check}. */
     boolean isWorthTaking() {
-        return replay.justifies(expectedBytes()) && (conditions.storesResults() || isIncremental()) && !isInDoubt();
+        return replay.justifies(expectedBytes())
+                && (conditions.storesResults() || isIncremental())
+                && !risksLongDelay()
+                && !isInDoubt();
+    }
+
+    /** A host process cannot be stopped while it sends a state, so results must not wait for one of unknown size. */
+    private boolean risksLongDelay() {
+        boolean isSizeKnown = exists() || portable.latest() != null;
+        return !isSizeKnown
+                && doResultsWait()
+                && execution.instances().stream()
+                        .anyMatch(each -> each.profile().process() != null);
     }
 
     private long expectedBytes() {
