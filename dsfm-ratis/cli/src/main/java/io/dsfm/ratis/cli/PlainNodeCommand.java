@@ -4,7 +4,6 @@ import io.dsfm.ratis.application.jar.ApplicationClassPath;
 import io.dsfm.ratis.cli.common.FailureReport;
 import io.dsfm.ratis.cli.common.StandardOutput;
 import io.dsfm.ratis.cli.node.NodeRun;
-import io.dsfm.ratis.cluster.WarmUpMode;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.config.Overrides;
@@ -26,7 +25,7 @@ import picocli.CommandLine;
  *
  * <p>Threading: the main thread.
  */
-record PlainNodeCommand(List<Path> configFiles, WarmUpMode warmUp) {
+record PlainNodeCommand(List<Path> configFiles, boolean createsArchive) {
     private static final String NAME = "node";
     private static final String CONFIG_PREFIX = "--config=";
 
@@ -37,15 +36,15 @@ record PlainNodeCommand(List<Path> configFiles, WarmUpMode warmUp) {
             return Optional.empty();
         }
         List<String> files = new ArrayList<>();
-        WarmUpMode warmUp = WarmUpMode.BACKGROUND;
+        boolean createsArchive = true;
         while (words.hasNext()) {
             String word = words.next();
             if ((word.equals("--config") || word.equals("-c")) && words.hasNext()) {
                 files.add(words.next());
             } else if (word.startsWith(CONFIG_PREFIX)) {
                 files.add(word.substring(CONFIG_PREFIX.length()));
-            } else if (word.equals("--no-warm-up") && warmUp != WarmUpMode.NEVER) {
-                warmUp = WarmUpMode.NEVER;
+            } else if (word.equals("--no-warm-up") && createsArchive) {
+                createsArchive = false;
             } else {
                 return Optional.empty();
             }
@@ -53,7 +52,7 @@ record PlainNodeCommand(List<Path> configFiles, WarmUpMode warmUp) {
         if (files.isEmpty() || !files.stream().allMatch(PlainNodeCommand::isPlainPath)) {
             return Optional.empty();
         }
-        return Optional.of(new PlainNodeCommand(files.stream().map(Path::of).toList(), warmUp));
+        return Optional.of(new PlainNodeCommand(files.stream().map(Path::of).toList(), createsArchive));
     }
 
     /** Excludes what picocli would take for an option or an argument file, or would reject. */
@@ -81,7 +80,7 @@ record PlainNodeCommand(List<Path> configFiles, WarmUpMode warmUp) {
             List<String> configArguments =
                     List.of(CONFIG_PREFIX + configFiles.get(0).toAbsolutePath());
             PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
-            new NodeRun(configFiles, configArguments, warmUp, false, StandardOutput.text(), err).run(configs);
+            new NodeRun(configFiles, configArguments, createsArchive, false, StandardOutput.text(), err).run(configs);
             return ExitCode.OK.code();
         } catch (Exception e) {
             return FailureReport.onFailure(

@@ -2,7 +2,6 @@ package io.dsfm.ratis.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.cluster.WarmUpMode;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +39,7 @@ final class BuiltInCommandsTest {
     @Test
     void onlyPlainFormsOfTheNodeCommandBypassTheParser() {
         assertThat(PlainNodeCommand.parse(List.of("node", "-c", "a.yaml", "--no-warm-up", "--config=/b c.yaml")))
-                .contains(new PlainNodeCommand(List.of(Path.of("a.yaml"), Path.of("/b c.yaml")), WarmUpMode.NEVER));
+                .contains(new PlainNodeCommand(List.of(Path.of("a.yaml"), Path.of("/b c.yaml")), false));
         assertThat(List.of(
                         "",
                         "node",

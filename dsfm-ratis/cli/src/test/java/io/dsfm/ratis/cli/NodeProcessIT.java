@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A group of one node in a process of its own, and the exit codes with which that process terminates. The node that serves
- * and shuts down gracefully warms up first, as nodes do; the others do not need it.
+ * A group of one node in a process of its own, and the exit codes with which that process terminates.
  */
 @Timeout(300)
 final class NodeProcessIT {
@@ -189,7 +188,6 @@ final class NodeProcessIT {
         assertThat(errors(node))
                 .contains("members[0].raft-address: cannot listen at " + raftAddress)
                 .contains("members[0].client-address: cannot listen at " + clientAddress)
-                .doesNotContain("warmed up")
                 .doesNotContain("\tat ");
         assertThat(folder.resolve("other")).doesNotExist();
     }

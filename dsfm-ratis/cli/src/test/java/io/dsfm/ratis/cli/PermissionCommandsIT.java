@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,8 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("extended")
 final class PermissionCommandsIT {
-
-    private static final Pattern WARM_UP_END = Pattern.compile("warmed up|the warm-up failed|ending the warm-up");
 
     private static final String PERMISSIONS = """
             permissions:
@@ -74,21 +71,7 @@ final class PermissionCommandsIT {
             CommandRun submitted = run("a.feeders.example.org", "submit", "--hex", "--client-id", "7", "6869");
             assertThat(submitted.exitCode()).as(submitted.err()).isZero();
 
-            // In its warm-up, n3 talks to itself by the same rules. It must not win an election, which would end that.
-            Process warmed = processes.start(
-                    "node",
-                    "--config=" + group.config("n3"),
-                    "--set=timeouts.election-min=1m",
-                    "--set=timeouts.election-max=2m");
-            assertThat(warmed.inputReader().readLine()).startsWith("node n3 of group echo serves clients");
-            while (warmed.isAlive()
-                    && !WARM_UP_END.matcher(processes.errors(warmed)).find()) {
-                warmed.waitFor(50, TimeUnit.MILLISECONDS);
-            }
-            // A busy machine's pauses are not the warm-up's fault.
-            assertThat(processes.errors(warmed).replaceAll(".*JvmPauseMonitor.*", ""))
-                    .contains("warmed up")
-                    .doesNotContain(" WARN ", "node=warm-up-");
+            group.start("n3");
 
             assertRefused("query", "query", "--hex", "00");
             assertRefused("follow", "tail", "--hex", "--from", "first", "--count", "1");

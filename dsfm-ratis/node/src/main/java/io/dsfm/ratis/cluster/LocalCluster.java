@@ -86,7 +86,7 @@ public final class LocalCluster implements AutoCloseable {
         return start(options, WarmUpMode.BACKGROUND);
     }
 
-    /** Like {@link #start(ClusterOptions)}, with a choice of when the nodes warm up. */
+    /** Like {@link #start(ClusterOptions)}, with a choice of whether the nodes create a CDS cache. */
     public static LocalCluster start(ClusterOptions options, WarmUpMode warmUp) {
         return start(options, warmUp, node -> List.of());
     }

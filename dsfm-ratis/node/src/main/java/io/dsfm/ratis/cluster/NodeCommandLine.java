@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 /**
  * Builds the command line for a child JVM that uses this JVM's Java, class path and flags, with a different heap size.
  *
- * <p>Nodes warm up after they have started. Set the system property {@value #NO_WARM_UP} to {@code true} in this process to
- * skip the warm-up, for tests and other programs where failover time does not matter.
+ * <p>Nodes create a missing CDS cache. Set the system property {@value #NO_WARM_UP} to {@code true} in this process to
+ * prevent that.
  */
 public final class NodeCommandLine {
 

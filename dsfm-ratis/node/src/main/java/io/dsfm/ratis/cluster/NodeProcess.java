@@ -178,7 +178,7 @@ public final class NodeProcess {
         restart(WarmUpMode.BACKGROUND);
     }
 
-    /** Like {@link #restart()}, with a choice of when the node warms up. */
+    /** Like {@link #restart()}, with a choice of whether the node creates a CDS cache. */
     public void restart(WarmUpMode warmUp) {
         awaitExit();
         start(warmUp);

@@ -3,7 +3,6 @@ package io.dsfm.ratis.cli.node;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.ConfigOverrides;
 import io.dsfm.ratis.cli.common.DsfmCommand;
-import io.dsfm.ratis.cluster.WarmUpMode;
 import io.dsfm.ratis.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,15 +45,11 @@ public final class NodeCommand extends DsfmCommand {
 
     @Option(
             names = {"--no-warm-up", "--no-rehearsal"},
-            description =
-                    "Skip the warm-up, which runs the leader's code paths in the background, and create no CDS archive. The node's first failover is then a few hundred milliseconds slower. --no-rehearsal is a deprecated alias.")
+            description = "Do not create a missing CDS cache in the background. --no-rehearsal is a deprecated alias.")
     private boolean startsCold;
 
-    @Option(
-            names = "--warm-up-first",
-            description =
-                    "Warm up before starting the node, not in the background. The start takes a few seconds longer, but the first requests are fast even if this node leads. Ignored with --no-warm-up.")
-    private boolean warmsUpFirst;
+    @Option(names = "--warm-up-first", description = "Has no effect, because a node no longer needs a warm-up.")
+    private boolean unusedWarmUpFirst;
 
     @Option(
             names = "--join",
@@ -81,14 +76,8 @@ public final class NodeCommand extends DsfmCommand {
         for (Path file : configFiles) {
             configs.add(overrides.read(file));
         }
-        new NodeRun(configFiles, overrides.arguments(configFiles.get(0)), warmUp(), joins, out(), err()).run(configs);
+        new NodeRun(configFiles, overrides.arguments(configFiles.get(0)), !startsCold, joins, out(), err())
+                .run(configs);
         return ExitCode.OK.code();
-    }
-
-    private WarmUpMode warmUp() {
-        if (startsCold) {
-            return WarmUpMode.NEVER;
-        }
-        return warmsUpFirst ? WarmUpMode.FIRST : WarmUpMode.BACKGROUND;
     }
 }

@@ -2,7 +2,6 @@ package io.dsfm.ratis.cli.node;
 
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.common.OutputException;
-import io.dsfm.ratis.cluster.WarmUpMode;
 import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
@@ -39,7 +38,7 @@ import java.util.concurrent.Callable;
 public record NodeRun(
         List<Path> configFiles,
         List<String> configArguments,
-        WarmUpMode warmUp,
+        boolean createsArchive,
         boolean joins,
         PrintWriter out,
         PrintWriter err) {
@@ -79,8 +78,9 @@ public record NodeRun(
             if (isRunning) {
                 heap.start(); // only now, so that its collections do not slow a restore
                 HeapPacer.start(); // only now, because a state that is being restored is not garbage
-                if (warmUp != WarmUpMode.NEVER) {
-                    NodePreparation.start(background, nodes.nodes(), configArguments, warmUp == WarmUpMode.FIRST);
+                if (createsArchive) {
+                    boolean hasTls = configs.get(0).tls() != null;
+                    background.start(() -> NodePreparation.createArchive(configArguments, hasTls));
                 }
             }
             nodes.awaitTermination();
@@ -101,17 +101,15 @@ public record NodeRun(
         }
     }
 
-    /** Runs the startup checks and an early warm-up, and returns the action that starts the nodes. */
+    /** Runs the startup checks, and returns the action that starts the nodes. */
     private Callable<HostedNodes> prepare(List<NodeConfig> configs, Catalogs catalogs, StoppableStart start)
-            throws ConfigException, DamagedDataException, NodeStartException, InterruptedException {
+            throws ConfigException, DamagedDataException, NodeStartException {
         List<HostedNodes.Launch> launches = new ArrayList<>();
         for (int i = 0; i < configs.size(); i++) {
             // A catalog for each node, so that they share no provider.
             launches.add(check(configs.get(i), configFiles.get(i), catalogs.load()));
         }
-        if (warmUp == WarmUpMode.FIRST) {
-            NodePreparation.warmUpFirst(configs.get(0));
-        }
+
         return () -> HostedNodes.launch(launches, start::isStopped);
     }
 

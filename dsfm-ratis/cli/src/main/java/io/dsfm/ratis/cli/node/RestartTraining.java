@@ -1,7 +1,6 @@
 package io.dsfm.ratis.cli.node;
 
 import io.dsfm.ratis.cli.Dsfm;
-import io.dsfm.ratis.cluster.WarmUpMode;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
@@ -101,7 +100,7 @@ final class RestartTraining {
 
     private static void runNode(Path file, NodeConfig config) {
         try {
-            new NodeRun(List.of(file), List.of(), WarmUpMode.NEVER, false, DISCARDED, DISCARDED)
+            new NodeRun(List.of(file), List.of(), false, false, DISCARDED, DISCARDED)
                     .run(List.of(config), () -> WarmUp.CATALOG);
         } catch (InterruptedException e) {
             // the node has been closed

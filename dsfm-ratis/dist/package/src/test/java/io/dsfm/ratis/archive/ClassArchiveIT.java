@@ -24,8 +24,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The archive of classes of an installed program: who makes it, when it is used, and what happens where that goes wrong. */
 @Tag("extended")
@@ -33,7 +31,6 @@ final class ClassArchiveIT {
 
     private static final String MAKING = "building the class archive";
     private static final String NOT_MADE = "could not create a CDS archive";
-    private static final String WARMING = "warming up the leader's code paths";
 
     @TempDir
     private static Path elsewhere;
@@ -145,30 +142,24 @@ final class ClassArchiveIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {MAKING, WARMING})
-    void aNodeThatIsStoppedWhileItPreparesEndsInOrderAndLeavesNothingBehind(String step) throws Exception {
+    @Test
+    void aNodeThatIsStoppedWhileItPreparesEndsInOrderAndLeavesNothingBehind() throws Exception {
         Path own = Files.createTempDirectory(elsewhere, "stopped");
         Path temporary = Files.createDirectory(own.resolve("tmp"));
-        Map<String, String> environment = Map.of(
-                "DSFM_CACHE",
-                step.equals(MAKING) ? own.toString() : "off",
-                "DSFM_JAVA_OPTS",
-                "-Djava.io.tmpdir=" + temporary);
+        Map<String, String> environment =
+                Map.of("DSFM_CACHE", own.toString(), "DSFM_JAVA_OPTS", "-Djava.io.tmpdir=" + temporary);
         Predicate<String> hasScratch =
                 said -> Stream.of(temporary.toFile().list()).anyMatch(name -> name.startsWith("dsfm-warm-up-"));
 
-        // A leader does not warm up, so that step needs a node that waits for another.
-        Path config = step.equals(MAKING) ? config("stopped") : withAbsentMember(config("waiting"));
+        Path config = config("stopped");
 
         Run stopped = startUntil(environment, "--config=" + config, hasScratch);
 
         assertThat(stopped.exitCode()).as(stopped.output()).isZero();
-        // On a busy machine, Ratis may warn when its idle log worker is woken for the shutdown. The node may also run
-        // long enough to warn about the absent member.
-        String harmless = ".*(got interrupted while still running|has no data and does not vote)";
+        // On a busy machine, Ratis may warn when its idle log worker is woken for the shutdown.
+        String harmless = ".*got interrupted while still running";
         assertThat(stopped.output().replaceAll(harmless, ""))
-                .containsSubsequence("serves clients", step)
+                .containsSubsequence("serves clients", MAKING)
                 .doesNotContain("WARN", "ERROR", "Exception");
         assertThat(temporary).isDirectoryNotContaining("glob:**/dsfm-*");
         assertThat(own).isDirectoryNotContaining("glob:**.{new,config,failed}");
@@ -194,13 +185,6 @@ final class ClassArchiveIT {
                 members:
                   - {node: n1, raft-address: '127.0.0.1:%d', client-address: '127.0.0.1:%d'}
                 """.formatted(name, ports.get(0), ports.get(1)));
-    }
-
-    private static Path withAbsentMember(Path config) throws IOException {
-        List<Integer> ports = FreePorts.find(2);
-        String member = "  - {node: n2, raft-address: '127.0.0.1:%d', client-address: '127.0.0.1:%d'}\n"
-                .formatted(ports.get(0), ports.get(1));
-        return Files.writeString(config, member, StandardOpenOption.APPEND);
     }
 
     private static Run startUntil(Map<String, String> environment, String config, String line) throws Exception {

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 final class ReplayCost {
 
     // The order of magnitude of a node's own work, in a JVM that has just started.
-    private static final long ENTRY_NANOS = 100_000;
+    private static final long ENTRY_NANOS = 300_000;
     private static final long INPUT_NANOS = 10_000;
     /** For writing a byte of state, or for restoring it. */
     private static final long BYTE_NANOS = 5;

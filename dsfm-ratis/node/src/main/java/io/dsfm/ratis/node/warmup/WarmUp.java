@@ -36,14 +36,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warms up a fresh JVM by running a three-node group in this process, on loopback sockets and a scratch directory. The
+ * Trains a JVM for a {@link ClassArchive} by running a three-node group in this process, on loopback sockets and a scratch directory. The
  * group exercises every leader code path: election, replication, client requests, leadership transfer, reconnection,
- * and finally a leader crash with requests in flight. A follower never runs most of that code, so without the warm-up
- * the first failover would load and interpret it and take several hundred milliseconds longer.
+ * and finally a leader crash with requests in flight.
  *
  * <p>Threading: any thread may call {@link #run}, which blocks for a few seconds.
  *
- * <p>Failure: a failed warm-up is logged, and does not affect the node.
+ * <p>Failure: a failed warm-up is logged.
  */
 public final class WarmUp {
 
@@ -119,9 +118,8 @@ public final class WarmUp {
      * @param tls for all connections, set up for nodes in one process; null for plaintext
      * @return the number of leader changes; 0 if the warm-up failed
      */
-    public static int run(Path directory, Duration limit, Duration load, @Nullable NodeTls tls)
-            throws InterruptedException {
-        LOG.info("warming up the leader's code paths for a few seconds; use --no-warm-up to skip this");
+    static int run(Path directory, Duration limit, Duration load, @Nullable NodeTls tls) throws InterruptedException {
+
         return new WarmUp(directory, limit, load, NodeConfig.Release.COVERED, tls, WarmUp::members).run();
     }
 

@@ -20,7 +20,7 @@ final class ReplayCostTest {
     @CsvSource({
         // entries and inputs per second, always busy, MB of state, pause and write in ms, seconds between snapshots
         "0,         0, false,   0,  0,   1, 1000",
-        "10,       10, false,   0,  0,   1,  228",
+        "10,       10, false,   0,  0,   1,   81",
         "10,       10, true,    0,  0,   1,    3",
         "1000, 100000, false,   0,  0,   1,    2",
         "1000, 100000, false,   0, 20,   1,   10",

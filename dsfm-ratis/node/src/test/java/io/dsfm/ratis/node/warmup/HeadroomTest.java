@@ -10,19 +10,15 @@ final class HeadroomTest {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            # limit, heap, used, children (MiB), warm-up, training
-            16384,   4096,  100,    0,           true,    true
-            2048,    512,   100,    0,           true,    true
-            2048,    1536,  100,    0,           true,    false
-            2048,    512,   100,    600,         true,    false
-            512,     384,   100,    0,           false,   false
-            16384,   1024,  1000,   0,           false,   true
-            16384,   128,   20,     0,           false,   true
+            # limit, heap, children (MiB), training
+            16384,   4096, 0,              true
+            2048,    512,  0,              true
+            2048,    1536, 0,              false
+            2048,    512,  600,            false
             """)
-    void leavesTheNodeItsMemory(long limit, long heap, long used, long children, boolean warmUp, boolean training) {
-        Headroom room = new Headroom(limit << 20, heap << 20, used << 20, children << 20);
+    void leavesTheNodeItsMemory(long limit, long heap, long children, boolean training) {
+        Headroom room = new Headroom(limit << 20, heap << 20, children << 20);
 
-        assertThat(room.fitsWarmUp()).isEqualTo(warmUp);
         assertThat(room.fitsTraining()).isEqualTo(training);
     }
 
@@ -30,7 +26,7 @@ final class HeadroomTest {
     void measuresThisProcess() {
         Headroom room = Headroom.ofThisProcess();
 
-        assertThat(room.heapUsedBytes()).isBetween(1L, room.heapMaxBytes());
-        assertThat(room.limitBytes()).isGreaterThan(room.heapUsedBytes());
+        assertThat(room.heapMaxBytes()).isPositive();
+        assertThat(room.limitBytes()).isPositive();
     }
 }
