@@ -66,7 +66,9 @@ final class ReplayCostTest {
 
         secondsUntilDue(0, 0, true, 0);
 
-        assertThat(secondsUntilDue(1, 1, false, 0)).isEqualTo(NEVER);
+        assertThat(secondsUntilDue(1, 1, false, 0))
+                .as("only the new entries count")
+                .isEqualTo(807);
     }
 
     private int secondsUntilDue(int entries, int inputs, boolean isBusy, long sizeBytes) {
