@@ -72,6 +72,12 @@ final class PermissionCommandsIT {
             assertThat(submitted.exitCode()).as(submitted.err()).isZero();
 
             group.start("n3");
+            group.awaitExecuted(
+                    "n3",
+                    1,
+                    "--tls-trust=" + certificates.trust(),
+                    "--tls-certificate=" + certificates.certificate("ops"),
+                    "--tls-key=" + certificates.key("ops"));
 
             assertRefused("query", "query", "--hex", "00");
             assertRefused("follow", "tail", "--hex", "--from", "first", "--count", "1");
