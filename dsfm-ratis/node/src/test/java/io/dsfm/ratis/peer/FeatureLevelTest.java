@@ -21,7 +21,8 @@ final class FeatureLevelTest {
             Map.entry("cce3d167", 0),
             Map.entry("5e7dcb03", 1),
             Map.entry("148a2332", 4),
-            Map.entry("1.0.0", 7));
+            Map.entry("1.0.0", 7),
+            Map.entry("1.1.0", 8));
 
     @Test
     void numbersAreConsecutiveAndEndWithTheLatest() {
