@@ -24,7 +24,7 @@ final class BenchCommandTest {
                     --entry-bytes=1MB         | entry-bytes=1MB, accepted: 65KiB to 32MiB
                     --entry-bytes=4097MiB     | entry-bytes=4097MiB, accepted: 65KiB to 32MiB
                     --flow=absent.csv         | --flow=absent.csv, accepted: a LOBSTER message file; there is no such file
-            --durability=async        | durability=async, accepted: synced or relaxed
+                    --durability=async        | durability=async, accepted: synced or relaxed
                     --durability=synced,SYNCED| durability=SYNCED, accepted: synced or relaxed
                     """)
     void refusesByNameAndValueAndNamesWhatIsAccepted(String option, String message) {
