@@ -25,8 +25,6 @@ final class NodePreparation {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodePreparation.class);
     private static final Duration WARM_UP = Duration.ofSeconds(1);
-    /** Shorter than the training of {@code dsfm prepare}, because it competes with the running node. */
-    private static final Duration TRAINING_LOAD = Duration.ofSeconds(10);
 
     /** The profiles of so short a training would slow a node's start, and not shorten its way to full speed. */
     private static final Duration UNPROFILED_MAX = Duration.ofSeconds(1);
@@ -42,7 +40,7 @@ final class NodePreparation {
 
         long startNanos = System.nanoTime();
         try {
-            if (archive.get().makeIfMissing(training(config, hasTls, TRAINING_LOAD))) {
+            if (archive.get().makeIfMissing(training(config, hasTls, Duration.ZERO))) {
                 LOG.info(
                         "created a CDS archive, so later starts with these jars are faster: tookMillis={}",
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));

@@ -38,10 +38,10 @@ public final class PrepareCommand extends DsfmCommand {
     @Option(
             names = "--training",
             paramLabel = "DURATION",
-            defaultValue = "40s",
+            defaultValue = "1s",
             converter = DurationConverter.class,
             description =
-                    "On JDK 25 or later: how long to run a temporary group under load to record JIT profiles (default: ${DEFAULT-VALUE}). With 1s or less there are no profiles: nodes then start sooner, but reach full speed later. An archive with shorter training is replaced.")
+                    "On JDK 25 or later: how long to run a temporary group under load to record JIT profiles, such as 40s. With profiles, nodes reach full speed sooner, but start more slowly. The default, ${DEFAULT-VALUE}, records none. An archive with shorter training is replaced.")
     private Duration training;
 
     @Override

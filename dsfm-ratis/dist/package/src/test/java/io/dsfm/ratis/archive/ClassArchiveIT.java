@@ -60,7 +60,8 @@ final class ClassArchiveIT {
         assertThat(one.output() + other.get().output())
                 .containsOnlyOnce("created ")
                 .contains("already exists");
-        assertThat(run(cached, dsfm, "prepare", "--training=500ms").output())
+        assertThat(run(cached, dsfm, "prepare").output())
+                .as("the default records no profiles")
                 .contains("already exists")
                 .doesNotContain("...");
         assertThat(run(cached, dsfm, "prepare", "--training=2s").output())
