@@ -108,7 +108,8 @@ final class FeaturePairsIT {
         assertThat(ledger.restartAndReport(0)).contains("source=portable snapshot");
         ledger.pay(0, 4, "");
         audit();
-        restartFromALocalSnapshot(0);
+        assertThat(ledger.run(0, "snapshot")).doesNotContain("local=true");
+        assertThat(ledger.restartAndReport(0)).contains("source=local snapshot");
         audit();
     }
 

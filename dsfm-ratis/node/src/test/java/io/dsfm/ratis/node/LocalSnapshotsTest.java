@@ -100,7 +100,13 @@ final class LocalSnapshotsTest {
     @Test
     void severalInstancesContinueOnTheirOwnKeys() throws Exception {
         start("n1+second");
-        fill(List.of("n1"));
+        submit(BEFORE_PORTABLE);
+        snapshot("n1", false);
+        submit(BEFORE_LOCAL);
+        assertThat(snapshot("n1", true).getLocal())
+                .as("the command compacts the log")
+                .isFalse();
+        submit(AFTER_LOCAL);
         group.stop("n1");
         executed.clear();
 
@@ -108,7 +114,7 @@ final class LocalSnapshotsTest {
 
         assertWhole();
         assertThat(executed.values()).extracting(AtomicInteger::get).containsExactly(AFTER_LOCAL, AFTER_LOCAL);
-        assertThat(snapshot("n1", true).getLocal()).isTrue();
+        assertThat(raft("n1").localSnapshots()).isNotEmptyDirectory();
     }
 
     @Test
@@ -398,10 +404,7 @@ final class LocalSnapshotsTest {
 
     /** Gives every node a portable snapshot, a later local one, and some inputs after that. */
     private void fill() {
-        fill(executed.keySet());
-    }
-
-    private void fill(Collection<String> nodes) {
+        Collection<String> nodes = executed.keySet();
         submit(BEFORE_PORTABLE);
         nodes.forEach(node -> assertThat(snapshot(node, false).getLocal()).isFalse());
         submit(BEFORE_LOCAL);

@@ -54,6 +54,9 @@ final class ShortReplayTest {
     private final Set<String> restored = ConcurrentHashMap.newKeySet();
 
     private volatile int paddingBytes;
+    // Faults of the second variant.
+    private volatile boolean failsToWrite;
+    private volatile boolean restoresNothing;
 
     @AfterEach
     void stop() {
@@ -63,6 +66,7 @@ final class ShortReplayTest {
     @Test
     void aBusyNodeTakesOneUnaskedAndEachInstanceRestoresItsOwnPart() throws Exception {
         start(BOTH);
+        snapshots().followReplayCost(true);
         try (GroupClient client = group.client()) {
             eventually("there is a local snapshot", () -> {
                 submit(client, 500);
@@ -140,6 +144,36 @@ final class ShortReplayTest {
         second.distrust(QuarantineReason.DISAGREED);
 
         eventually("it is deleted", () -> Files.notExists(suspect));
+    }
+
+    @Test
+    void aVariantThatCannotWriteItsStateKeepsServing() throws Exception {
+        start(BOTH);
+        submit(1);
+        failsToWrite = true;
+        written.set(0);
+
+        eventually("a second attempt has begun", () -> {
+            snapshots().shortenReplay();
+            return written.get() > 2;
+        });
+
+        submit(1);
+        assertThat(published()).isEmpty();
+        assertThat(group.node("n1").parts().execution().instances())
+                .allMatch(each -> each.isTrusted() && each.rebuilds() == 0);
+    }
+
+    @Test
+    void aVariantThatRestoresAWrongStateMeansAFullReplay() throws Exception {
+        start(BOTH);
+        submit(3);
+        takeLocal();
+        restoresNothing = true;
+
+        restart();
+
+        assertThat(executed).hasValue(2 * sequence);
     }
 
     @Test
@@ -304,6 +338,9 @@ final class ShortReplayTest {
         @Override
         public void writeSnapshot(OutputStream out) throws IOException {
             written.incrementAndGet();
+            if (failsToWrite && signature.equals("other")) {
+                throw new UnsupportedOperationException("not implemented");
+            }
             new DataOutputStream(out).writeUTF(signature);
             super.writeSnapshot(out);
             out.write(new byte[paddingBytes]);
@@ -315,7 +352,11 @@ final class ShortReplayTest {
             if (!writer.isEmpty()) {
                 restored.add(variant + " from " + writer);
             }
-            super.restoreSnapshot(in);
+            if (restoresNothing && writer.equals("other")) {
+                in.transferTo(OutputStream.nullOutputStream());
+            } else {
+                super.restoreSnapshot(in);
+            }
         }
     }
 }

@@ -256,6 +256,7 @@ public final class TestGroup implements AutoCloseable {
         elections.lock.lock();
         try {
             DsfmNode started = starter.call();
+            started.parts().snapshotParts().snapshots().followReplayCost(false);
             nodes.put(node, started);
             return started;
         } finally {

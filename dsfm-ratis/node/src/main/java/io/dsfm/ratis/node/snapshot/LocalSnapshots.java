@@ -109,13 +109,18 @@ public final class LocalSnapshots {
     }
 
     /** Whether the node has an incremental snapshot, and can expect to take the next one too. */
-    boolean isIncremental() {
+    private boolean isIncremental() {
         return exists() && incrementalParts > 0 && refusedIndex == Snapshots.NONE;
     }
 
     /** Whether no instance writes its whole state, so that the cost of a snapshot does not grow with the state. */
     boolean isFullyIncremental() {
         return isIncremental() && incrementalParts == execution.instances().size();
+    }
+
+    /** Whether incremental snapshots may stand in for portable ones. Operators of several instances rely on compaction. */
+    boolean mayDeferCompaction() {
+        return execution.instances().size() == 1;
     }
 
     /** Whether a large portable snapshot has no local one, and no attempt was made. That is so after a full restore. */

@@ -73,6 +73,7 @@ public final class Snapshots {
     /** Whether the running job gives way to any other. */
     private boolean isJobOptional;
 
+    private boolean followsReplayCost = true;
     private long failures;
     private volatile boolean isClosed;
     private volatile @Nullable StateProtocol states;
@@ -130,7 +131,8 @@ public final class Snapshots {
     /** Counts a committed entry, and asks for a snapshot if one is due. */
     public void onCommitted(int sizeBytes) {
         schedule.onCommitted(sizeBytes);
-        if (schedule.isPortableDue(store.latestBytes(), this::keys, local.isFullyIncremental())) {
+        boolean mayWait = local.mayDeferCompaction() && local.isFullyIncremental();
+        if (schedule.isPortableDue(store.latestBytes(), this::keys, mayWait)) {
             // A follower's snapshot from the second half of the interval saves writing another.
             onDue(execution.feed().committed().index() - schedule.entriesSincePortable() / 2);
         }
@@ -153,13 +155,13 @@ public final class Snapshots {
     }
 
     /**
-     * Like {@link #take()}. If {@code mayBeLocal}, a node with incremental snapshots writes no portable one, unless the last one
+     * Like {@link #take()}. If {@code mayBeLocal}, a node with one incremental instance writes no portable one, unless the last one
      * has failed. Success would then hide that the log still cannot be compacted.
      */
     public CompletableFuture<Taken> take(boolean mayBeLocal) {
         return need(
                 Math.max(execution.feed().committed().index(), execution.executedOfLog()),
-                mayBeLocal && !problems.isOwnFailing() && !local.hasPortableFailed());
+                mayBeLocal && local.mayDeferCompaction() && !problems.isOwnFailing() && !local.hasPortableFailed());
     }
 
     private synchronized CompletableFuture<Taken> need(long index, boolean mayBeLocal) {
@@ -180,13 +182,18 @@ public final class Snapshots {
         if (wantsOnlyLocal()) {
             startLocal(false);
         } else if (needs.isEmpty()) {
-            if (local.isWorthTaking() && !problems.isOwnFailing()) {
+            if (followsReplayCost && local.isWorthTaking() && !problems.isOwnFailing()) {
                 shortenReplay();
             }
         } else if (!isWaiting || !execution.isFit()) {
             // If no instance is trusted, this job fails the needs.
             start(new WriteControl(true), leastNeeded(), false, SnapshotJob::freeze);
         }
+    }
+
+    /** Whether to call {@link #shortenReplay} when it pays. That depends on time, so tests that count calls turn it off. */
+    public synchronized void followReplayCost(boolean isOn) {
+        followsReplayCost = isOn;
     }
 
     /** Starts a local snapshot of any state, unless another job is running. */
@@ -200,7 +207,8 @@ public final class Snapshots {
         if (needs.isEmpty()) {
             return local.isFullyIncremental() ? schedule.isLocalDue(local.lastWrittenBytes()) : local.isMissing();
         }
-        return (local.isIncremental() || local.isMissing()) && needs.stream().allMatch(Need::mayBeLocal);
+        return (local.isFullyIncremental() || local.isMissing())
+                && needs.stream().allMatch(Need::mayBeLocal);
     }
 
     /** Whether the instances are loading a snapshot, or must do so. */
