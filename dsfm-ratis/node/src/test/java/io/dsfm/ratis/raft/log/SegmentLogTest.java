@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.raft.rpc.Stub;
+import io.dsfm.ratis.raft.segment.RecordReader;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
@@ -11,13 +12,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
@@ -43,6 +47,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 final class SegmentLogTest {
@@ -180,6 +187,107 @@ final class SegmentLogTest {
 
         assertThat(log.get(0)).isNotSameAs(all.get(0));
         assertHolds(log, all);
+    }
+
+    @Test
+    void aFullQueueBlocksAppendsButNotReads() throws Exception {
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(128 << 20));
+        restart(-1);
+        LogEntryProto large = entry(1, 0, 1 << 20);
+        disk.stall();
+        for (int index = 0; index < 64; index++) {
+            log.appendInputs(large.toBuilder().setIndex(index).build());
+        }
+        FutureTask<Long> durable =
+                new FutureTask<>(() -> log.append(entries(1, 64, 1, 10)).get(0).get());
+        Thread appender = new Thread(durable);
+        appender.start();
+        Set<Thread.State> settled = Set.of(Thread.State.TIMED_WAITING, Thread.State.WAITING, Thread.State.TERMINATED);
+        while (!settled.contains(appender.getState())) {
+            Thread.onSpinWait();
+        }
+
+        assertThat(log.getNextIndex()).isEqualTo(64);
+        assertThat(log.get(0)).isEqualTo(large);
+        disk.permits.release(PLENTY);
+        assertThat(durable.get()).isEqualTo(64);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSnapshotSupersedesQueuedWritesAndTruncations(boolean isRelaxed) throws Exception {
+        RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, isRelaxed);
+        restart(-1);
+        disk.stall();
+        CompletableFuture<Long> replaced = log.append(entries(1, 0, 5, 10)).get(0);
+        CompletableFuture<Long> superseded = log.append(entries(2, 3, 5, 10)).get(0);
+        log.onSnapshotInstalled(20);
+        List<LogEntryProto> later = entries(3, 21, 2, 10);
+        CompletableFuture<Long> durable = log.append(later).get(0);
+        assertThat(log.getFlushIndex()).isEqualTo(20);
+
+        disk.permits.release(PLENTY);
+        CompletableFuture.allOf(replaced, superseded, durable).get();
+
+        assertThat(log.getFlushIndex()).isEqualTo(22);
+        restart(20);
+        assertThat(log.getStartIndex()).isEqualTo(21);
+        assertHolds(log, later);
+    }
+
+    /** A truncation leaves a renamed file untrimmed, and a roll leaves the next file without entries. */
+    @ParameterizedTest
+    @CsvSource({"2, -1", "4, -1", "2, 0", "4, 0", "4, 3", "4, 8", "4, 4096"})
+    void bothLogsContinueAfterACrashDuringATruncationOrRoll(int keptIndex, int nextFileBytes) throws Exception {
+        List<LogEntryProto> written = entries(1, 0, 5, 10);
+        append(written);
+        SegmentName first = SegmentName.open(directory, 0);
+        byte[] untrimmed = Files.readAllBytes(first.path());
+        byte[] header = Arrays.copyOf(untrimmed, RecordReader.HEADER.length());
+        List<LogEntryProto> kept = new ArrayList<>(written.subList(0, keptIndex + 1));
+        kept.add(entry(2, keptIndex + 1, 10));
+
+        for (boolean isRatis : List.of(false, true)) {
+            log.close();
+            for (SegmentName name : SegmentName.in(directory)) {
+                Files.delete(name.path());
+            }
+            Files.write(first.endingAt(keptIndex).path(), untrimmed);
+            if (nextFileBytes >= 0) {
+                Files.write(SegmentName.open(directory, keptIndex + 1).path(), Arrays.copyOf(header, nextFileBytes));
+            }
+            assertThat(SegmentSurvey.of(directory, -1)).isEqualTo(new SegmentSurvey(List.of(), null, keptIndex, 1));
+
+            if (isRatis) {
+                try (RaftLog ratis = openWithRatis(-1)) {
+                    ratis.appendEntry(kept.get(keptIndex + 1)).get();
+                    stop(ratis);
+                }
+            } else {
+                open(-1);
+                log.appendEntry(kept.get(keptIndex + 1)).get();
+            }
+            restart(-1);
+            assertHolds(log, kept);
+        }
+    }
+
+    @Test
+    void aReadFollowsARenamedFile() throws Exception {
+        SegmentPath file = new SegmentPath(SegmentName.open(root, 0));
+        Files.write(file.path(), new byte[] {7});
+        FutureTask<Void> renames = new FutureTask<>(() -> {
+            for (int lastIndex = 0; lastIndex < 2_000; lastIndex++) {
+                file.endAt(lastIndex);
+            }
+            return null;
+        });
+        new Thread(renames).start();
+
+        while (!renames.isDone()) {
+            assertThat(file.read(0, 1)).containsExactly(7);
+        }
+        renames.get();
     }
 
     @Test
