@@ -13,6 +13,7 @@ import io.dsfm.ratis.proto.OutcomeBatch;
 import io.dsfm.ratis.proto.OutcomeKind;
 import io.dsfm.ratis.proto.Settlement;
 import io.dsfm.ratis.wire.FieldReader;
+import io.dsfm.ratis.wire.FieldTable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
@@ -28,39 +29,31 @@ final class OutcomeReader {
 
     private static final int BATCH = (NodeFrame.OUTCOMES_FIELD_NUMBER << 3) | WIRETYPE_LENGTH_DELIMITED;
     private static final int OUTCOME = (OutcomeBatch.OUTCOMES_FIELD_NUMBER << 3) | WIRETYPE_LENGTH_DELIMITED;
-    private static final int CLIENT_ID = (Outcome.CLIENT_ID_FIELD_NUMBER << 3) | WIRETYPE_VARINT;
-    private static final int REQUEST_NUMBER = (Outcome.REQUEST_NUMBER_FIELD_NUMBER << 3) | WIRETYPE_VARINT;
-    private static final int KIND = (Outcome.KIND_FIELD_NUMBER << 3) | WIRETYPE_VARINT;
-    private static final int INDEX = (Outcome.INDEX_FIELD_NUMBER << 3) | WIRETYPE_VARINT;
-    private static final int SEQUENCE = (Outcome.SEQUENCE_FIELD_NUMBER << 3) | WIRETYPE_VARINT;
-    private static final int TIMESTAMP = (Outcome.TIMESTAMP_NANOS_FIELD_NUMBER << 3) | WIRETYPE_VARINT;
     private static final int REPLY = (Outcome.REPLY_FIELD_NUMBER << 3) | WIRETYPE_LENGTH_DELIMITED;
     private static final int EVENT = (Outcome.EVENTS_FIELD_NUMBER << 3) | WIRETYPE_LENGTH_DELIMITED;
-    private static final int EXPECTED = (Outcome.EXPECTED_REQUEST_NUMBER_FIELD_NUMBER << 3) | WIRETYPE_VARINT;
-    private static final int SESSION_ID = (Outcome.SESSION_ID_FIELD_NUMBER << 3) | WIRETYPE_VARINT;
-    private static final int PROVISIONAL = (Outcome.PROVISIONAL_FIELD_NUMBER << 3) | WIRETYPE_VARINT;
-    private static final int SETTLEMENT = (Outcome.SETTLEMENT_FIELD_NUMBER << 3) | WIRETYPE_VARINT;
     private static final int EVENT_TYPE = (EventMessage.TYPE_FIELD_NUMBER << 3) | WIRETYPE_VARINT;
     private static final int EVENT_PAYLOAD = (EventMessage.PAYLOAD_FIELD_NUMBER << 3) | WIRETYPE_LENGTH_DELIMITED;
 
+    /** A bit for the number of each varint field. */
+    private static final int NUMBERS = 1 << Outcome.CLIENT_ID_FIELD_NUMBER
+            | 1 << Outcome.REQUEST_NUMBER_FIELD_NUMBER
+            | 1 << Outcome.KIND_FIELD_NUMBER
+            | 1 << Outcome.INDEX_FIELD_NUMBER
+            | 1 << Outcome.SEQUENCE_FIELD_NUMBER
+            | 1 << Outcome.TIMESTAMP_NANOS_FIELD_NUMBER
+            | 1 << Outcome.EXPECTED_REQUEST_NUMBER_FIELD_NUMBER
+            | 1 << Outcome.SESSION_ID_FIELD_NUMBER
+            | 1 << Outcome.PROVISIONAL_FIELD_NUMBER
+            | 1 << Outcome.SETTLEMENT_FIELD_NUMBER;
+
     private final FieldReader fields = new FieldReader();
+    /** The column of the events holds their count. */
+    private final FieldTable table = new FieldTable();
+
     private final int batchEnd;
 
-    private int outcomeStart;
-    private int outcomeEnd;
-    private long clientId;
-    private long requestNumber;
-    private int kind;
-    private long index;
-    private long sequence;
-    private long timestampNanos;
-    private int replyStart;
-    private int replyEnd;
-    private int eventCount;
-    private long expectedRequestNumber;
-    private long sessionId;
-    private boolean isProvisional;
-    private int settlement;
+    /** Where the outcomes after those in the table start. */
+    private int decodedEnd;
 
     // The event that was read last.
     private int eventType;
@@ -108,82 +101,64 @@ final class OutcomeReader {
             return false;
         }
         int batchStart = fields.position();
-        outcomeEnd = batchStart;
-        while (next()) {
-            // reading an outcome checks it
+        decodedEnd = batchStart;
+        decode();
+        if (decodedEnd < batchEnd) { // too many outcomes to keep, so they are decoded twice
+            while (decodedEnd < batchEnd) {
+                decode();
+            }
+            table.clear();
+            decodedEnd = batchStart;
         }
-        outcomeEnd = batchStart;
         return true;
     }
 
     /** Moves to the next outcome; false if there is none. */
     boolean next() {
-        fields.seek(outcomeEnd);
-        while (fields.position() < batchEnd) {
+        if (table.next()) {
+            return true;
+        }
+        decode();
+        return table.next();
+    }
+
+    /** Replaces the table's rows with the next outcomes, if there are any. */
+    private void decode() {
+        table.clear();
+        fields.seek(decodedEnd);
+        while (fields.position() < batchEnd && !table.isFull()) {
             int tag = fields.tag(batchEnd);
             if (tag == OUTCOME) {
                 readOutcome(fields.contentEnd(batchEnd));
-                return true;
+            } else {
+                fields.skip(tag, batchEnd);
             }
-            fields.skip(tag, batchEnd);
         }
-        return false;
+        decodedEnd = fields.position();
     }
 
     private void readOutcome(int end) {
-        clear();
-        outcomeStart = fields.position();
-        outcomeEnd = end;
+        table.addRow();
+        table.setRange(FieldTable.MESSAGE, fields.position(), end - fields.position());
+        int eventCount = 0;
+        fields.readNumbers(NUMBERS, table, end);
         while (fields.position() < end) {
             int tag = fields.tag(end);
-            if (FieldReader.isVarint(tag)) {
-                set(tag, fields.varint(end));
-            } else if (tag == REPLY) {
-                replyEnd = fields.contentEnd(end);
-                replyStart = fields.position();
+            int field = tag >>> 3;
+            if (tag == REPLY) {
+                int replyEnd = fields.contentEnd(end);
+                table.setRange(field, fields.position(), replyEnd - fields.position());
                 fields.seek(replyEnd);
             } else if (tag == EVENT) {
                 readEvent(fields.contentEnd(end));
-                eventCount++;
+                table.setNumber(field, ++eventCount);
+            } else if (FieldReader.isVarint(tag) && field < FieldTable.COLUMNS && (NUMBERS & (1 << field)) != 0) {
+                table.setNumber(field, fields.varint(end));
             } else {
-                fields.skip(tag, end);
+                fields.skip(tag, end); // a field of a newer node
             }
+            fields.readNumbers(NUMBERS, table, end);
         }
-    }
-
-    private void set(int tag, long value) {
-        switch (tag) {
-            case CLIENT_ID -> clientId = value;
-            case REQUEST_NUMBER -> requestNumber = value;
-            case KIND -> kind = (int) value;
-            case INDEX -> index = value;
-            case SEQUENCE -> sequence = value;
-            case TIMESTAMP -> timestampNanos = value;
-            case EXPECTED -> expectedRequestNumber = value;
-            case SESSION_ID -> sessionId = value;
-            case PROVISIONAL -> isProvisional = value != 0;
-            case SETTLEMENT -> settlement = (int) value;
-            default -> {
-                // a field of a newer node
-            }
-        }
-    }
-
-    /** Resets every field, because default values are not sent. */
-    private void clear() {
-        clientId = 0;
-        requestNumber = 0;
-        kind = 0;
-        index = 0;
-        sequence = 0;
-        timestampNanos = 0;
-        replyStart = 0;
-        replyEnd = 0;
-        eventCount = 0;
-        expectedRequestNumber = 0;
-        sessionId = 0;
-        isProvisional = false;
-        settlement = 0;
     }
 
     private void readEvent(int end) {
@@ -205,40 +180,51 @@ final class OutcomeReader {
     }
 
     long clientId() {
-        return clientId;
+        return table.number(Outcome.CLIENT_ID_FIELD_NUMBER);
     }
 
     long requestNumber() {
-        return requestNumber;
+        return table.number(Outcome.REQUEST_NUMBER_FIELD_NUMBER);
     }
 
     OutcomeKind kind() {
+        int kind = (int) table.number(Outcome.KIND_FIELD_NUMBER);
         return requireNonNullElse(OutcomeKind.forNumber(kind), OutcomeKind.UNRECOGNIZED);
     }
 
     long expectedRequestNumber() {
-        return expectedRequestNumber;
+        return table.number(Outcome.EXPECTED_REQUEST_NUMBER_FIELD_NUMBER);
     }
 
     long sessionId() {
-        return sessionId;
+        return table.number(Outcome.SESSION_ID_FIELD_NUMBER);
     }
 
     boolean isProvisional() {
-        return isProvisional;
+        return table.number(Outcome.PROVISIONAL_FIELD_NUMBER) != 0;
     }
 
     Settlement settlement() {
+        int settlement = (int) table.number(Outcome.SETTLEMENT_FIELD_NUMBER);
         return requireNonNullElse(Settlement.forNumber(settlement), Settlement.UNRECOGNIZED);
     }
 
     /** Copies the outcome into a result, which outlives the frame. */
     Result result() {
-        List<Result.Event> events = eventCount == 0 ? List.of() : events();
-        return new Result(requestNumber, index, sequence, timestampNanos, fields.copy(replyStart, replyEnd), events);
+        int eventCount = (int) table.number(Outcome.EVENTS_FIELD_NUMBER);
+        int replyStart = table.offset(Outcome.REPLY_FIELD_NUMBER);
+        return new Result(
+                requestNumber(),
+                table.number(Outcome.INDEX_FIELD_NUMBER),
+                table.number(Outcome.SEQUENCE_FIELD_NUMBER),
+                table.number(Outcome.TIMESTAMP_NANOS_FIELD_NUMBER),
+                fields.copy(replyStart, replyStart + table.length(Outcome.REPLY_FIELD_NUMBER)),
+                eventCount == 0 ? List.of() : events(eventCount));
     }
 
-    private List<Result.Event> events() {
+    private List<Result.Event> events(int eventCount) {
+        int outcomeStart = table.offset(FieldTable.MESSAGE);
+        int outcomeEnd = outcomeStart + table.length(FieldTable.MESSAGE);
         Result.Event[] events = new Result.Event[eventCount];
         fields.seek(outcomeStart);
         int count = 0;

@@ -14,6 +14,7 @@ import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.SubmitBatch;
 import io.dsfm.ratis.wire.WireProtocol;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,8 @@ final class SubmitFrame {
 
     private static final int BATCH_REQUESTS = 1_024;
     private static final int BATCH_BYTES = 64 << 10;
+    /** Encoding into an array and copying it is cheaper than writing single bytes to direct memory. */
+    private static final int CHUNK_BYTES = 1_024;
 
     private final long clientId;
     private final List<Request> requests = new ArrayList<>();
@@ -71,15 +74,18 @@ final class SubmitFrame {
     void writeTo(ByteBuf buffer) throws IOException {
         int messageBytes = sizeBytes() - WireProtocol.LENGTH_BYTES;
         buffer.writeInt(messageBytes);
-        CodedOutputStream out = CodedOutputStream.newInstance(buffer.nioBuffer(buffer.writerIndex(), messageBytes));
+        CodedOutputStream out =
+                CodedOutputStream.newInstance(new ByteBufOutputStream(buffer), Math.min(messageBytes, CHUNK_BYTES));
         startNested(out, ClientFrame.SUBMIT_FIELD_NUMBER, batchBytes);
         for (Request request : requests) {
             startNested(out, SubmitBatch.REQUESTS_FIELD_NUMBER, submitBytes(request));
             writeSubmit(out, request);
         }
         out.flush();
-        out.checkNoSpaceLeft();
-        buffer.writerIndex(buffer.writerIndex() + messageBytes);
+        if (out.getTotalBytesWritten() != messageBytes) {
+            throw new IllegalStateException("batch changed before it was encoded: expectedBytes=" + messageBytes
+                    + ", writtenBytes=" + out.getTotalBytesWritten());
+        }
     }
 
     private int submitBytes(Request request) {

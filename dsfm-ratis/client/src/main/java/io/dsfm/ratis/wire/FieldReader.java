@@ -93,6 +93,39 @@ public final class FieldReader {
         return value;
     }
 
+    /**
+     * Reads consecutive varint fields into the table's last row. This is a fast path: it may stop before any field, and
+     * stops before every unusual one.
+     *
+     * @param fieldSet has a bit for each field number to read, all of which are columns of the table
+     */
+    public void readNumbers(int fieldSet, FieldTable table, int end) {
+        byte[] in = window;
+        int at = position - windowStart;
+        int messageEnd = end - windowStart;
+        int tagsEnd = Math.min(end, windowEnd) - windowStart;
+        while (at >= 0 && at < tagsEnd) {
+            int tag = in[at];
+            int field = tag >> 3;
+            if (tag < 0 || !isVarint(tag) || (fieldSet & (1 << field)) == 0) {
+                break;
+            }
+            int next = at + 1;
+            byte part = in[next++];
+            long value = part & 0x7f;
+            for (int shift = 7; shift < Long.SIZE - 1 && part < 0; shift += 7) {
+                part = in[next++];
+                value |= (part & 0x7fL) << shift;
+            }
+            if (part < 0 || next > messageEnd) {
+                break;
+            }
+            table.setNumber(field, value);
+            at = next;
+        }
+        position = windowStart + at;
+    }
+
     /** Reads the length of a nested message or of a bytes field, and returns where its content ends. */
     public int contentEnd(int end) {
         return endOf(naturalNumber(end), end);
@@ -115,7 +148,14 @@ public final class FieldReader {
             return EMPTY;
         }
         byte[] copy = new byte[end - start];
-        bytes.getBytes(start, copy);
+        if (copy.length > WINDOW_BYTES / 4) {
+            bytes.getBytes(start, copy);
+            return copy;
+        }
+        if (start < windowStart || end > windowEnd) {
+            moveWindow(start); // the next short ranges are likely to be in it too
+        }
+        System.arraycopy(window, start - windowStart, copy, 0, copy.length);
         return copy;
     }
 
@@ -139,20 +179,20 @@ public final class FieldReader {
     private byte firstByte(int end) {
         require(position < end);
         if (position >= windowEnd || position < windowStart) {
-            moveWindow();
+            moveWindow(position);
         }
         return window[position++ - windowStart];
     }
 
-    private void moveWindow() {
-        int available = bytes.writerIndex() - position;
+    private void moveWindow(int start) {
+        int available = bytes.writerIndex() - start;
         int length = Math.min(available, WINDOW_BYTES);
         if (window.length < length + VARINT_BYTES_MAX) {
             window = new byte[length + VARINT_BYTES_MAX];
         }
-        bytes.getBytes(position, window, 0, Math.min(available, length + VARINT_BYTES_MAX));
-        windowStart = position;
-        windowEnd = position + length;
+        bytes.getBytes(start, window, 0, Math.min(available, length + VARINT_BYTES_MAX));
+        windowStart = start;
+        windowEnd = start + length;
     }
 
     private void require(boolean isUsual) {

@@ -109,6 +109,25 @@ class OutcomeReaderTest {
         assertThat(values(OutcomeReader.of(parsed.getOutcomes()))).isNotEmpty().isEqualTo(values(parsed));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1_024, 1_025, 2_500})
+    void checksAndReadsABatchThatExceedsTheTable(int size) {
+        Random random = new Random(size);
+        OutcomeBatch.Builder batch = OutcomeBatch.newBuilder();
+        for (int i = 0; i < size; i++) {
+            batch.addOutcomesBuilder()
+                    .setClientId(Frames.number(random))
+                    .setReply(ByteString.copyFromUtf8("r" + i))
+                    .setSessionId(1);
+        }
+        NodeFrame frame = NodeFrame.newBuilder().setOutcomes(batch).build();
+        byte[] bytes = frame.toByteArray();
+
+        assertThat(values(tryRead(bytes))).isEqualTo(values(frame));
+        bytes[bytes.length - 1] = -1;
+        assertThat(tryRead(bytes)).isNull();
+    }
+
     /** The frame starts inside its buffer and ends with it, so that reading beyond it throws. */
     private static @Nullable OutcomeReader tryRead(byte[] frame) {
         ByteBuf in = Unpooled.wrappedBuffer(new byte[3 + frame.length]).setBytes(3, frame);

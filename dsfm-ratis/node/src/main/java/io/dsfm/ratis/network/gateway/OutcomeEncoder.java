@@ -34,12 +34,14 @@ final class OutcomeEncoder {
     private static final int HEADROOM_BYTES = WireProtocol.LENGTH_BYTES + 1 + 5;
 
     /** More than all of an outcome's tags, lengths and numbers together, apart from its events. */
-    private static final int PENDING_BYTES = 96;
+    private static final int NUMBERS_BYTES = 96;
+
+    private static final int PENDING_BYTES = 512;
 
     private final ByteBufAllocator allocator;
     private final ConnectionPublisher publisher;
     private final ArrayDeque<OutcomeFrame> complete = new ArrayDeque<>(1);
-    /** Collects varints, which is cheaper than writing single bytes to the frame. */
+    /** Collects varints and short payloads, which is cheaper than writing each to the frame. */
     private final byte[] pending = new byte[PENDING_BYTES];
 
     private int pendingBytes;
@@ -88,7 +90,6 @@ final class OutcomeEncoder {
         putEvents(output, events);
         putNumber(Outcome.SESSION_ID_FIELD_NUMBER, sessionId);
         putNumber(Outcome.PROVISIONAL_FIELD_NUMBER, isProvisional ? 1 : 0);
-        writePending();
         return reserved;
     }
 
@@ -100,7 +101,6 @@ final class OutcomeEncoder {
         putHead(clientId, requestNumber, index, sequence);
         putNumber(Outcome.SESSION_ID_FIELD_NUMBER, sessionId);
         putNumber(Outcome.SETTLEMENT_FIELD_NUMBER, Settlement.CONFIRMED_VALUE);
-        writePending();
         return reserved;
     }
 
@@ -128,6 +128,8 @@ final class OutcomeEncoder {
             frame = allocator.ioBuffer(HEADROOM_BYTES + Math.max(nestedBytes(sizeBytes), expectedBytes));
             frame.writerIndex(HEADROOM_BYTES);
         }
+        frame.ensureWritable(pendingBytes + nestedBytes(sizeBytes)); // so that poll() cannot run out of direct memory
+        makeRoomForNumbers();
         frameOutcomes++;
         frameReservedBytes += reserved;
         putLength(OutcomeBatch.OUTCOMES_FIELD_NUMBER, sizeBytes);
@@ -135,6 +137,7 @@ final class OutcomeEncoder {
     }
 
     private OutcomeFrame endFrame() {
+        writePending();
         int batchBytes = frame.writerIndex() - HEADROOM_BYTES;
         putLength(NodeFrame.OUTCOMES_FIELD_NUMBER, batchBytes);
         int start = HEADROOM_BYTES - pendingBytes - WireProtocol.LENGTH_BYTES;
@@ -195,7 +198,7 @@ final class OutcomeEncoder {
             if (EventCodec.isShownToSender(tag)) {
                 int type = EventCodec.type(tag);
                 int payload = payloadAt(output, tag, body);
-                writePending(); // otherwise, events without a payload would overflow it
+                makeRoomForNumbers();
                 putLength(Outcome.EVENTS_FIELD_NUMBER, numberBytes(type) + payloadBytes(end - payload));
                 putNumber(EventMessage.TYPE_FIELD_NUMBER, type);
                 putPayload(EventMessage.PAYLOAD_FIELD_NUMBER, output, payload, end - payload);
@@ -253,8 +256,19 @@ final class OutcomeEncoder {
     }
 
     private void write(byte[] bytes, int offset, int length) {
-        writePending();
-        frame.writeBytes(bytes, offset, length);
+        if (length <= PENDING_BYTES - NUMBERS_BYTES - pendingBytes) {
+            System.arraycopy(bytes, offset, pending, pendingBytes, length);
+            pendingBytes += length;
+        } else {
+            writePending();
+            frame.writeBytes(bytes, offset, length);
+        }
+    }
+
+    private void makeRoomForNumbers() {
+        if (pendingBytes > PENDING_BYTES - NUMBERS_BYTES) {
+            writePending();
+        }
     }
 
     private void writePending() {

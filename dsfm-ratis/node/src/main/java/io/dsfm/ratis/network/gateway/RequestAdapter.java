@@ -214,8 +214,13 @@ final class RequestAdapter {
     }
 
     void onSubmits(SubmitReader request) {
-        while (request.next()) {
-            onSubmit(request);
+        try {
+            while (request.next()) {
+                onSubmit(request);
+            }
+        } finally {
+            batch.copyBorrowed();
+            request.clear();
         }
     }
 

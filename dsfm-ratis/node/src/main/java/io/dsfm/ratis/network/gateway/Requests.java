@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 
 /**
- * The validated requests of one channel read, still encoded. They occupy a pooled buffer until {@link #clear}, so an
+ * The validated requests of one channel read. Their bytes occupy a pooled buffer until {@link #clear}, so an
  * idle connection holds none.
  *
  * <p>Threading: the connection's event loop.
@@ -18,17 +18,49 @@ public final class Requests {
     private int size;
     private boolean hasKeys;
 
+    // The run of adjacent requests that were added last, and whose bytes are not copied yet.
+    private ByteBuf frame = Unpooled.EMPTY_BUFFER;
+    private int runStart;
+    private int runBytes;
+
     Requests(ByteBufAllocator allocator) {
         this.allocator = allocator;
     }
 
+    /** Adds the reader's current request, and borrows its frame until {@link #copyBorrowed}. */
     void add(SubmitReader request) {
-        if (size == 0) {
-            bytes = allocator.buffer(request.remainingBytes());
+        if (runBytes == 0 || request.start() != runStart + runBytes) {
+            startRun(request);
         }
+        reader.add(request, bytes.writerIndex() + runBytes);
+        runBytes += request.sizeBytes();
         size++;
         hasKeys |= request.hasKey();
-        request.copyTo(bytes);
+    }
+
+    /** Allocates in advance, so that a lack of memory cannot leave a request without its bytes. */
+    private void startRun(SubmitReader first) {
+        copyBorrowed();
+        if (size == 0) {
+            bytes = allocator.buffer(first.remainingBytes());
+        } else {
+            bytes.ensureWritable(first.remainingBytes());
+        }
+        frame = first.buffer();
+        runStart = first.start();
+    }
+
+    /** Copies the bytes of the added requests out of their frame. Must be called at the end of each frame. */
+    void copyBorrowed() {
+        if (runBytes > 0) {
+            bytes.writeBytes(frame, runStart, runBytes);
+        }
+        dropRun();
+    }
+
+    private void dropRun() {
+        frame = Unpooled.EMPTY_BUFFER;
+        runBytes = 0;
     }
 
     public int size() {
@@ -42,11 +74,14 @@ public final class Requests {
 
     /** Returns the only reader, positioned before the first request. */
     public SubmitReader rewind() {
-        reader.wrap(bytes, 0, bytes.writerIndex());
+        copyBorrowed();
+        reader.rewind(bytes);
         return reader;
     }
 
     void clear() {
+        dropRun();
+        reader.clear();
         bytes.release();
         bytes = Unpooled.EMPTY_BUFFER;
         size = 0;

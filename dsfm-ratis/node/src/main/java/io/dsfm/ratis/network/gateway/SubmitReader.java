@@ -10,6 +10,7 @@ import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.SubmitBatch;
 import io.dsfm.ratis.wire.Envelopes;
 import io.dsfm.ratis.wire.FieldReader;
+import io.dsfm.ratis.wire.FieldTable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -27,41 +28,31 @@ public final class SubmitReader {
 
     private static final int SUBMIT = ClientFrame.SUBMIT_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
     private static final int REQUESTS = SubmitBatch.REQUESTS_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
-    private static final int CLIENT_ID = Submit.CLIENT_ID_FIELD_NUMBER << 3;
-    private static final int SESSION_ID = Submit.SESSION_ID_FIELD_NUMBER << 3;
-    private static final int REQUEST_NUMBER = Submit.REQUEST_NUMBER_FIELD_NUMBER << 3;
-    private static final int ACKNOWLEDGED_THROUGH = Submit.ACKNOWLEDGED_THROUGH_FIELD_NUMBER << 3;
     private static final int INPUT = Submit.INPUT_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
-    private static final int SKIP = Submit.SKIP_FIELD_NUMBER << 3;
-    private static final int RELEASE = Submit.RELEASE_FIELD_NUMBER << 3;
     private static final int KEY = Submit.IDEMPOTENCY_KEY_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
     private static final int KEY_OWNER = Submit.KEY_OWNER_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
-    private static final int TIMED = Submit.TIMED_FIELD_NUMBER << 3;
     private static final int VOUCHER = Submit.VOUCHER_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
 
+    /** The voucher's field number is too high for a column. */
+    private static final int VOUCHER_COLUMN = FieldTable.COLUMNS - 1;
+
+    /** A bit for the number of each varint field. */
+    private static final int NUMBERS = 1 << Submit.CLIENT_ID_FIELD_NUMBER
+            | 1 << Submit.SESSION_ID_FIELD_NUMBER
+            | 1 << Submit.REQUEST_NUMBER_FIELD_NUMBER
+            | 1 << Submit.ACKNOWLEDGED_THROUGH_FIELD_NUMBER
+            | 1 << Submit.SKIP_FIELD_NUMBER
+            | 1 << Submit.RELEASE_FIELD_NUMBER
+            | 1 << Submit.TIMED_FIELD_NUMBER;
+
     private final FieldReader fields = new FieldReader();
+    /** A request's range includes its tag and length. Its fields' offsets are relative to it, so that it can be moved. */
+    private final FieldTable table = new FieldTable();
+
     private ByteBuf in = Unpooled.EMPTY_BUFFER;
     private int end;
-    /** Where the current request starts, including its tag and length. */
-    private int start;
     /** Set at text that is not ASCII, and that therefore may not be valid UTF-8. */
     private boolean hasUncheckedText;
-
-    private long clientId;
-    private long sessionId;
-    private long requestNumber;
-    private long acknowledgedThrough;
-    private int inputOffset;
-    private int inputBytes;
-    private boolean skip;
-    private boolean isTimed;
-    private int release;
-    private int keyOffset;
-    private int keyBytes;
-    private int keyOwnerOffset;
-    private int keyOwnerBytes;
-    private int voucherOffset;
-    private int voucherBytes;
 
     SubmitReader() {}
 
@@ -78,7 +69,8 @@ public final class SubmitReader {
     }
 
     /** Moves to before the first request of a batch that is known to be readable. */
-    void wrap(ByteBuf batch, int offset, int length) {
+    private void wrap(ByteBuf batch, int offset, int length) {
+        table.clear();
         in = batch;
         fields.wrap(batch, offset);
         end = offset + length;
@@ -96,171 +88,191 @@ public final class SubmitReader {
         }
         fields.seek(offset + 1);
         try {
-            if (fields.contentEnd(end) != end) {
-                return false;
+            if (fields.contentEnd(end) == end && check()) {
+                return true;
             }
-            int first = fields.position();
-            while (next()) {
-                // reading a request checks it
-            }
-            fields.seek(first);
-            return !hasUncheckedText;
         } catch (FieldReader.UnusualEncoding e) {
-            return false;
+            // the generated parser decides
         }
+        clear();
+        return false;
+    }
+
+    private boolean check() {
+        int first = fields.position();
+        decode();
+        if (fields.position() < end) { // too many requests to keep, so they are decoded twice
+            while (fields.position() < end) {
+                decode();
+            }
+            table.clear();
+            fields.seek(first);
+        }
+        return !hasUncheckedText;
     }
 
     /** Moves to the next request, or returns false at the end of the batch. */
     public boolean next() {
-        if (fields.position() == end) {
-            return false;
+        if (table.next()) {
+            return true;
         }
-        start = fields.position();
+        if (fields.position() < end) {
+            decode();
+        }
+        return table.next();
+    }
+
+    /** Replaces the table's rows with the next requests. */
+    private void decode() {
+        table.clear();
+        while (fields.position() < end && !table.isFull()) {
+            readRequest();
+        }
+    }
+
+    private void readRequest() {
+        int start = fields.position();
         if (fields.tag(end) != REQUESTS) {
             throw new FieldReader.UnusualEncoding(start);
         }
-        readRequest(fields.contentEnd(end));
-        return true;
-    }
-
-    private void readRequest(int limit) {
-        clientId = 0;
-        sessionId = 0;
-        requestNumber = 0;
-        acknowledgedThrough = 0;
-        inputBytes = 0;
-        skip = false;
-        isTimed = false;
-        release = 0;
-        keyBytes = 0;
-        keyOwnerBytes = 0;
-        voucherBytes = 0;
+        int limit = fields.contentEnd(end);
+        table.addRow();
+        table.setRange(FieldTable.MESSAGE, start, limit - start);
         while (fields.position() < limit) {
-            switch (fields.tag(limit)) {
-                case CLIENT_ID -> clientId = fields.varint(limit);
-                case SESSION_ID -> sessionId = fields.varint(limit);
-                case REQUEST_NUMBER -> requestNumber = fields.varint(limit);
-                case ACKNOWLEDGED_THROUGH -> acknowledgedThrough = fields.varint(limit);
-                case INPUT -> {
-                    inputBytes = readLength(limit);
-                    inputOffset = skipBytes(inputBytes);
-                }
-                case SKIP -> skip = fields.varint(limit) != 0;
-                case TIMED -> isTimed = fields.varint(limit) != 0;
-                case RELEASE -> release = (int) fields.varint(limit);
-                case KEY -> {
-                    keyBytes = readLength(limit);
-                    keyOffset = skipText(keyBytes);
-                }
-                case KEY_OWNER -> {
-                    keyOwnerBytes = readLength(limit);
-                    keyOwnerOffset = skipText(keyOwnerBytes);
-                }
-                case VOUCHER -> {
-                    voucherBytes = readLength(limit);
-                    voucherOffset = skipText(voucherBytes);
-                }
-                default -> throw new FieldReader.UnusualEncoding(fields.position());
+            fields.readNumbers(NUMBERS, table, limit);
+            if (fields.position() < limit) {
+                readField(start, limit);
             }
         }
     }
 
-    /** Reads the length of a value that must end at or before {@code limit}. */
-    private int readLength(int limit) {
-        int valueEnd = fields.contentEnd(limit);
-        return valueEnd - fields.position();
+    private void readField(int start, int limit) {
+        int tag = fields.tag(limit);
+        int field = tag >>> 3;
+        if (tag == INPUT || tag == KEY || tag == KEY_OWNER || tag == VOUCHER) {
+            int valueEnd = fields.contentEnd(limit);
+            int offset = fields.position();
+            int length = valueEnd - offset;
+            table.setRange(tag == VOUCHER ? VOUCHER_COLUMN : field, offset - start, length);
+            hasUncheckedText |= tag != INPUT && length > 0 && !ByteBufUtil.isText(in, offset, length, US_ASCII);
+            fields.seek(valueEnd);
+        } else if (FieldReader.isVarint(tag) && field < FieldTable.COLUMNS && (NUMBERS & (1 << field)) != 0) {
+            table.setNumber(field, fields.varint(limit));
+        } else {
+            throw new FieldReader.UnusualEncoding(fields.position());
+        }
     }
 
-    /** Returns where the skipped bytes start. */
-    private int skipBytes(int length) {
-        int offset = fields.position();
-        fields.seek(offset + length);
-        return offset;
+    /** Adds another reader's current request, whose bytes the caller copies to {@code offset} of its own buffer. */
+    void add(SubmitReader request, int offset) {
+        table.addRow(request.table);
+        table.setRange(FieldTable.MESSAGE, offset, request.sizeBytes());
     }
 
-    /** Returns where the skipped text starts. */
-    private int skipText(int length) {
-        int offset = skipBytes(length);
-        hasUncheckedText |= length > 0 && !ByteBufUtil.isText(in, offset, length, US_ASCII);
-        return offset;
+    /** Moves to before the first {@linkplain #add added} request. */
+    void rewind(ByteBuf copies) {
+        in = copies;
+        table.rewind();
+    }
+
+    /** Drops all requests, and gives up their memory. */
+    void clear() {
+        wrap(Unpooled.EMPTY_BUFFER, 0, 0);
+    }
+
+    ByteBuf buffer() {
+        return in;
+    }
+
+    /** Returns where the current request starts in the {@link #buffer}. */
+    int start() {
+        return table.offset(FieldTable.MESSAGE);
+    }
+
+    int sizeBytes() {
+        return table.length(FieldTable.MESSAGE);
     }
 
     /** Returns the encoded size of the current request and all that follow it. */
     int remainingBytes() {
-        return end - start;
-    }
-
-    /** Appends the current request to another encoded batch. */
-    void copyTo(ByteBuf batch) {
-        batch.writeBytes(in, start, fields.position() - start);
+        return end - start();
     }
 
     public long clientId() {
-        return clientId;
+        return table.number(Submit.CLIENT_ID_FIELD_NUMBER);
     }
 
     public long sessionId() {
-        return sessionId;
+        return table.number(Submit.SESSION_ID_FIELD_NUMBER);
     }
 
     public long requestNumber() {
-        return requestNumber;
+        return table.number(Submit.REQUEST_NUMBER_FIELD_NUMBER);
     }
 
     public long acknowledgedThrough() {
-        return acknowledgedThrough;
+        return table.number(Submit.ACKNOWLEDGED_THROUGH_FIELD_NUMBER);
     }
 
     public int inputBytes() {
-        return inputBytes;
+        return table.length(Submit.INPUT_FIELD_NUMBER);
     }
 
     public void copyInput(byte[] target, int offset) {
-        if (inputBytes > 0) {
-            in.getBytes(inputOffset, target, offset, inputBytes);
+        if (inputBytes() > 0) {
+            in.getBytes(inputOffset(), target, offset, inputBytes());
         }
     }
 
     public boolean skip() {
-        return skip;
+        return table.number(Submit.SKIP_FIELD_NUMBER) != 0;
     }
 
     boolean isTimed() {
-        return isTimed;
+        return table.number(Submit.TIMED_FIELD_NUMBER) != 0;
     }
 
     /** Returns the number of the requested {@link io.dsfm.ratis.proto.ReleaseLevel}, which may be an unknown one. */
     public int release() {
-        return release;
+        return (int) table.number(Submit.RELEASE_FIELD_NUMBER);
     }
 
     /** Whether the request has an idempotency key that applies. A skipped request's key does not. */
     public boolean hasKey() {
-        return keyBytes > 0 && !skip;
+        return table.length(Submit.IDEMPOTENCY_KEY_FIELD_NUMBER) > 0 && !skip();
     }
 
     public String idempotencyKey() {
-        return keyBytes == 0 ? "" : in.toString(keyOffset, keyBytes, UTF_8);
+        return text(Submit.IDEMPOTENCY_KEY_FIELD_NUMBER);
     }
 
     public String keyOwner() {
-        return keyOwnerBytes == 0 ? "" : in.toString(keyOwnerOffset, keyOwnerBytes, UTF_8);
+        return text(Submit.KEY_OWNER_FIELD_NUMBER);
     }
 
     public boolean hasVoucher() {
-        return voucherBytes > 0;
+        return table.length(VOUCHER_COLUMN) > 0;
     }
 
     public String voucher() {
-        return voucherBytes == 0 ? "" : in.toString(voucherOffset, voucherBytes, UTF_8);
+        return text(VOUCHER_COLUMN);
     }
 
     /** Whether the input, if it is a service's, has a reserved name. */
     boolean hasReservedName() {
-        return Envelopes.isReserved(in, inputOffset, inputOffset + inputBytes);
+        return Envelopes.isReserved(in, inputOffset(), inputOffset() + inputBytes());
     }
 
     ByteBuffer input() {
-        return in.nioBuffer(inputBytes == 0 ? start : inputOffset, inputBytes);
+        return in.nioBuffer(inputOffset(), inputBytes());
+    }
+
+    private int inputOffset() {
+        return start() + table.offset(Submit.INPUT_FIELD_NUMBER);
+    }
+
+    private String text(int field) {
+        int length = table.length(field);
+        return length == 0 ? "" : in.toString(start() + table.offset(field), length, UTF_8);
     }
 }

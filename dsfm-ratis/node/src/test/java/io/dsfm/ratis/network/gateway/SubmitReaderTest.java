@@ -11,6 +11,8 @@ import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.SubmitBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -88,6 +90,44 @@ final class SubmitReaderTest {
         for (ByteString frame : frames) {
             assertThat(assertAgrees(frame.toByteArray())).as("%s", frame).isFalse();
         }
+    }
+
+    @Test
+    void checksAndReadsABatchThatExceedsTheTable() {
+        for (int size : new int[] {1_024, 1_025, 2_500}) {
+            SubmitBatch.Builder batch = SubmitBatch.newBuilder();
+            for (int i = 0; i < size; i++) {
+                batch.addRequests(request());
+            }
+            ByteString bytes = batch.build().toByteString();
+            ByteString truncated = nested(1, ByteString.copyFrom(new byte[] {8}));
+
+            assertThat(assertAgrees(nested(3, bytes).toByteArray())).isTrue();
+            assertThat(assertAgrees(nested(3, bytes.concat(truncated)).toByteArray()))
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void acceptedRequestsOutliveTheirFrames() {
+        Requests requests = new Requests(new UnpooledByteBufAllocator(false, true));
+        List<Submit> accepted = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            ClientFrame frame = frame();
+            assertThat(tryWrap(frame.toByteArray())).isTrue();
+            for (Submit request : frame.getSubmit().getRequestsList()) {
+                reader.next();
+                if (random.nextInt(3) > 0) {
+                    requests.add(reader);
+                    accepted.add(request);
+                }
+            }
+            requests.copyBorrowed();
+            reader.buffer().setZero(0, reader.buffer().capacity());
+        }
+
+        assertThat(Submits.messages(requests.rewind())).isEqualTo(accepted);
+        assertThat(Submits.messages(requests.rewind())).as("a second pass").isEqualTo(accepted);
     }
 
     /** Returns whether the frame was read in place. */
