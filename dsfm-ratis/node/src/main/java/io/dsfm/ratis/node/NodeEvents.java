@@ -19,7 +19,6 @@ import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -152,7 +151,7 @@ final class NodeEvents implements RaftListener, Execution.Listener {
     @Override
     public void onCommitted(long term, long index, byte[] inputs) throws IOException {
         EntryId id = new EntryId(term, index);
-        spans.onApplied(index, InputBatchCodec.versionMarker(ByteBuffer.wrap(inputs)));
+        spans.onApplied(index, InputBatchCodec.versionMarker(inputs));
         group.calls().skips().onCommitted(inputs);
         execution.release().checkpoints().onCommitted(id, inputs);
         execution.onCommitted(id);

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ public final class LeaderLease {
     private volatile @Nullable Set<String> voters;
 
     /** For each follower, the send time of the newest request that it has acknowledged. */
-    private final Map<String, Long> heardNanos = new ConcurrentHashMap<>();
+    private final Map<String, AtomicLong> heardNanos = new ConcurrentHashMap<>();
 
     public LeaderLease(int others) {
         this.others = others;
@@ -30,7 +31,11 @@ public final class LeaderLease {
     }
 
     public void onHeard(String follower, long sentNanos) {
-        heardNanos.merge(follower, sentNanos, (one, other) -> one - other > 0 ? one : other);
+        AtomicLong heard = heardNanos.get(follower);
+        if (heard == null) {
+            heard = heardNanos.computeIfAbsent(follower, unused -> new AtomicLong(sentNanos));
+        }
+        heard.accumulateAndGet(sentNanos, (one, other) -> one - other > 0 ? one : other);
     }
 
     /** Discards all acknowledgements when this node gains or loses leadership. */
@@ -49,9 +54,9 @@ public final class LeaderLease {
         long[] ages = new long[counted == null ? others : counted.size()];
         Arrays.fill(ages, Long.MAX_VALUE);
         int i = 0;
-        for (Map.Entry<String, Long> heard : heardNanos.entrySet()) {
+        for (Map.Entry<String, AtomicLong> heard : heardNanos.entrySet()) {
             if (i < ages.length && (counted == null || counted.contains(heard.getKey()))) {
-                ages[i++] = nowNanos - heard.getValue();
+                ages[i++] = nowNanos - heard.getValue().get();
             }
         }
         Arrays.sort(ages);

@@ -3,10 +3,11 @@ package io.dsfm.ratis.network.peer;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.netty.channel.Channel;
-import java.util.Map;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -14,14 +15,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requests to one node that await a reply.
  *
- * <p>Threading: any thread.
+ * <p>Threading: any thread. Answers complete outside this object's lock.
  */
 final class PendingRequests {
 
     private final String node;
     private final long timeoutNanos;
-    private final AtomicLong ids = new AtomicLong();
-    private final Map<Long, Request> pending = new ConcurrentHashMap<>();
+
+    /** Oldest first, which is the order of most replies. Guarded by this. */
+    private final Queue<Request> pending = new ArrayDeque<>();
+
+    private long lastId;
+
     /** When the last reply or keep-alive from the node arrived. */
     private volatile long heardNanos = System.nanoTime();
 
@@ -40,10 +45,10 @@ final class PendingRequests {
     }
 
     /** Registers a request that is about to be sent. */
-    Request begin(PeerMessage message, Channel channel) {
-        Request request =
-                new Request(ids.incrementAndGet(), message, channel, System.nanoTime(), new CompletableFuture<>());
-        pending.put(request.id(), request);
+    synchronized Request begin(PeerMessage message, Channel channel) {
+        lastId++;
+        Request request = new Request(lastId, message, channel, System.nanoTime(), new CompletableFuture<>());
+        pending.add(request);
         return request;
     }
 
@@ -58,7 +63,7 @@ final class PendingRequests {
 
     /** Completes a request with {@code body}, or fails it if there is a {@code reason}. Unknown ids are ignored. */
     void onAnswer(long id, byte[] body, @Nullable String reason) {
-        Request request = pending.remove(id);
+        Request request = remove(id);
         if (request == null) {
             return;
         }
@@ -69,6 +74,28 @@ final class PendingRequests {
                     .completeExceptionally(
                             new PeerException("request failed on the remote node: node=" + node + ", " + reason));
         }
+    }
+
+    private synchronized @Nullable Request remove(long id) {
+        Request oldest = pending.peek();
+        if (oldest == null || id < oldest.id()) {
+            return null;
+        }
+        if (id == oldest.id()) {
+            return pending.poll();
+        }
+        for (Iterator<Request> requests = pending.iterator(); requests.hasNext(); ) {
+            Request request = requests.next();
+            if (request.id() == id) {
+                requests.remove();
+                return request;
+            }
+        }
+        return null;
+    }
+
+    private synchronized List<Request> copy() {
+        return List.copyOf(pending);
     }
 
     void onLost(Channel lost) {
@@ -85,7 +112,7 @@ final class PendingRequests {
         long nowNanos = System.nanoTime();
         Predicate<Request> isLate = request -> nowNanos - request.sentNanos() > timeoutNanos;
         if (nowNanos - heardNanos > timeoutNanos) {
-            return pending.values().stream()
+            return copy().stream()
                     .filter(isLate)
                     .map(Request::channel)
                     .findFirst()
@@ -98,10 +125,10 @@ final class PendingRequests {
     }
 
     private void failIf(Predicate<Request> condition, Function<Request, PeerException> failure) {
-        pending.forEach((id, request) -> {
-            if (condition.test(request) && pending.remove(id, request)) {
+        for (Request request : copy()) {
+            if (condition.test(request) && remove(request.id()) != null) {
                 request.answer().completeExceptionally(failure.apply(request));
             }
-        });
+        }
     }
 }

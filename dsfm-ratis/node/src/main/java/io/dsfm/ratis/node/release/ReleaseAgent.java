@@ -209,7 +209,8 @@ public final class ReleaseAgent {
         comparedPosition = arbitration.arbiter.comparedPosition();
         if (decidedPosition != arbitration.arbiter.decidedPosition()) {
             decidedPosition = arbitration.arbiter.decidedPosition();
-            for (Instance instance : instances) {
+            for (int i = 0; i < instances.size(); i++) {
+                Instance instance = instances.get(i);
                 if (instance.isHeldBack()) {
                     instance.signal();
                 }

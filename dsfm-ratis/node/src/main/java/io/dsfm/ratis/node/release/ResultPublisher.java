@@ -23,7 +23,8 @@ import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SessionOpened;
 import io.dsfm.ratis.proto.Settlement;
-import java.util.LinkedHashSet;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +41,10 @@ public final class ResultPublisher implements ReleaseEffects {
     private static final Logger LOG = LoggerFactory.getLogger(ResultPublisher.class);
 
     private final ClientSinks sinks = new ClientSinks();
-    private final Set<OutcomeSink> unflushed = new LinkedHashSet<>();
+
+    /** Unlike a {@code LinkedHashSet}, this needs no iterator for {@code forEach}. */
+    private final Set<OutcomeSink> unflushed = Collections.newSetFromMap(new LinkedHashMap<>());
+
     private final StreamAgent stream;
     private final Counter keyRetries = new Counter();
     private final Counter keyRefusals = new Counter();

@@ -5,8 +5,6 @@ import static org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto.LEADER
 import static org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto.PREVIOUSLOG_FIELD_NUMBER;
 
 import io.dsfm.ratis.peer.PeerBody;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -15,7 +13,6 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
-import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 import org.jspecify.annotations.Nullable;
 
 /** An AppendEntries request, which is serialized in Ratis's format without building Ratis's message. */
@@ -82,22 +79,15 @@ final class AppendRequest implements PeerBody {
 
     @Override
     public void writeTo(ByteBuffer target) {
-        CodedOutputStream out = CodedOutputStream.newInstance(target);
-        try {
-            out.writeRawBytes(header);
-            if (previous != null) {
-                out.writeTag(PREVIOUSLOG_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-                out.writeUInt32NoTag(sizeOf(previous));
-                out.writeUInt64(TermIndexProto.TERM_FIELD_NUMBER, previous.getTerm());
-                out.writeUInt64(TermIndexProto.INDEX_FIELD_NUMBER, previous.getIndex());
-            }
-            for (int i = 0; i < entries.size(); i++) {
-                out.writeMessage(ENTRIES_FIELD_NUMBER, entries.get(i));
-            }
-            out.writeUInt64(LEADERCOMMIT_FIELD_NUMBER, commitIndex);
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException("a request exceeds its declared size: bytes=" + sizeBytes, e);
+        header.copyTo(target);
+        if (previous != null) {
+            ProtoWriter.writeLength(target, PREVIOUSLOG_FIELD_NUMBER, sizeOf(previous));
+            ProtoWriter.writeNumber(target, TermIndexProto.TERM_FIELD_NUMBER, previous.getTerm());
+            ProtoWriter.writeNumber(target, TermIndexProto.INDEX_FIELD_NUMBER, previous.getIndex());
         }
+        for (int i = 0; i < entries.size(); i++) {
+            ProtoWriter.writeEntry(target, ENTRIES_FIELD_NUMBER, entries.get(i));
+        }
+        ProtoWriter.writeNumber(target, LEADERCOMMIT_FIELD_NUMBER, commitIndex);
     }
 }

@@ -37,6 +37,7 @@ final class EarlyCommit {
     }
 
     private final RaftServer.Division division;
+    private final RaftLog log;
     private final Function<String, @Nullable Follower> followers;
     private final Listener listener;
     private final Executor executor;
@@ -60,6 +61,7 @@ final class EarlyCommit {
             Listener listener,
             Executor executor) {
         this.division = division;
+        this.log = division.getRaftLog();
         this.followers = followers;
         this.listener = listener;
         this.executor = executor;
@@ -104,7 +106,7 @@ final class EarlyCommit {
         long[] matched = new long[ids.size()];
         for (int i = 0; i < matched.length; i++) {
             if (ids.get(i).equals(division.getId())) {
-                matched[i] = division.getRaftLog().getFlushIndex();
+                matched[i] = log.getFlushIndex();
                 continue;
             }
             Follower follower = followers.apply(ids.get(i).toString());
@@ -130,7 +132,7 @@ final class EarlyCommit {
 
     private long termOf(long index) {
         try {
-            TermIndex entry = division.getRaftLog().getTermIndex(index);
+            TermIndex entry = log.getTermIndex(index);
             return entry == null ? RaftLog.INVALID_LOG_INDEX : entry.getTerm();
         } catch (IllegalStateException e) {
             return RaftLog.INVALID_LOG_INDEX; // the log is already closed

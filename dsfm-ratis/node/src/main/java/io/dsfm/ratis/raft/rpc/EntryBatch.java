@@ -29,6 +29,10 @@ final class EntryBatch {
      */
     static List<LogEntryProto> take(Source log, long firstIndex, long nextIndex, long sizeBytesMax)
             throws RaftLogIOException {
+        if (nextIndex == firstIndex + 1) {
+            LogEntryProto only = log.get(firstIndex);
+            return only == null ? List.of() : List.of(only);
+        }
         List<LogEntryProto> entries = new ArrayList<>((int) Math.max(0, nextIndex - firstIndex));
         long sizeBytes = 0;
         for (long index = firstIndex; index < nextIndex; index++) {

@@ -70,6 +70,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
 
     private final PeerServerRpc rpc;
     private final RaftLog log;
+    private final EntryBatch.Source source;
     private final String node;
     private final long term;
     private final RequestTemplate template = new RequestTemplate();
@@ -120,6 +121,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         this.signal = signal;
         rpc = (PeerServerRpc) getServerRpc();
         log = server.getRaftLog();
+        source = log::get;
         node = follower.getId().toString();
         term = server.getInfo().getCurrentTerm();
         pacer = new SendPacer(rpc.wiring().delay(), rpc.timer(node), this::drain);
@@ -289,7 +291,9 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
                 }
                 // A successful heartbeat does not imply that the follower's entries are flushed.
                 if (sent.entries() > 0 && follower.updateMatchIndex(reply.matchIndex())) {
-                    follower.updateNextIndex(reply.matchIndex() + 1);
+                    if (follower.getNextIndex() <= reply.matchIndex()) { // Ratis allocates even if nothing changes
+                        follower.updateNextIndex(reply.matchIndex() + 1);
+                    }
                     rpc.onMatched(
                             matchReport, reply.term() == getServer().getInfo().getCurrentTerm());
                 }
@@ -421,7 +425,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         }
 
         long nextIndex = Math.min(log.getNextIndex(), firstIndex + REQUEST_ENTRIES_MAX);
-        List<LogEntryProto> entries = EntryBatch.take(log::get, firstIndex, nextIndex, REQUEST_BYTES_MAX);
+        List<LogEntryProto> entries = EntryBatch.take(source, firstIndex, nextIndex, REQUEST_BYTES_MAX);
         if (entries.isEmpty()) {
             return null;
         }

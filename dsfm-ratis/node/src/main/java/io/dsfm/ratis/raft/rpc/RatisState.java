@@ -65,6 +65,8 @@ public final class RatisState {
     private static final Field EXECUTOR = field(STATE.getDeclaringClass(), "serverExecutor");
     private static final Field LOG_SUPPLIER = field(STATE.getReturnType(), "log");
 
+    private static final Object[] NO_ARGUMENTS = {};
+
     private RatisState() {}
 
     /** Makes the division open a {@link SegmentLog} instead of Ratis's own log. Call it before the division starts. */
@@ -243,6 +245,10 @@ public final class RatisState {
         } catch (IllegalAccessException e) {
             throw new IllegalStateException("cannot write Ratis's field: " + field + ", " + e.getMessage(), e);
         }
+    }
+
+    private static @Nullable Object call(Method method, @Nullable Object target) throws IOException {
+        return call(method, target, NO_ARGUMENTS);
     }
 
     private static @Nullable Object call(Method method, @Nullable Object target, Object... arguments)

@@ -2,7 +2,10 @@ package io.dsfm.ratis.core.base.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +81,15 @@ public final class InputBatchCodec {
 
     private static final int NOT_FOUND = -1;
 
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private InputBatchCodec() {}
+
+    /** Like {@link #versionMarker(ByteBuffer)}, but allocates nothing for the usual entry. */
+    public static @Nullable Input versionMarker(byte[] entry) {
+        boolean startsWithCheckpoint = entry.length > HEADER_BYTES && entry[HEADER_BYTES] == CHECKPOINT;
+        return startsWithCheckpoint ? null : versionMarker(ByteBuffer.wrap(entry));
+    }
 
     /**
      * Returns the {@link Input.Activate} or {@link Input.Running} in an entry, or null. The leader writes them only as
@@ -106,8 +117,7 @@ public final class InputBatchCodec {
         if (start == NOT_FOUND) {
             return null;
         }
-        ByteBuffer in = ByteBuffer.wrap(entry);
-        return new Input.Checkpoint(in.getLong(start + 1), in.getLong(start + 1 + Long.BYTES));
+        return new Input.Checkpoint((long) LONG.get(entry, start + 1), (long) LONG.get(entry, start + 1 + Long.BYTES));
     }
 
     private static int checkpointStart(byte[] entry) {
@@ -132,7 +142,8 @@ public final class InputBatchCodec {
         if (start == NOT_FOUND) {
             throw new IllegalArgumentException("the entry has no checkpoint: bytes=" + entry.length);
         }
-        write(ByteBuffer.wrap(entry).position(start), checkpoint);
+        LONG.set(entry, start + 1, checkpoint.sequence());
+        LONG.set(entry, start + 1 + Long.BYTES, checkpoint.chainDigest());
     }
 
     /** Overwrites an entry's state checkpoint with a no-op of the same size, if its sequence is revoked. */
