@@ -173,8 +173,8 @@ public final class Execution implements InstanceListener {
     }
 
     public boolean isInstanceThread() {
-        for (Instance instance : instances) {
-            if (instance.isCurrentThread()) {
+        for (int i = 0; i < instances.size(); i++) {
+            if (instances.get(i).isCurrentThread()) {
                 return true;
             }
         }

@@ -260,7 +260,8 @@ final class LogWorker {
         long lastIndex = batch.get(batch.size() - 1).entry.getIndex();
         division.getStateMachine().data().flush(lastIndex).join();
         long startNanos = System.nanoTime();
-        for (Write write : batch) {
+        for (int i = 0; i < batch.size(); i++) {
+            Write write = batch.get(i);
             writer.write(write.entry);
         }
         writer.flush();
@@ -289,13 +290,15 @@ final class LogWorker {
 
     private void completeBatch(long takenNanos) {
         long nowNanos = System.nanoTime();
-        for (Write write : batch) {
+        for (int i = 0; i < batch.size(); i++) {
+            Write write = batch.get(i);
             queuedBytes.addAndGet(-write.entry.getSerializedSize());
             if (write.done != null) {
                 complete(write.done, write.entry.getIndex());
             }
         }
-        for (Write write : batch) {
+        for (int i = 0; i < batch.size(); i++) {
+            Write write = batch.get(i);
             metrics.queueTime.update(takenNanos - write.queuedNanos, TimeUnit.NANOSECONDS);
             metrics.appendTime.update(nowNanos - write.queuedNanos, TimeUnit.NANOSECONDS);
         }

@@ -79,6 +79,11 @@ public final class InputReader {
         return fork;
     }
 
+    /** Returns a new read-only view of the whole entry. */
+    public ByteBuffer entryView() {
+        return in.asReadOnlyBuffer().clear();
+    }
+
     /** Moves to the next input, or returns false at the end of the entry. */
     public boolean next() {
         if (remaining == 0) {

@@ -183,7 +183,7 @@ public final class Replica implements AutoCloseable {
     private @Nullable CheckpointMismatch executeInputs(
             InputBatch batch, InputReader reader, long throughSequence, OutcomeListener listener) {
         rest = throughSequence == Long.MAX_VALUE ? null : reader;
-        ByteBuffer bytes = ByteBuffer.wrap(batch.bytes()).asReadOnlyBuffer();
+        ByteBuffer bytes = reader.entryView();
         CheckpointMismatch mismatch = null;
         Input.Checkpoint ahead = null; // covers inputs of this entry that have yet to be executed
         int announced = 0; // the number of inputs, from the current one on, that need no announcement
