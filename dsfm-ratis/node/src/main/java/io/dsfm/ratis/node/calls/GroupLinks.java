@@ -35,7 +35,8 @@ public final class GroupLinks {
     private static final long CLOSE_MILLIS = 1_000;
 
     /** A peer waits for the result, within its own deadline. */
-    private static final Duration FIND_DEADLINE = GroupLink.DEADLINE.dividedBy(4);
+    // Duration.dividedBy would initialize BigDecimal, which slows a start on JDK 25.
+    private static final Duration FIND_DEADLINE = Duration.ofNanos(GroupLink.DEADLINE.toNanos() / 4);
 
     private final NodeConfig config;
     private final @Nullable ClientTls tls;

@@ -155,7 +155,7 @@ public final class EngineDirectories {
     public void start() {
         cleanUp();
         if (Files.exists(data.resolve(FILE))) {
-            long millis = shorter(INTERVAL_MAX, retention.dividedBy(4)).toMillis();
+            long millis = Math.min(INTERVAL_MAX.toMillis(), retention.toMillis() / 4);
             var unused = thread.scheduleWithFixedDelay(this::cleanUp, millis, millis, TimeUnit.MILLISECONDS);
         }
     }
