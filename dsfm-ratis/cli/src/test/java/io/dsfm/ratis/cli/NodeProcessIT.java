@@ -3,6 +3,7 @@ package io.dsfm.ratis.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.tools.attach.VirtualMachine;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
@@ -16,9 +17,17 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import javax.management.MBeanServerConnection;
+import javax.management.MBeanServerDelegate;
+import javax.management.ObjectName;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +80,28 @@ final class NodeProcessIT {
         assertThat(errors(node))
                 .containsPattern("node started: .* release=committed")
                 .doesNotContain("Exception");
+    }
+
+    @Test
+    @Tag("extended")
+    @SuppressWarnings("BanJNDI") // connects only to the node that this test started
+    void aJmxClientThatAttachesLaterFindsTheMBeanOfRatis() throws Exception {
+        Process node = startNode();
+        assertThat(submitFromThisJvm("hello", "60s").exitCode()).isZero();
+        VirtualMachine machine = VirtualMachine.attach(Long.toString(node.pid()));
+        try (JMXConnector connector =
+                JMXConnectorFactory.connect(new JMXServiceURL(machine.startLocalManagementAgent()))) {
+            MBeanServerConnection jmx = connector.getMBeanServerConnection();
+            Semaphore registered = new Semaphore(0);
+            jmx.addNotificationListener(
+                    MBeanServerDelegate.DELEGATE_NAME, (event, context) -> registered.release(), null, null);
+            while (jmx.queryNames(new ObjectName("Ratis:service=RaftServer,*"), null)
+                    .isEmpty()) {
+                assertThat(registered.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
+            }
+        } finally {
+            machine.detach();
+        }
     }
 
     @Test

@@ -46,6 +46,7 @@ public final class RatisState {
     private static final Method CAMPAIGN = method("RaftServerImpl", "changeToCandidate", boolean.class);
     private static final Field MBEAN = field(STATE.getDeclaringClass(), "jmxAdapter");
     private static final Field MBEAN_NAME = field(JmxRegister.class, "registeredName");
+    private static final Method REGISTER_MBEAN = method("RaftServerJmxAdapter", "registerMBean");
     private static final Method VOTED_FOR = method("ServerState", "getVotedFor");
     private static final Method GRANT_VOTE = method("ServerState", "grantVote", RaftPeerId.class);
     private static final Method PERSIST = method("ServerState", "persistMetadata");
@@ -171,6 +172,16 @@ public final class RatisState {
     /** Sets the name under which Ratis takes the division's MBean to be registered. With a name, it registers none. */
     public static void setMBeanName(RaftServer.Division division, @Nullable ObjectName name) {
         write(MBEAN_NAME, read(MBEAN, division), name);
+    }
+
+    /** Registers the division's MBean, unless the division is closing. */
+    public static void registerMBean(RaftServer.Division division) throws IOException {
+        Object mbean = read(MBEAN, division);
+        synchronized (mbean) { // a closing division unregisters under this monitor
+            if (division.getInfo().isAlive()) {
+                call(REGISTER_MBEAN, mbean);
+            }
+        }
     }
 
     /** Stops the election timer, and waits for its thread, which may need the division's monitor. */

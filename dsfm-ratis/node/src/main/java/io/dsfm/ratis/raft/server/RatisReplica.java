@@ -23,8 +23,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import javax.management.MBeanServerFactory;
-import javax.management.ObjectName;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -66,6 +64,7 @@ public final class RatisReplica implements Raft {
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callId = new AtomicLong();
     private final LeaderAppends appends = new LeaderAppends(clientId);
+    private final DeferredMBean mbean = new DeferredMBean();
 
     private volatile RaftServer server;
     private volatile RaftServer.Division division;
@@ -114,22 +113,12 @@ public final class RatisReplica implements Raft {
 
     /** Opens the log, and starts the network and the election timer. */
     public void start() throws IOException {
-        // Starting JMX for Ratis's MBean would take a tenth of a node's start. Whoever monitors JMX has started it
-        // already.
-        if (!MBeanServerFactory.findMBeanServer(null).isEmpty()) {
-            server.start();
-            return;
-        }
-        RatisState.setMBeanName(division, ObjectName.WILDCARD);
-        try {
-            server.start();
-        } finally {
-            RatisState.setMBeanName(division, null);
-        }
+        mbean.start(server, division);
     }
 
     /** Closes the server once the whole log is fsynced, or after the timeout. Appends must have stopped. */
     public void close(Duration timeout) throws IOException {
+        mbean.cancel();
         awaitFlushed(division.getRaftLog(), timeout);
         server.close();
     }
@@ -151,6 +140,7 @@ public final class RatisReplica implements Raft {
 
     /** Closes the server, if there is one, without waiting for the log to be flushed. */
     public void abort() throws IOException {
+        mbean.cancel();
         if (server != null) {
             server.close();
         }
