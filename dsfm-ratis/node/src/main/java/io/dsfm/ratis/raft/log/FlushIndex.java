@@ -1,7 +1,5 @@
 package io.dsfm.ratis.raft.log;
 
-import org.apache.ratis.server.raftlog.RaftLog;
-
 /**
  * The index up to which the log, as it is in memory, is durable.
  *
@@ -9,7 +7,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
  */
 final class FlushIndex {
 
-    private volatile long index = RaftLog.INVALID_LOG_INDEX;
+    /** -1 for an empty log. */
+    private volatile long index = -1;
 
     /** While a truncation is queued, the worker may be writing entries that have already been replaced. */
     private int pendingTruncations;
