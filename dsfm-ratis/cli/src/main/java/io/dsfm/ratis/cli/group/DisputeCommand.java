@@ -112,7 +112,7 @@ public final class DisputeCommand extends GroupCommand {
             DisputeSurvey survey = survey(wait);
             Dispute dispute = survey.dispute();
             Optional<DisputeReport> leader = survey.leader();
-            if (dispute == null && leader.isPresent()) {
+            if (dispute == null && leader.isPresent() && !survey.awaitsRuling()) {
                 throw CommandException.failed("nothing was changed, because there is no dispute");
             }
             if (dispute != null && leader.isPresent() && !survey.problem().isEmpty()) {

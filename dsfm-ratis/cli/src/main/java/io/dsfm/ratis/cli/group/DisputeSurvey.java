@@ -91,6 +91,11 @@ final class DisputeSurvey {
         return sequence == NONE ? null : describe(sequence);
     }
 
+    /** Whether unreleased outputs differ, but the leader does not hold results. A hold lapses briefly when an earlier result moves. */
+    boolean awaitsRuling() {
+        return problem().isEmpty() && firstTie() != NONE;
+    }
+
     /** Whether the side's state stands, or one of its nodes can compute it again. Every other choice would lose all states. */
     boolean canContinueFrom(Dispute.Side side) throws Exception {
         return side.isReleased()

@@ -46,6 +46,22 @@ final class DisputeSurveyTest {
     }
 
     @Test
+    void unreleasedOutputsThatDifferAwaitTheLeadersRuling() throws Exception {
+        InstanceOutputs.Builder instance =
+                InstanceOutputs.newBuilder().setTrusted(true).setAgreedSequence(4);
+        author.setLeads(true).setInstances(0, instance.putChainDigests(5, 50));
+        dissenter.setInstances(0, instance);
+        assertThat(survey().awaitsRuling()).isFalse();
+
+        dissenter.setInstances(0, instance.putChainDigests(5, 51));
+        assertThat(survey().awaitsRuling()).isTrue();
+
+        author.setProblem("waiting");
+        assertThat(survey().awaitsRuling()).isFalse();
+        assertThat(survey().dispute()).isNotNull();
+    }
+
+    @Test
     void aChoiceNeedsOneOfItsNodesToReplay() throws Exception {
         Dispute dispute = survey().dispute();
         assertThat(survey().canContinueFrom(dispute.sideOf("n2"))).isTrue();
