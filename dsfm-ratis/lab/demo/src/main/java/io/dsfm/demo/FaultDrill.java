@@ -36,7 +36,8 @@ import java.util.stream.Collectors;
  * quarantines and repairs the faulty instance. Then submits such an order to plain Ratis, whose replicas all have the bug.
  *
  * <p>The load pauses before each poison order until all nodes have recovered from the previous one, so that every fault is
- * detected separately.
+ * detected separately. It also pauses after the wrong fill until all nodes have detected it. Later orders would differ too, and a
+ * status shows only the last divergence.
  */
 final class FaultDrill extends Scenario {
 
@@ -54,6 +55,8 @@ final class FaultDrill extends Scenario {
     private final Map<String, Long> quarantinedSince = new HashMap<>();
     /** The highest sequence that all instances had executed while all of them were trusted. */
     private volatile long healthyThrough;
+    /** How many faults every node has detected. */
+    private volatile long detectedFaults;
 
     private FaultDrill(List<InjectedFault> faults, DrillFlow flow) {
         this.faults = faults;
@@ -102,6 +105,10 @@ final class FaultDrill extends Scenario {
                     .forEach(instance -> observe(node.id() + "'s " + instance.getName(), instance)));
             if (statuses.size() == cluster.nodes().size()) { // a hung instance can make a status request time out
                 healthyThrough = Math.max(healthyThrough, executedIfHealthy(statuses.values()));
+                detectedFaults = statuses.values().stream()
+                        .mapToLong(FaultDrill::quarantines)
+                        .min()
+                        .orElse(0);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
@@ -144,12 +151,18 @@ final class FaultDrill extends Scenario {
 
     @Override
     public long pass(long submitted) throws InterruptedException {
-        if (!flow.isFault(submitted + 1)) {
+        boolean isBeforeFault = flow.isFault(submitted + 1);
+        if (!isBeforeFault && submitted != wrongFillSequence()) {
             return 0;
         }
         long startNanos = System.nanoTime();
-        await(() -> healthyThrough >= submitted); // after a timeout, judge() reports what is missing
+        // After a timeout, judge() reports what is missing.
+        await(() -> isBeforeFault ? healthyThrough >= submitted : detectedFaults >= flow.faultsThrough(submitted));
         return System.nanoTime() - startNanos;
+    }
+
+    private long wrongFillSequence() {
+        return flow.sequenceOf(faults.indexOf(InjectedFault.FILLS_WRONGLY));
     }
 
     @Override
@@ -160,7 +173,7 @@ final class FaultDrill extends Scenario {
     /** Every node must have detected every fault, and at least one must have traced the divergence to the right order. */
     @Override
     void judge(Map<NodeProcess, Status> statuses, LatencyRecorder latencies, List<String> findings) {
-        long sequence = flow.sequenceOf(faults.indexOf(InjectedFault.FILLS_WRONGLY));
+        long sequence = wrongFillSequence();
         String order = text(InjectedFault.FILLS_WRONGLY);
         boolean isTraced = false;
         for (Map.Entry<NodeProcess, Status> entry : statuses.entrySet()) {
