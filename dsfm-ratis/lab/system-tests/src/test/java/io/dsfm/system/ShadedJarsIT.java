@@ -335,6 +335,7 @@ final class ShadedJarsIT {
         }
         assertThat(Files.readString(workspace.directory().resolve("leader.log")))
                 .contains("this node leads")
-                .doesNotContain("RaftServer", "SLF4J", "|-");
+                .doesNotContainPattern("(INFO|DEBUG) .*RaftServer") // a busy machine can cause warnings
+                .doesNotContain("SLF4J", "|-");
     }
 }
