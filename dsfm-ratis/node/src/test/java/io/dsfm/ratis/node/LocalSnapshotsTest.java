@@ -354,10 +354,14 @@ final class LocalSnapshotsTest {
         assertThat(group.status("n3").getSnapshotIndex()).isEqualTo(index);
         assertThat(snapshot("n3", true).getLocal()).isTrue();
         group.stop("n3");
+        List<Path> beforeRestart = localDirectories("n3");
         restart("n3");
 
         assertThat(Set.copyOf(group.digestsAt(ALL + FILLERS))).hasSize(1);
-        assertThat(localDirectories("n3")).hasSize(1);
+        assertThat(localDirectories("n3"))
+                .as("it is used although n3 has stored no result since the leader's snapshot")
+                .hasSize(1)
+                .isSubsetOf(beforeRestart);
     }
 
     @Test

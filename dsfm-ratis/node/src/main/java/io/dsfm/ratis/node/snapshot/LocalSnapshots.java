@@ -346,11 +346,14 @@ public final class LocalSnapshots {
             current.requireBuild(buildOfVersion);
             int version =
                     newest == null ? portable.identity().specificationVersion() : SnapshotFile.versionOf(newest.file());
+            long portableSequence = newest == null ? 0 : SnapshotFile.sequenceOf(newest.file(), portable.identity());
             long portableBytes = portable.latestBytes();
             AtomicInteger incremental = new AtomicInteger();
             LocalRestore.run(execution, instance -> replica -> {
                 restore(current.ofInstance(instance.ordinal()), version, replica);
-                requireResultsThrough(replica.sequence());
+                if (replica.sequence() != portableSequence) { // otherwise a full restore would recompute no result
+                    requireResultsThrough(replica.sequence());
+                }
                 if (portableBytes >= PORTABLE_BYTES_MIN && LocalPart.isIncremental(replica, portableBytes)) {
                     incremental.incrementAndGet();
                 }
@@ -368,7 +371,6 @@ public final class LocalSnapshots {
     }
 
     private @Nullable String doubtAbout(EntryId entry, EntryId newest) {
-
         if (entry.index() < newest.index()) {
             return "the portable snapshot is newer";
         }

@@ -144,6 +144,12 @@ public final class SnapshotFile {
         return header == null ? 0 : header.timestampNanos();
     }
 
+    /** Returns the sequence of a snapshot's last result without verifying the file, or 0 if its header is damaged. */
+    public static long sequenceOf(Path file, Identity identity) throws IOException {
+        SnapshotHeader header = headerOf(file, identity);
+        return header == null ? 0 : header.sequence();
+    }
+
     /** Returns a snapshot's header without verifying the file, or null if it is damaged. */
     static @Nullable SnapshotHeader headerOf(Path file, Identity identity) throws IOException {
         SnapshotHeader[] header = new SnapshotHeader[1];
