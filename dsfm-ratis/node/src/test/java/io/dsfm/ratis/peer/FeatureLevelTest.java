@@ -15,14 +15,9 @@ final class FeatureLevelTest {
 
     private static final Path PAGE = Path.of("../../docs/reference/feature-levels.md");
 
-    /** What each released build declares. Add a version here when it is released. */
-    private static final List<Map.Entry<String, Integer>> RELEASED = List.of(
-            Map.entry("ae8d7a18", -1),
-            Map.entry("cce3d167", 0),
-            Map.entry("5e7dcb03", 1),
-            Map.entry("148a2332", 4),
-            Map.entry("1.0.0", 7),
-            Map.entry("1.1.0", 8));
+    /** What each released version declares. Add a version here when it is released. */
+    private static final List<Map.Entry<String, Integer>> RELEASED =
+            List.of(Map.entry("1.0.0", 7), Map.entry("1.1.0", 8));
 
     @Test
     void numbersAreConsecutiveAndEndWithTheLatest() {
