@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "calls",
         description = {
-            "Shows the calls between groups, and continues them after a restore.",
+            "Shows the cross-group calls, and continues them after a restore.",
             "For a stopped pair, it lists the calls that were lost or would repeat. It also lists unresolved calls. It finds the peers in --shards, or in the keys 'shards' and 'calls' of --config.",
             "Exits with 10 if a pair remains stopped or a call unresolved."
         })

@@ -18,7 +18,7 @@ enum RatisMetric {
             "ratis_log_queue_seconds",
             "Time that writes spend in the log worker's queue."),
     LOG_QUEUED("log_worker", "workerQueueSize", "ratis_log_queue_tasks", 1, "Writes in the log worker's queue."),
-    LOG_READ("log_worker", "readEntryLatency", "ratis_log_read_seconds", "Time to read an uncached entry."),
+    LOG_READ("log_worker", "readEntryLatency", "ratis_log_read_seconds", "Time to read a block of uncached entries."),
     LOG_OPEN("log_worker", "openSegmentSizeInBytes", "ratis_log_open_bytes", 1, "Size of the open log segment."),
     LOG_CLOSED(
             "log_worker", "closedSegmentsSizeInBytes", "ratis_log_closed_bytes", 1, "Size of the closed log segments."),

@@ -214,21 +214,18 @@ public enum NodeMetric {
     STREAM_OLDEST("stream.oldest", "dsfm_stream_oldest_sequence", "Sequence of the oldest retained result."),
     STREAM_NEWEST("stream.newest", "dsfm_stream_newest_sequence", "Sequence of the newest retained result."),
     CALLS_PENDING(
-            "calls.pending.",
-            "dsfm_calls_pending",
-            "Calls to another group whose replies have not been handled.",
-            "peer"),
-    CALLS_BYTES("calls.pendingBytes.", "dsfm_calls_pending_bytes", "Size of the pending calls.", "peer"),
+            "calls.pending.", "dsfm_calls_pending", "Cross-group calls whose replies have not been handled.", "peer"),
+    CALLS_BYTES("calls.pendingBytes.", "dsfm_calls_pending_bytes", "Size of the pending cross-group calls.", "peer"),
     CALLS_AGE(
             "calls.oldestMillis.",
             "dsfm_calls_oldest_seconds",
             1e-3,
-            "Age of the oldest pending call; 0 for none.",
+            "Age of the oldest pending cross-group call; 0 for none.",
             "peer"),
     CALLS_UNRESOLVED(
             "calls.unresolved.",
             "dsfm_calls_unresolved",
-            "Calls that wait for an operator, because their outcome is lost or their reply handler has failed.",
+            "Cross-group calls that wait for an operator, because their outcome is lost or their reply handler has failed.",
             "peer"),
     CALLS_STOPPED(
             "calls.stopped.",
