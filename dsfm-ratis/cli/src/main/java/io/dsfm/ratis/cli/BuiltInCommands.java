@@ -24,7 +24,6 @@ import io.dsfm.ratis.cli.project.NewCommand;
 import io.dsfm.ratis.cli.project.UpdateCommand;
 import io.dsfm.ratis.cli.recovery.ArchiveCommand;
 import io.dsfm.ratis.cli.recovery.BackupCommand;
-import io.dsfm.ratis.cli.recovery.DowngradeCommand;
 import io.dsfm.ratis.cli.recovery.ForceRecoveryCommand;
 import io.dsfm.ratis.cli.recovery.RecoverCommand;
 import io.dsfm.ratis.cli.recovery.RestoreCommand;
@@ -69,7 +68,6 @@ final class BuiltInCommands {
         BY_NAME.put("recover", RecoverCommand.class);
         BY_NAME.put("force-recovery", ForceRecoveryCommand.class);
         BY_NAME.put("verify", VerifyCommand.class);
-        BY_NAME.put("downgrade", DowngradeCommand.class);
         BY_NAME.put("prepare", PrepareCommand.class);
         BY_NAME.put(WarmUpCommand.NAME, WarmUpCommand.class);
         BY_NAME.put("new", NewCommand.class);

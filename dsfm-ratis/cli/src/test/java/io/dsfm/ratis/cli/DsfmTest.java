@@ -59,14 +59,6 @@ final class DsfmTest {
     }
 
     @Test
-    void downgradeAcceptsOnlyADataDirectory(@TempDir Path data) throws Exception {
-        assertThat(CommandRun.of("downgrade", data.toString()).exitCode()).isEqualTo(2);
-
-        Files.createFile(data.resolve("dsfm.properties"));
-        assertThat(CommandRun.of("downgrade", data.toString()).out()).contains("results=0");
-    }
-
-    @Test
     void helpIsNoError() {
         CommandRun run = CommandRun.of("help");
 

@@ -112,7 +112,6 @@ final class UpgradingDsfmIT {
         project.snapshot(3); // the earlier version must read it
         project.stop(3);
         project.shell("rm -rf data/n3/raft/*/local").finish();
-        dsfm(current, "downgrade data/n3");
         restart(3, earlier, load);
         lead(3, load);
         project.kill(3);

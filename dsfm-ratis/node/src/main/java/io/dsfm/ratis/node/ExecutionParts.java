@@ -55,8 +55,11 @@ record ExecutionParts(Execution execution, ReleaseRules rules, LeaderLease lease
                 instances.size(),
                 ordinal -> instances.get(ordinal).profile().label());
         alarm.suspect(archive::changedJar);
-        StreamAgent stream =
-                new StreamAgent(config.stream(), StoredState.resultsDirectory(stored.directory()), System::nanoTime);
+        StreamAgent stream = new StreamAgent(
+                config.stream(),
+                StoredState.resultsDirectory(stored.directory()),
+                stored.resultFormat(),
+                System::nanoTime);
         ResultPublisher publisher = new ResultPublisher(stream, settings(config));
         publisher.register(metrics);
         ReleaseAgent release = new ReleaseAgent(

@@ -21,8 +21,10 @@ import io.dsfm.ratis.node.upgrade.VersionArchive;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.stored.directory.SkipFile;
+import io.dsfm.ratis.stored.results.ResultFormat;
 import io.dsfm.ratis.support.disk.DiskFault;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,6 +43,7 @@ import org.slf4j.LoggerFactory;
 record StoredState(
         NodeConfig config,
         Path directory,
+        ResultFormat resultFormat,
         Members members,
         RecoveryState recovery,
         JoinCoordinator join,
@@ -90,6 +93,7 @@ record StoredState(
             return new StoredState(
                     config,
                     directory,
+                    DataIdentity.read(directory).allowsBlocks() ? ResultFormat.BLOCKS : ResultFormat.RECORDS,
                     members,
                     recovery,
                     join,

@@ -51,7 +51,7 @@ final class ConfiguredMembersTest {
                 group.stop(node);
                 assertThat(Files.readString(directory.resolve(node).resolve("dsfm.properties")))
                         .as("programs that do not know of changes refuse it")
-                        .contains("format-version=2\n");
+                        .contains("format-version=4\n");
             }
             for (String node : List.of("n1", "n2", "n3")) {
                 group.start(node, group.config(node).withMembers(configured));

@@ -30,6 +30,7 @@ import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.release.ResultPublisher;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
+import io.dsfm.ratis.stored.results.ResultFormat;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.Wake;
@@ -75,7 +76,8 @@ abstract class ExecutionFixture {
     void startExecution() throws Exception {
         Fatal fatal = (what, cause) -> failures.add(what);
         DivergenceAlarm alarm = new DivergenceAlarm("n1", 1, instance -> "plain");
-        StreamAgent stream = new StreamAgent(NodeConfig.Stream.DEFAULT, directory.resolve("stream"), System::nanoTime);
+        StreamAgent stream = new StreamAgent(
+                NodeConfig.Stream.DEFAULT, directory.resolve("stream"), ResultFormat.BLOCKS, System::nanoTime);
         List<Instance> instances = new ArrayList<>();
         ReplicaStore replicas = new ReplicaStore() {
             @Override

@@ -37,6 +37,7 @@ import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SessionOpened;
 import io.dsfm.ratis.raft.LogReader;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
+import io.dsfm.ratis.stored.results.ResultFormat;
 import io.dsfm.ratis.support.thread.Wake;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
@@ -213,7 +214,8 @@ final class QueriesTest {
                         level, List.of("n1", OTHER, "n3"), 0, 10_000, NodeConfig.Arbitration.DEFAULT, () -> true),
                 new DivergenceAlarm("n1", 2, Integer::toString),
                 new ResultPublisher(
-                        new StreamAgent(NodeConfig.Stream.DEFAULT, directory, System::nanoTime), Settings.INITIAL),
+                        new StreamAgent(NodeConfig.Stream.DEFAULT, directory, ResultFormat.BLOCKS, System::nanoTime),
+                        Settings.INITIAL),
                 () -> {
                     releasedBy.add(Thread.currentThread()); // every turn reads the clock
                     return System.nanoTime();

@@ -163,17 +163,13 @@ public final class RecoverCommand extends DsfmCommand {
 
     /** Locks a directory, so that no node starts on it meanwhile. */
     static StoppedDirectory hold(Path directory) throws CommandException {
-        return hold(directory, "stop all nodes first");
-    }
-
-    static StoppedDirectory hold(Path directory, String ifRunning) throws CommandException {
         if (!Files.exists(directory.resolve(DataIdentity.FILE))) {
             throw CommandException.usage("not a node's data directory or a complete copy of one: found " + directory);
         }
         try {
             return StoppedDirectory.hold(directory)
                     .orElseThrow(() -> CommandException.usage(
-                            "a node is running on this directory; " + ifRunning + ": found " + directory));
+                            "a node is running on this directory; stop all nodes first: found " + directory));
         } catch (IOException e) {
             throw CommandException.failed("the data cannot be read: directory=" + directory + ", " + e, e);
         }

@@ -215,11 +215,13 @@ public final class DataDirectory implements AutoCloseable {
         DataIdentity own = identity(config, specificationVersion);
         Path path = config.dataDirectory();
         DataIdentity stored = requireUsable(config, own);
-        boolean lacksMembers = stored == null || stored.members().isEmpty();
-        boolean hasOtherMembers =
-                stored != null && stored.formatVersion() == own.formatVersion() && !stored.equals(own);
-        if (lacksMembers || (hasOtherMembers && hasNeverParticipated(path))) {
+        if (stored == null) {
             own.write(path);
+            return;
+        }
+        boolean mayHaveWrongMembers = !stored.hasChangedMembers() && hasNeverParticipated(path);
+        if (stored.members().isEmpty() || mayHaveWrongMembers) {
+            stored.correctMembers(path, own.members());
         }
     }
 
@@ -252,7 +254,7 @@ public final class DataDirectory implements AutoCloseable {
             throw refused(
                     config,
                     "was written by another version of DSFM, format version " + stored.formatVersion(),
-                    "format version " + own.formatVersion() + " or " + DataIdentity.CHANGED_MEMBERS_FORMAT);
+                    "format version " + DataIdentity.READABLE_FORMATS);
         }
         List<String> found = new ArrayList<>();
         List<String> accepted = new ArrayList<>();
@@ -260,7 +262,7 @@ public final class DataDirectory implements AutoCloseable {
         compare("node", stored.node(), own.node(), found, accepted);
         compare("application", stored.application(), own.application(), found, accepted);
         compare("specification version", stored.specificationVersion(), own.specificationVersion(), found, accepted);
-        boolean isConfigured = stored.formatVersion() == own.formatVersion()
+        boolean isConfigured = !stored.hasChangedMembers()
                 && !Files.exists(config.dataDirectory().resolve(MEMBERS_FILE));
         if (isConfigured && !stored.members().isEmpty() && !hasNeverParticipated(config.dataDirectory())) {
             compare("members", stored.members(), own.members(), found, accepted);

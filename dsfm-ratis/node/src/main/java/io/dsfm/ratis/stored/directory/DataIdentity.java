@@ -15,6 +15,16 @@ import java.util.stream.Collectors;
 /**
  * Identifies the owner of a data directory. Written when the directory is first used.
  *
+ * <p>The format version makes a build reject a directory that it would misread:
+ *
+ * <pre>
+ *                                                   at first   after a membership change
+ * created by 1.0 or earlier: results as records         1          2
+ * created since: results in blocks                      3          4
+ * </pre>
+ *
+ * <p>A directory never changes its row, so an upgraded node can go back to 1.0 with all its results.
+ *
  * @param formatVersion the version of the directory layout
  * @param group the group name
  * @param node the node id
@@ -27,13 +37,14 @@ public record DataIdentity(
         int formatVersion, String group, String node, String application, int specificationVersion, String members) {
 
     /** The format of a new directory. */
-    public static final int CURRENT_FORMAT = 1;
+    public static final int CURRENT_FORMAT = 3;
 
-    /**
-     * The format after a membership change. Older builds must reject it, because they would compute the quorum from the
-     * configured members.
-     */
-    public static final int CHANGED_MEMBERS_FORMAT = 2;
+    private static final int CHANGED_MEMBERS_FORMAT = 4;
+    private static final int RECORDS_FORMAT = 1;
+    private static final int RECORDS_CHANGED_MEMBERS_FORMAT = 2;
+
+    /** The formats that this build supports, for messages. */
+    public static final String READABLE_FORMATS = RECORDS_FORMAT + " to " + CHANGED_MEMBERS_FORMAT;
 
     public static final String FILE = "dsfm.properties";
 
@@ -71,18 +82,34 @@ public record DataIdentity(
 
     /** Whether this build supports the directory's format. */
     public boolean isReadable() {
+        return formatVersion >= RECORDS_FORMAT && formatVersion <= CHANGED_MEMBERS_FORMAT;
+    }
+
+    /** Whether results may be stored in blocks, because every build that accepts the directory can read them. */
+    public boolean allowsBlocks() {
         return formatVersion == CURRENT_FORMAT || formatVersion == CHANGED_MEMBERS_FORMAT;
     }
 
+    boolean hasChangedMembers() {
+        return formatVersion == CHANGED_MEMBERS_FORMAT || formatVersion == RECORDS_CHANGED_MEMBERS_FORMAT;
+    }
+
     /**
-     * Records a membership change. From now on, builds that do not support membership changes reject the directory.
+     * Records a membership change. From now on, builds that do not support membership changes reject the directory,
+     * because they would compute the quorum from the configured members.
      *
      * @param voters the current voters
      */
     public static synchronized void onMembersChanged(Path directory, List<String> voters)
             throws IOException, DamagedDataException {
         DataIdentity stored = read(directory);
-        stored.update(directory, CHANGED_MEMBERS_FORMAT, stored.specificationVersion, members(voters));
+        int format = stored.allowsBlocks() ? CHANGED_MEMBERS_FORMAT : RECORDS_CHANGED_MEMBERS_FORMAT;
+        stored.update(directory, format, stored.specificationVersion, members(voters));
+    }
+
+    /** Stores other members without a membership change, so the format stays. */
+    void correctMembers(Path directory, String voters) throws IOException {
+        update(directory, formatVersion, specificationVersion, voters);
     }
 
     static String members(List<String> nodes) {

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 /**
  * The results on disk: a contiguous series of segment files, of which the oldest are deleted as new ones are added.
  *
- * <p>Results are packed into blocks, except large ones and the first of each file. That record gives the file's age. It
- * also makes version 1.0 report a file that it cannot read, which it would otherwise delete as empty.
+ * <p>With {@link ResultFormat#BLOCKS}, results are packed into blocks, except large ones and the first of each file.
+ * That record gives the file's age.
  *
  * <p>Threading: one thread. The {@link Sealer}'s thread fsyncs the files.
  *
@@ -30,6 +30,7 @@ final class DiskLog {
     private static final int BUFFER_BYTES = 256 << 10;
 
     private final Path directory;
+    private final ResultFormat format;
     private final StoreLimits limits;
     private final Sealer sealer;
     private final Deque<Segment> segments = new ArrayDeque<>();
@@ -45,17 +46,17 @@ final class DiskLog {
 
     private long startedNanos;
 
-    private DiskLog(Path directory, StoreLimits limits, Sealer sealer) {
+    private DiskLog(Path directory, ResultFormat format, StoreLimits limits, Sealer sealer) {
         this.directory = directory;
+        this.format = format;
         this.limits = limits;
         this.sealer = sealer;
     }
 
     /** Opens the results in a directory, creating it if it is missing. */
-    static DiskLog open(Path directory, StoreLimits limits, Sealer sealer) throws IOException {
+    static DiskLog open(Path directory, ResultFormat format, StoreLimits limits, Sealer sealer) throws IOException {
         Files.createDirectories(directory);
-        ResultsDowngrade.deleteUnfinished(directory);
-        DiskLog log = new DiskLog(directory, limits, sealer);
+        DiskLog log = new DiskLog(directory, format, limits, sealer);
         List<Path> files = files(directory);
         if (!files.isEmpty()) {
             log.load(files);
@@ -120,7 +121,7 @@ final class DiskLog {
             startedNanos = ResultCodec.timestampNanos(record);
             startSegment(sequence);
         }
-        if (isFirst || length > BlockWriter.RECORD_BYTES_MAX) {
+        if (format == ResultFormat.RECORDS || isFirst || length > BlockWriter.RECORD_BYTES_MAX) {
             finishBlock();
             appendFrame(ByteBuffer.wrap(record, 0, length), sequence);
         } else {
@@ -128,7 +129,7 @@ final class DiskLog {
         }
     }
 
-    /** Appends the results with the next sequences, without encoding their records. */
+    /** Appends the results with the next sequences, without encoding their records. Only for a log with blocks. */
     void append(ResultRun run) throws IOException {
         for (long position = run.firstPosition(); position <= run.lastPosition(); position++) {
             if (needsSegment(run.timestampNanos(), 0)) {

@@ -65,12 +65,15 @@ public final class ResultStore {
     }
 
     /** Loads the results in a directory and stores new ones there, unless the disk limit is 0. Call this first. */
-    public void open(Path directory) {
+    public void open(Path directory, ResultFormat format) {
         if (limits.diskBytes() == 0) {
             return;
         }
+        if (format == ResultFormat.RECORDS) {
+            startCaching(); // only blocks can take a run without its records
+        }
         try {
-            DiskLog opened = DiskLog.open(directory, limits, Sealer.start());
+            DiskLog opened = DiskLog.open(directory, format, limits, Sealer.start());
             disk = opened;
             if (!opened.isEmpty()) {
                 last = opened.last();

@@ -10,6 +10,7 @@ import io.dsfm.ratis.core.base.outcome.OutcomeKind;
 import io.dsfm.ratis.network.gateway.RecordingSink;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
 import io.dsfm.ratis.proto.Outcome;
+import io.dsfm.ratis.stored.results.ResultFormat;
 import io.dsfm.ratis.stream.Records;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +21,8 @@ import org.junit.jupiter.api.Test;
 final class ResultPublisherTest {
 
     private final ResultPublisher publication = new ResultPublisher(
-            new StreamAgent(NodeConfig.Stream.DEFAULT, Path.of("unused"), () -> 0L), Settings.INITIAL);
+            new StreamAgent(NodeConfig.Stream.DEFAULT, Path.of("unused"), ResultFormat.BLOCKS, () -> 0L),
+            Settings.INITIAL);
 
     private static final class Sink extends RecordingSink {
         private final List<Long> clients = new ArrayList<>();

@@ -20,6 +20,7 @@ import io.dsfm.ratis.node.instance.feed.ModelLog;
 import io.dsfm.ratis.node.query.QueryRunner;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
+import io.dsfm.ratis.stored.results.ResultFormat;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.Wake;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -52,7 +53,8 @@ public final class TestExecution implements AutoCloseable {
         instance = new Instance(0, provider, profile, replicas, feed, earlierVotes, lastCalls, new Wake(), fatal);
         List<Instance> instances = List.of(instance);
         DivergenceAlarm alarm = new DivergenceAlarm("n1", 1, ordinal -> provider.variant());
-        StreamAgent stream = new StreamAgent(NodeConfig.Stream.DEFAULT, directory.resolve("stream"), System::nanoTime);
+        StreamAgent stream = new StreamAgent(
+                NodeConfig.Stream.DEFAULT, directory.resolve("stream"), ResultFormat.BLOCKS, System::nanoTime);
         ReleaseRules rules = new ReleaseRules(
                 ReleaseLevel.COMMITTED,
                 List.of("n1", "n2", "n3"),

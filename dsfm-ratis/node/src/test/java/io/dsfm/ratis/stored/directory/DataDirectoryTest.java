@@ -16,6 +16,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class DataDirectoryTest {
 
@@ -41,7 +43,7 @@ final class DataDirectoryTest {
         assertThat(path.resolve("dsfm.properties"))
                 .content()
                 .contains(
-                        "format-version=1",
+                        "format-version=3",
                         "group=g",
                         "node=n1",
                         "application=counter",
@@ -132,9 +134,26 @@ final class DataDirectoryTest {
     void refusesAnotherFormat() throws Exception {
         open("g", "n1", "counter", 1).close();
         Path identity = path.resolve("dsfm.properties");
-        Files.writeString(identity, Files.readString(identity).replace("format-version=1", "format-version=3"));
+        Files.writeString(identity, Files.readString(identity).replace("format-version=3", "format-version=5"));
 
-        assertRefused(() -> open("g", "n1", "counter", 1), "format version 3", "format version 1 or 2");
+        assertRefused(() -> open("g", "n1", "counter", 1), "format version 5", "format version 1 to 4");
+    }
+
+    /** Version 1.0 accepts formats 1 and 2, and would discard results in blocks. */
+    @ParameterizedTest
+    @CsvSource({"1, 2, false", "3, 4, true"})
+    void keepsTheResultFormatWithWhichItWasCreated(int created, int changed, boolean allowsBlocks) throws Exception {
+        new DataIdentity(created, "g", "n1", "counter", 1, "").write(Files.createDirectories(path));
+
+        openAsMemberOf("n1", "n2", "n3").close();
+        assertThat(DataIdentity.read(path).formatVersion()).isEqualTo(created);
+        assertThat(DataIdentity.read(path).allowsBlocks()).isEqualTo(allowsBlocks);
+        assertRefused(() -> openAsMemberOf("n1", "n2"), "data of members n1,n2,n3", "data of members n1,n2");
+
+        DataIdentity.onMembersChanged(path, List.of("n1", "n4"));
+        openAsMemberOf("n1", "n2").close();
+        assertThat(DataIdentity.read(path).formatVersion()).isEqualTo(changed);
+        assertThat(DataIdentity.read(path).allowsBlocks()).isEqualTo(allowsBlocks);
     }
 
     /** The group's own list counts then, which the node has kept. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Results in blocks behave like a list of their records. */
 final class BlocksTest {
@@ -31,6 +31,7 @@ final class BlocksTest {
     @TempDir
     private Path directory;
 
+    private ResultFormat format = ResultFormat.BLOCKS;
     private ResultStore store = new ResultStore(LIMITS);
     /** The model: the record of each sequence from 1 on, of which the store must end with {@code last}. */
     private final List<byte[]> records = new ArrayList<>();
@@ -95,8 +96,9 @@ final class BlocksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void theSameBytesComeBackWhateverHappens(long seed) throws IOException {
+    @CsvSource({"1, BLOCKS", "2, BLOCKS", "3, BLOCKS", "4, BLOCKS", "5, BLOCKS", "6, RECORDS", "7, RECORDS"})
+    void theSameBytesComeBackWhateverHappens(long seed, ResultFormat written) throws IOException {
+        format = written;
         Random random = new Random(seed);
         List<OutcomeRun> runs = RandomResults.of(random, 600);
         for (OutcomeRun run : runs) {
@@ -119,13 +121,13 @@ final class BlocksTest {
                 case 3 -> revokeAfter(Math.max(any, last - 1 - random.nextInt(700)));
                 case 4 -> cutPower(random);
                 case 5 -> erase(any);
-                case 6 -> downgrade();
-                case 7, 8 -> assertReads(any, Math.min(last, any + random.nextInt(500)));
+                case 6, 7 -> assertReads(any, Math.min(last, any + random.nextInt(500)));
                 default -> {} // the block stays open
             }
             assertThat(store.last()).isEqualTo(last);
         }
         assertReads(store.oldest(), last);
+        assertThat(hasOnlyRecords()).isEqualTo(format == ResultFormat.RECORDS);
     }
 
     /** Offers all runs from the start, as a replay does. */
@@ -175,19 +177,16 @@ final class BlocksTest {
         assertThat(StoredResults.oldestNanos(directory)).isEqualTo(ResultCodec.timestampNanos(record(store.oldest())));
     }
 
-    /** Afterwards the files hold nothing but records, as those of version 1.0 do, and the store continues them. */
-    private void downgrade() throws IOException {
-        long oldest = store.oldest();
-        store.close();
-        assertThat(ResultsDowngrade.run(directory)).isEqualTo(last - oldest + 1);
+    /** Whether the files hold nothing but the records, as those of version 1.0 do. */
+    private boolean hasOnlyRecords() throws IOException {
+        store.flush();
         ByteArrayOutputStream expected = new ByteArrayOutputStream();
-        records.subList((int) oldest - 1, (int) last).forEach(expected::writeBytes);
+        records.subList((int) store.oldest() - 1, (int) last).forEach(expected::writeBytes);
         ByteArrayOutputStream found = new ByteArrayOutputStream();
         for (Path file : DiskLog.files(directory)) {
             Files.copy(file, found);
         }
-        assertThat(Arrays.mismatch(found.toByteArray(), expected.toByteArray())).isNegative();
-        reopen();
+        return Arrays.equals(found.toByteArray(), expected.toByteArray());
     }
 
     private void assertReads(long from, long through) {
@@ -208,6 +207,6 @@ final class BlocksTest {
     private void reopen() {
         store.close();
         store = new ResultStore(LIMITS);
-        store.open(directory);
+        store.open(directory, format);
     }
 }

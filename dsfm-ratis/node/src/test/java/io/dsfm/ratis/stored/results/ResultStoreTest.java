@@ -95,7 +95,7 @@ final class ResultStoreTest {
         ThreadPoolExecutor forcing = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
         CountDownLatch isOver = new CountDownLatch(1);
         forcing.execute(() -> await(isOver));
-        DiskLog log = DiskLog.open(directory, SMALL, new Sealer(forcing));
+        DiskLog log = DiskLog.open(directory, ResultFormat.BLOCKS, SMALL, new Sealer(forcing));
 
         for (int i = 1; i <= 35; i++) {
             append(log, Records.record(i, 10, HISTORY));
@@ -117,7 +117,8 @@ final class ResultStoreTest {
         ThreadPoolExecutor forcing = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
         CountDownLatch isOver = new CountDownLatch(1);
         forcing.execute(() -> await(isOver));
-        DiskLog log = DiskLog.open(directory, new StoreLimits(16, 1 << 20, 160, 1 << 30), new Sealer(forcing));
+        DiskLog log = DiskLog.open(
+                directory, ResultFormat.BLOCKS, new StoreLimits(16, 1 << 20, 160, 1 << 30), new Sealer(forcing));
         append(log, Records.record(1, Sealer.STEP_BYTES / 2, HISTORY));
         log.flush();
         assertThat(forcing.getQueue()).isEmpty();
@@ -352,7 +353,7 @@ final class ResultStoreTest {
         Path file = directory.resolve("not-a-directory");
         Files.write(file, new byte[1]);
         ResultStore store = new ResultStore(SMALL);
-        store.open(file);
+        store.open(file, ResultFormat.BLOCKS);
         fill(store, 1, 100);
         assertThat(store.oldest()).isEqualTo(85);
         assertAllThere(store);
@@ -405,7 +406,7 @@ final class ResultStoreTest {
 
     private ResultStore open(StoreLimits limits) {
         ResultStore store = new ResultStore(limits);
-        store.open(directory);
+        store.open(directory, ResultFormat.BLOCKS);
         return store;
     }
 

@@ -91,9 +91,8 @@ public record StoredData(
         if (!identity.isReadable()) {
             throw refused(
                     directory,
-                    "written by another version of DSFM, format version " + identity.formatVersion()
-                            + " instead of " + DataIdentity.CURRENT_FORMAT + " or "
-                            + DataIdentity.CHANGED_MEMBERS_FORMAT);
+                    "written by another version of DSFM, format version " + identity.formatVersion() + " instead of "
+                            + DataIdentity.READABLE_FORMATS);
         }
         return identity;
     }

@@ -18,6 +18,7 @@ import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.stored.replay.EntryListener;
 import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.results.OutcomeCodec;
+import io.dsfm.ratis.stored.results.ResultFormat;
 import io.dsfm.ratis.stored.results.ResultStore;
 import io.dsfm.ratis.stored.results.StoreLimits;
 import io.dsfm.ratis.support.disk.FileTree;
@@ -46,7 +47,8 @@ public record CarryOver(Path from, StateMachineProvider old, NodeConfig to, Stat
     private void run(long throughSequence) throws IOException, ConfigException, DamagedDataException {
         ResultStore results = new ResultStore(new StoreLimits(
                 16, 1 << 16, to.stream().diskResults(), to.stream().diskBytes()));
-        results.open(from.resolve("stream")); // it may lag behind the log
+        // The results may lag behind the log. Records suit a directory of any format.
+        results.open(from.resolve("stream"), ResultFormat.RECORDS);
         try (History history = History.open(from.toString(), RestorePoint.END, RestorePoint.END);
                 Replica replica = new ProviderVersions(List.of(old))
                         .replica(old.specificationVersion(), ReplayEngine.OUTPUT_BYTES_MAX, new KeyFile());

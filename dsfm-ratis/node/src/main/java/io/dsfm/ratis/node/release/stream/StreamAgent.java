@@ -11,6 +11,7 @@ import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribe;
 import io.dsfm.ratis.stored.results.OutcomeCodec;
+import io.dsfm.ratis.stored.results.ResultFormat;
 import io.dsfm.ratis.stored.results.ResultStore;
 import io.dsfm.ratis.stored.results.StoreLimits;
 import io.dsfm.ratis.stored.results.StoredResults;
@@ -56,6 +57,7 @@ public final class StreamAgent implements Runnable {
 
     private final NodeConfig.Stream config;
     private final Path directory;
+    private final ResultFormat format;
     private final LongSupplier nanoClock;
     private final ResultStore store;
     private final StreamQueue queue = new StreamQueue();
@@ -88,9 +90,10 @@ public final class StreamAgent implements Runnable {
     /** The entry of the last choice that was passed on. Confined to the release thread. */
     private long choiceIndex;
 
-    public StreamAgent(NodeConfig.Stream config, Path directory, LongSupplier nanoClock) {
+    public StreamAgent(NodeConfig.Stream config, Path directory, ResultFormat format, LongSupplier nanoClock) {
         this.config = config;
         this.directory = directory;
+        this.format = format;
         this.revocation = new Revocation(directory);
         this.nanoClock = nanoClock;
         this.store = new ResultStore(new StoreLimits(
@@ -322,7 +325,7 @@ public final class StreamAgent implements Runnable {
     public void run() {
         try {
             revocation.load();
-            store.open(directory);
+            store.open(directory, format);
             foundSequence = store.last();
             foundIndex.complete(store.foundIndex());
             while (!isStopped) {

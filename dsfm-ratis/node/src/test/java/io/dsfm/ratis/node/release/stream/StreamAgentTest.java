@@ -13,6 +13,7 @@ import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribe;
 import io.dsfm.ratis.proto.Subscribed;
 import io.dsfm.ratis.stored.results.RandomResults;
+import io.dsfm.ratis.stored.results.ResultFormat;
 import io.dsfm.ratis.stream.Records;
 import io.dsfm.statemachine.Digest64;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ final class StreamAgentTest {
     /** All that comes while a hundred are served would not fit into the queue. */
     @Test
     void resultsAreTakenWhileManyAreServed() throws InterruptedException {
-        StreamAgent stream = new StreamAgent(CONFIG, directory, () -> 0L);
+        StreamAgent stream = new StreamAgent(CONFIG, directory, ResultFormat.BLOCKS, () -> 0L);
         Queue<StreamEnded> ended = new ConcurrentLinkedQueue<>();
         CountDownLatch served = new CountDownLatch(SUBSCRIBERS);
         stream.onRestored(0, Digest64.EMPTY);
@@ -93,7 +94,7 @@ final class StreamAgentTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aSubscriptionThatFollowsARestoreStartsAfterTheRestoredState(boolean isFromOldest) throws Exception {
-        StreamAgent stream = new StreamAgent(CONFIG, directory, () -> 0L);
+        StreamAgent stream = new StreamAgent(CONFIG, directory, ResultFormat.BLOCKS, () -> 0L);
         CompletableFuture<Subscribed> confirmed = new CompletableFuture<>();
         stream.onRestored(4, Digest64.EMPTY);
         stream.subscribe(Subscribe.newBuilder().setFromOldest(isFromOldest).build(), new StreamSink() {
@@ -186,7 +187,10 @@ final class StreamAgentTest {
 
     private StreamAgent startOnDisk() {
         StreamAgent stream = new StreamAgent(
-                new NodeConfig.Stream(400, 1L << 20, 1_000, 1L << 30, Duration.ofMinutes(1)), directory, () -> 0L);
+                new NodeConfig.Stream(400, 1L << 20, 1_000, 1L << 30, Duration.ofMinutes(1)),
+                directory,
+                ResultFormat.BLOCKS,
+                () -> 0L);
         sequence = 0;
         chain = Digest64.EMPTY;
         stream.onRestored(sequence, chain);
