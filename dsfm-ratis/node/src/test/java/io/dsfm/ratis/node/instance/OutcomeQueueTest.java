@@ -11,12 +11,7 @@ import io.dsfm.ratis.core.base.outcome.OutcomeListener;
 import io.dsfm.ratis.core.base.outcome.OutcomeRun;
 import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.ratis.core.base.replica.Replica;
-import io.dsfm.statemachine.InputContext;
-import io.dsfm.statemachine.Outputs;
-import io.dsfm.statemachine.StateMachine;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
+import io.dsfm.ratis.node.StatelessMachine;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,7 +29,7 @@ final class OutcomeQueueTest implements OutcomeListener {
             inputs.add(new Input.Submit(
                     1, 1, number, 0, false, 0, payload.length, ReleaseLevel.LOCAL, Owner.NONE, null, ""));
         }
-        new Replica(new Silent(), 1_024).executePacked(InputBatch.of(1, 1, 1, inputs, payload), this);
+        new Replica(new StatelessMachine(), 1_024).executePacked(InputBatch.of(1, 1, 1, inputs, payload), this);
     }
 
     @Override
@@ -93,28 +88,5 @@ final class OutcomeQueueTest implements OutcomeListener {
     private List<Long> poll() {
         OutcomeRun taken = (OutcomeRun) queue.poll();
         return List.of(taken.firstPosition(), taken.lastPosition());
-    }
-
-    private static final class Silent implements StateMachine {
-        @Override
-        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-            outputs.reply(new byte[0]);
-        }
-
-        @Override
-        public byte[] query(ByteBuffer query) {
-            return new byte[0];
-        }
-
-        @Override
-        public void writeSnapshot(OutputStream out) {}
-
-        @Override
-        public void restoreSnapshot(InputStream in) {}
-
-        @Override
-        public long digest() {
-            return 1;
-        }
     }
 }

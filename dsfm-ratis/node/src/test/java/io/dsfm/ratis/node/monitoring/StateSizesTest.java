@@ -3,12 +3,8 @@ package io.dsfm.ratis.node.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.base.replica.Replica;
-import io.dsfm.statemachine.InputContext;
-import io.dsfm.statemachine.Outputs;
-import io.dsfm.statemachine.StateMachine;
+import io.dsfm.ratis.node.StatelessMachine;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class StateSizesTest {
 
     /** Refuses an unknown operation as earlier versions of the service library do. */
-    private static final class Refusing implements StateMachine {
+    private static final class Refusing extends StatelessMachine {
         private int requests;
 
         @Override
@@ -25,25 +21,6 @@ final class StateSizesTest {
         public byte[] readTables(ByteBuffer request) {
             requests++;
             throw new IllegalStateException("the instance was rebuilt, or another version was activated");
-        }
-
-        @Override
-        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {}
-
-        @Override
-        public byte[] query(ByteBuffer query) {
-            return new byte[0];
-        }
-
-        @Override
-        public void writeSnapshot(OutputStream out) {}
-
-        @Override
-        public void restoreSnapshot(InputStream in) {}
-
-        @Override
-        public long digest() {
-            return 0;
         }
     }
 

@@ -1,14 +1,13 @@
 package io.dsfm.ratis.node.release;
 
 import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.node.StatelessMachine;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.instance.RunningQuery;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,7 +88,7 @@ public final class BlockedCall implements AutoCloseable {
         }
     }
 
-    private final class Machine implements StateMachine {
+    private final class Machine extends StatelessMachine {
         private void block() {
             entered.release();
             mayFinish.join();
@@ -111,17 +110,6 @@ public final class BlockedCall implements AutoCloseable {
         @SuppressWarnings("deprecation") // called through MachineInternals
         public void abortCall() {
             aborts.incrementAndGet();
-        }
-
-        @Override
-        public void writeSnapshot(OutputStream out) {}
-
-        @Override
-        public void restoreSnapshot(InputStream in) {}
-
-        @Override
-        public long digest() {
-            return 0;
         }
     }
 }

@@ -12,14 +12,9 @@ import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.core.base.outcome.OutcomeKind;
 import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.node.StatelessMachine;
 import io.dsfm.ratis.proto.LoggedInput;
 import io.dsfm.statemachine.Digest64;
-import io.dsfm.statemachine.InputContext;
-import io.dsfm.statemachine.Outputs;
-import io.dsfm.statemachine.StateMachine;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -29,29 +24,6 @@ import org.junit.jupiter.api.Test;
 final class InputRequestsTest {
 
     private static final byte[] PAYLOADS = "abc".getBytes(UTF_8);
-
-    private static final class Stateless implements StateMachine {
-        @Override
-        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-            outputs.reply(PAYLOADS);
-        }
-
-        @Override
-        public byte[] query(ByteBuffer query) {
-            return new byte[0];
-        }
-
-        @Override
-        public void writeSnapshot(OutputStream out) {}
-
-        @Override
-        public void restoreSnapshot(InputStream in) {}
-
-        @Override
-        public long digest() {
-            return 0;
-        }
-    }
 
     @Test
     void resentAbandonedAndReusedNumbersAreNotAmbiguous() {
@@ -95,7 +67,7 @@ final class InputRequestsTest {
             }
             InputBatch entry = InputBatch.of(1, 1, 1, inputs, PAYLOADS);
             List<Outcome> outcomes = new ArrayList<>();
-            try (Replica replica = new Replica(new Stateless(), 1_024)) {
+            try (Replica replica = new Replica(new StatelessMachine(), 1_024)) {
                 replica.execute(entry, outcomes::add);
             }
             outcomes.removeIf(outcome -> outcome.kind() != OutcomeKind.EXECUTED);

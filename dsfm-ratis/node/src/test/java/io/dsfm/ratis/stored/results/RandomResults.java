@@ -9,12 +9,10 @@ import io.dsfm.ratis.core.base.outcome.OutcomeListener;
 import io.dsfm.ratis.core.base.outcome.OutcomeRun;
 import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.node.StatelessMachine;
 import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
-import io.dsfm.statemachine.StateMachine;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,7 +20,7 @@ import java.util.List;
 import java.util.Random;
 
 /** A replica's results for several clients, in entries of any size, with outputs of any shape. */
-public final class RandomResults implements StateMachine, OutcomeListener {
+public final class RandomResults extends StatelessMachine implements OutcomeListener {
 
     private static final long[] CLIENTS = {1, 2, Long.MAX_VALUE, 1L << 40};
 
@@ -107,20 +105,4 @@ public final class RandomResults implements StateMachine, OutcomeListener {
         random.nextBytes(bytes);
         return bytes;
     }
-
-    @Override
-    public byte[] query(ByteBuffer query) {
-        return new byte[0];
-    }
-
-    @Override
-    public long digest() {
-        return 0;
-    }
-
-    @Override
-    public void writeSnapshot(OutputStream out) {}
-
-    @Override
-    public void restoreSnapshot(InputStream in) {}
 }
