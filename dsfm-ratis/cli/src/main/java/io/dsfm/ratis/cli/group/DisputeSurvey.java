@@ -91,7 +91,7 @@ final class DisputeSurvey {
         return sequence == NONE ? null : describe(sequence);
     }
 
-    /** Whether unreleased outputs differ, but the leader does not hold results. A hold lapses briefly when an earlier result moves. */
+    /** Whether unreleased outputs differ, but the leader does not hold results yet. A new leader must poll the voters first. */
     boolean awaitsRuling() {
         return problem().isEmpty() && firstTie() != NONE;
     }

@@ -47,6 +47,8 @@ public final class DisputeJudge {
     private long sinceNanos;
 
     private long checkedSequence;
+    /** Whether half of the voters have contradicted the leader since results last moved. A lost or late report does not undo that. */
+    private boolean isOpposed;
 
     /** {@code toleranceNanos} is how long results may wait for agreement before the group reports that. */
     public DisputeJudge(
@@ -124,9 +126,14 @@ public final class DisputeJudge {
     /** Finds out whether the leader cannot release its next output, and who could. */
     private Hold judgeNextOutput(NodeStance own, Map<String, Report> votes, int voters, long nowNanos) {
         boolean awaitsMajority = needsMajority && own.decided().sequence() > own.checkedSequence();
-        if (own.checkedSequence() != checkedSequence || !(own.isBlocked() || awaitsMajority)) {
+        boolean isWaiting = own.isBlocked() || awaitsMajority;
+        boolean hasMoved = own.checkedSequence() != checkedSequence;
+        if (hasMoved || !isWaiting) {
             checkedSequence = own.checkedSequence();
             sinceNanos = nowNanos;
+            isOpposed = false;
+        }
+        if (!isWaiting) {
             return Hold.NONE;
         }
         int differing = 0;
@@ -137,12 +144,14 @@ public final class DisputeJudge {
             boolean isAhead = own.isBlocked()
                     && !other.isBlocked()
                     && other.decided().sequence() > own.decided().sequence();
-            if (isAhead || isAgainst && 2 * sharing(other.decided(), votes.values()) > voters) {
+            boolean couldRelease = isAhead || isAgainst && 2 * sharing(other.decided(), votes.values()) > voters;
+            if (couldRelease && !hasMoved) {
                 successor = vote.getKey();
             }
         }
         // New inputs would keep the reports at different sequences, where they cannot be compared.
-        if (2 * differing < voters && nowNanos - sinceNanos < toleranceNanos) {
+        isOpposed |= 2 * differing >= voters;
+        if (!isOpposed && nowNanos - sinceNanos < toleranceNanos) {
             return Hold.NONE;
         }
         String cause = awaitsMajority
