@@ -12,7 +12,6 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.harness.load.LatencyRecorder;
 import io.dsfm.ratis.harness.process.PeriodicPauses;
 import io.dsfm.ratis.harness.report.Numbers;
-import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
 import java.io.IOException;
 import java.time.Duration;
@@ -156,12 +155,17 @@ final class StallDrill extends Scenario {
     @Override
     void script(LocalCluster cluster) {
         if (instances.contains(STALLING)) {
-            pauses = PeriodicPauses.start(() -> cluster.statuses().values().stream()
-                    .flatMap(status -> status.getInstancesList().stream())
-                    .map(InstanceStatus::getProcessId)
-                    .filter(pid -> pid != 0)
-                    .toList());
+            pauses = PeriodicPauses.start(() -> hostProcesses(cluster));
         }
+    }
+
+    /** These nodes have no other children. Their statuses have the pids too, but time out while an instance lags. */
+    private static List<Long> hostProcesses(LocalCluster cluster) {
+        return cluster.nodes().stream()
+                .flatMap(node -> ProcessHandle.of(node.pid()).stream())
+                .flatMap(ProcessHandle::children)
+                .map(ProcessHandle::pid)
+                .toList();
     }
 
     @Override

@@ -5,10 +5,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/**
- * The nodes that a test starts do not warm up. It takes each of them seconds of a processor, and makes nothing but the first
- * takeover quicker: for tests that do not mind how long that takes.
- */
+/** The nodes that a test starts create no CDS archive, which would take seconds of CPU time. */
 public final class ColdNodes implements BeforeEachCallback, AfterEachCallback {
 
     @Override
