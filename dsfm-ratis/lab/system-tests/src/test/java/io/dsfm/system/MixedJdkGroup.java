@@ -7,6 +7,8 @@ import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.system.Workspace.Program;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -108,6 +110,14 @@ final class MixedJdkGroup implements AutoCloseable {
     void killAll() {
         running.values().forEach(program -> program.process().destroyForcibly());
         List.copyOf(running.keySet()).forEach(this::kill);
+    }
+
+    /** Makes the stopped nodes replay their logs. Timing decides whether a node has taken a local snapshot. */
+    void deleteLocalSnapshots() throws IOException {
+        for (String node : addresses.keySet()) {
+            FileTree.delete(
+                    RaftDirectory.of(workspace.directory().resolve(node), name).localSnapshots());
+        }
     }
 
     GroupClient connect() {

@@ -163,6 +163,7 @@ final class PoisonCallIT {
     private void keepsAnAcknowledgedCallThatReplaysSlowly(Path flag) throws Exception {
         transfers("SlowIfFlagged");
         group.killAll();
+        group.deleteLocalSnapshots();
         group.takeDeaths(); // only those of the replay count
         Files.createFile(flag);
 

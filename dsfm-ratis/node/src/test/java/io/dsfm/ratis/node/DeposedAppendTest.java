@@ -24,6 +24,7 @@ final class DeposedAppendTest {
     void anAppendThatWaitsWhileItsLeaderStepsDownIsRejected() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain").start()) {
             RatisReplica log = group.node(group.awaitLeader()).parts().log();
+            group.leaveElectionsToNodes(); // or the node could lead again before the append continues
             FutureTask<CompletableFuture<Appended>> append = new FutureTask<>(() -> log.append(new byte[0], false));
             Thread appender = new Thread(append);
 

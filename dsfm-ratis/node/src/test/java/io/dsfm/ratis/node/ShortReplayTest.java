@@ -40,6 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ShortReplayTest {
     private static final String BOTH = "plain+other";
+    /** Their replay justifies a snapshot, even if they share a few entries. */
+    private static final int COSTLY_INPUTS = 30_000;
 
     @TempDir
     private Path directory;
@@ -67,12 +69,8 @@ final class ShortReplayTest {
     void aBusyNodeTakesOneUnaskedAndEachInstanceRestoresItsOwnPart() throws Exception {
         start(BOTH);
         snapshots().followReplayCost(true);
-        try (GroupClient client = group.client()) {
-            eventually("there is a local snapshot", () -> {
-                submit(client, 500);
-                return localIndex() > 0;
-            });
-        }
+        submit(COSTLY_INPUTS);
+        eventually("there is a local snapshot", () -> localIndex() > 0);
 
         restart();
 
@@ -225,7 +223,7 @@ final class ShortReplayTest {
 
     private void start(String... variantsOfNodes) throws Exception {
         group = new TestGroup(directory, variantsOfNodes)
-                .with(new StateMachineCatalog(List.of(new Provider("plain"), new Provider("other"))));
+                .with(new StateMachineCatalog(List.of(provider("plain"), provider("other"))));
         group.start();
     }
 
@@ -259,11 +257,20 @@ final class ShortReplayTest {
         sequence += count;
     }
 
+    /** Leaves no further attempt running, which would replace the snapshot. */
     private void takeLocal() {
-        long index = group.node("n1").parts().execution().executedOfLog();
+        var execution = group.node("n1").parts().execution();
+        // A snapshot waits only briefly for its results, and is unusable without them.
+        eventually("the results are stored", () -> execution.stream().isStored(sequence));
+        long index = execution.executedOfLog();
         eventually("there is a local snapshot", () -> {
-            snapshots().shortenReplay();
-            return localIndex() >= index;
+            synchronized (snapshots()) { // keeps an attempt from ending between the check and the request
+                boolean exists = localIndex() >= index;
+                if (!exists) {
+                    snapshots().shortenReplay();
+                }
+                return exists;
+            }
         });
     }
 
@@ -290,32 +297,13 @@ final class ShortReplayTest {
         return RaftDirectory.of(directory.resolve("n1"), "test");
     }
 
-    private final class Provider implements StateMachineProvider {
-        private final String variant;
-
-        Provider(String variant) {
-            this.variant = variant;
-        }
-
-        @Override
-        public String application() {
-            return LedgerMachine.APPLICATION;
-        }
-
-        @Override
-        public String variant() {
-            return variant;
-        }
-
-        @Override
-        public int specificationVersion() {
-            return 1;
-        }
-
-        @Override
-        public StateMachine create() {
-            return new Signing(variant);
-        }
+    private StateMachineProvider provider(String variant) {
+        return new ForwardingProvider(LedgerMachine.provider(variant)) {
+            @Override
+            public StateMachine create() {
+                return new Signing(variant);
+            }
+        };
     }
 
     /** Names its variant in every snapshot but that of the initial state, which a starting node compares. */

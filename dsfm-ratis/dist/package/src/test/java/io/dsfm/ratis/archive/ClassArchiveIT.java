@@ -157,8 +157,8 @@ final class ClassArchiveIT {
         Run stopped = startUntil(environment, "--config=" + config, hasScratch);
 
         assertThat(stopped.exitCode()).as(stopped.output()).isZero();
-        // On a busy machine, Ratis may warn when its idle log worker is woken for the shutdown.
-        String harmless = ".*got interrupted while still running";
+        // On a busy machine, Ratis may warn of a pause.
+        String harmless = ".*JvmPauseMonitor.*";
         assertThat(stopped.output().replaceAll(harmless, ""))
                 .containsSubsequence("serves clients", MAKING)
                 .doesNotContain("WARN", "ERROR", "Exception");
