@@ -16,7 +16,7 @@ public final class GroupAnswers {
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final String LEADERLESS =
-            "; electing a leader needs a majority of the nodes, and a new node warms up for a few seconds first;"
+            "; electing a leader needs a majority of the nodes, and a new node takes a few seconds to start;"
                     + " 'dsfm status' shows which nodes are running";
 
     /** Part of the message from a node whose state machine has stopped. */

@@ -52,7 +52,10 @@ public final class DisputeCommand extends GroupCommand {
     @Override
     public Integer call() throws Exception {
         if (chosen == null ? acceptsLoss : json) {
-            throw CommandException.usage("--accept-loss needs --continue-from, and --json cannot be combined with it");
+            throw CommandException.usage(
+                    chosen == null
+                            ? "--accept-loss needs --continue-from"
+                            : "--json cannot be combined with --continue-from");
         }
         GroupWait wait = new GroupWait(group, err());
         return (chosen == null ? show(wait) : decide(wait, chosen)).code();
@@ -152,9 +155,11 @@ public final class DisputeCommand extends GroupCommand {
                     answer.exitCode(), "the decision was not confirmed by " + leader + ": " + answer.reason());
         }
         print("continuing from " + name + ": index=" + answer.value() + ", revoked=" + revoked);
+        if (revoked > 0) {
+            print("consumers that have read a revoked result stop");
+        }
         if (!side.isReleased()) {
-            print(
-                    "consumers that have read a revoked result stop, and any calls between groups wait for 'dsfm calls --continue'");
+            print("any cross-group calls wait for 'dsfm calls --continue'");
         }
     }
 
