@@ -20,7 +20,7 @@ import java.util.Map;
 
 /**
  * Three nodes, an archiver and a mirror, all started by the launcher in {@code home} of the run's directory. Every retention limit
- * is so low that it is reached within 20 minutes.
+ * is so low that it is reached within 8 minutes.
  */
 final class Deployment implements AutoCloseable {
 
@@ -35,7 +35,10 @@ final class Deployment implements AutoCloseable {
     private static final String SERVER_OPTIONS =
             "-Xms%1$dm -Xmx%1$dm -XX:+AlwaysPreTouch -XX:NativeMemoryTracking=summary".formatted(HEAP_MIB);
 
-    /** The election timeout outlasts the full collection of a sample, even on a busy machine. */
+    /**
+     * The election timeout outlasts the full collection of a sample, even on a busy machine. The stall limit keeps a slow instance
+     * from being rebuilt, which would hide its leaks, and make its refilling caches look like one.
+     */
     private static final String CONFIGURATION = """
             group: soak
             application: %s
@@ -44,10 +47,11 @@ final class Deployment implements AutoCloseable {
             variants: [%s]
             api: 127.0.0.1:%d
             timeouts: {election-min: 3s, election-max: 6s}
-            sessions: {sessions: 50, timeout: 10m}
-            idempotency: {retention: 3m}
-            snapshots: {every-bytes: 4MiB, segment-bytes: 1MiB}
-            stream: {disk-bytes: 16MiB}
+            arbiter: {stall: 5m}
+            sessions: {sessions: 50, timeout: 3m}
+            idempotency: {retention: 1m}
+            snapshots: {every-bytes: 2MiB, segment-bytes: 512KiB}
+            stream: {disk-bytes: 4MiB}
             members:
             %s""";
 
@@ -74,7 +78,7 @@ final class Deployment implements AutoCloseable {
         }
         awaitReady();
         int port = freePort();
-        start("archiver", port, "archive", archive().toString(), "--retain=8m", "--http=127.0.0.1:" + port);
+        start("archiver", port, "archive", archive().toString(), "--retain=3m", "--http=127.0.0.1:" + port);
         port = freePort();
         start(
                 "mirror",
@@ -161,16 +165,17 @@ final class Deployment implements AutoCloseable {
     }
 
     private String configuration(String node, Path jar) {
-        String variant = node.equals("n1")
-                ? "{variant: heap, jar: '%s'}".formatted(jar)
-                : "{variant: disk, jar: '%s', settings: {directory: '%s', cache: 8MiB}}"
-                        .formatted(jar, directoryOf(node).resolve("tables"));
+        String heap = "{variant: heap, jar: '%s'}".formatted(jar);
+        String disk = "{variant: disk, jar: '%s', settings: {directory: '%s', cache: 8MiB}}"
+                .formatted(jar, directoryOf(node).resolve("tables"));
+        // A node with only one instance takes its snapshots differently.
+        String variants = node.equals("n2") ? disk : heap + ", " + disk;
         StringBuilder members = new StringBuilder();
         ports.forEach((name, port) -> members.append(
                 "  - {node: %s, raft-address: '127.0.0.1:%d', client-address: '127.0.0.1:%d', http-address: '127.0.0.1:%d'}\n"
                         .formatted(name, port.raft(), port.client(), port.http())));
         return CONFIGURATION.formatted(
-                DelayedLedger.APPLICATION, variant, ports.get(node).api(), members);
+                DelayedLedger.APPLICATION, variants, ports.get(node).api(), members);
     }
 
     private void start(String name, int httpPort, String... arguments) throws IOException {

@@ -20,7 +20,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.management.JMException;
 
-/** Measures every process and folder of a deployment, and appends the values to {@code samples.csv}. */
+/** Measures the processes and folders of a deployment, and appends the values to {@code samples.csv}. */
 final class Sampler {
 
     private final Map<String, JvmProbe> probes = new HashMap<>();
@@ -45,6 +45,9 @@ final class Sampler {
         StringBuilder summary = new StringBuilder("heap/native MiB:");
         for (Server server : deployment.servers()) {
             measureFolders(server.name(), second, samples);
+            if (server.name().equals(Steps.VICTIM)) {
+                continue; // its memory shows only how long ago it was restarted
+            }
             try {
                 Map<Metric, Double> values = measure(server, second);
                 values.forEach((metric, value) -> samples.add(new Sample(second, server.name(), metric, value)));

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -35,16 +36,16 @@ public final class Soak implements Callable<Integer> {
     @Option(
             names = "--minutes",
             paramLabel = "N",
-            defaultValue = "90",
+            defaultValue = "30",
             description =
-                    "The length of the run. Below 60, retention limits may be reached too late (default: ${DEFAULT-VALUE}).")
+                    "The length of the run. Below 24, retention limits may be reached too late (default: ${DEFAULT-VALUE}).")
     private int minutes;
 
     @Option(
             names = "--step-seconds",
             paramLabel = "N",
-            defaultValue = "120",
-            description = "The time from one deploy, kill or snapshot to the next (default: ${DEFAULT-VALUE}).")
+            defaultValue = "40",
+            description = "The minimum time from one deploy, kill or snapshot to the next (default: ${DEFAULT-VALUE}).")
     private int stepSeconds;
 
     @Option(names = "--judge", paramLabel = "CSV", description = "Only judge the samples of an earlier or ongoing run.")
@@ -99,7 +100,10 @@ public final class Soak implements Callable<Integer> {
                 if (tick % SAMPLES_PER_STEP == 0) {
                     steps.takeNext();
                 }
-                due = due.plus(interval);
+                // A slow step delays the schedule. Catching up would sample the steps' temporary threads, jars and
+                // files.
+                Duration settled = journal.elapsed().plus(interval.dividedBy(2));
+                due = Collections.max(List.of(due.plus(interval), settled));
                 Thread.sleep(Math.max(0, due.minus(journal.elapsed()).toMillis()));
                 restartDead(deployment);
                 callApiPorts(deployment);

@@ -8,11 +8,12 @@ import java.time.Duration;
 /**
  * Disturbs a deployment in rounds of three steps: a deploy, a kill and a snapshot.
  *
- * <p>A restart would hide a leak, so only n3 is killed. The other two nodes, one for each storage engine, take turns as the leader.
+ * <p>A restart would hide a leak, so only n3 is killed. The other two nodes take turns as the leader.
  */
 final class Steps {
 
-    private static final String VICTIM = "n3";
+    static final String VICTIM = "n3";
+
     private static final String DEADLINE = "--deadline=" + Deployment.DEADLINE.toSeconds() + "s";
     private static final int ATTEMPTS = 3;
     private static final long RETRY_MILLIS = 10_000;
@@ -20,7 +21,7 @@ final class Steps {
     /** Shadows take two more JVMs on each node, so most deploys do without them. */
     private static final int ROUNDS_PER_SHADOW = 3;
 
-    private static final Duration SHADOW_LIMIT = Duration.ofSeconds(100);
+    private static final Duration SHADOW_LIMIT = Duration.ofSeconds(45);
 
     private interface Action {
         void run() throws IOException, InterruptedException;
