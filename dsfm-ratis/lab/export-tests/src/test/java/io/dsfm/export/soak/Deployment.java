@@ -195,6 +195,8 @@ final class Deployment implements AutoCloseable {
         environment.keySet().removeIf(variable -> variable.startsWith("DSFM_"));
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put("DSFM_CACHE", "off");
+        // The launcher sets this only for nodes. More arenas take longer to reach their final size.
+        environment.put("MALLOC_ARENA_MAX", "2");
         environment.put("DSFM_NODES", String.join(",", clientAddresses()));
         environment.put("DSFM_JAVA_OPTS", userOptions + " " + javaOptions + " -Djava.io.tmpdir=" + temporary);
         return builder;

@@ -60,11 +60,13 @@ final class JvmProbe {
         }
         String histogram = diagnose("gcClassHistogram");
         String loaders = diagnose("vmClassloaderStats");
-        Files.writeString(details, diagnose("vmNativeMemory") + loaders + histogram);
+        String nativeMemory = diagnose("vmNativeMemory");
+        Files.writeString(details, nativeMemory + loaders + histogram);
 
         String status = Files.readString(proc.resolve("status"));
         values.put(Metric.HEAP_MIB, find("(?m)^Total +\\d+ +(\\d+)", histogram) / MIB);
-        values.put(Metric.NATIVE_MIB, find("VmRSS:\\s+(\\d+) kB", status) / 1024 - Deployment.HEAP_MIB);
+        double codeMib = find("Code \\(reserved=\\d+KB, committed=(\\d+)KB", nativeMemory) / 1024;
+        values.put(Metric.NATIVE_MIB, find("VmRSS:\\s+(\\d+) kB", status) / 1024 - Deployment.HEAP_MIB - codeMib);
         values.put(Metric.THREADS, find("Threads:\\s+(\\d+)", status));
         values.put(Metric.CLASS_LOADERS, (double) loaders.lines()
                 .filter(line -> line.startsWith("0x") && !line.contains("DelegatingClassLoader"))

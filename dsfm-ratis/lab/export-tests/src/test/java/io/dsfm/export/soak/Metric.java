@@ -6,7 +6,7 @@ import java.util.Locale;
 enum Metric {
     /** The objects that survive a full collection. */
     HEAP_MIB(1, 0.05),
-    /** The resident set without the heap. */
+    /** The resident set without the heap, and without the code cache, which is bounded but fills throughout a run. */
     NATIVE_MIB(4, 0.05),
     METASPACE_MIB(1, 0.03),
     DIRECT_MIB(4, 0.05),
