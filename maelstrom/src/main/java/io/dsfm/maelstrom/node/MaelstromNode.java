@@ -191,9 +191,8 @@ public final class MaelstromNode implements AutoCloseable {
         requests = new RequestHandler(self, operations, options, out, System::nanoTime);
         Daemons.start("start", () -> start(all));
         // The built-in harness has a longer timeout, and injects faults only into a node that has started.
-        long waitMillis = body.path("dsfm_await_start").asBoolean()
-                ? Long.MAX_VALUE
-                : INIT_UPTIME_MILLIS - uptimeMillis.getAsLong();
+        boolean awaitsStart = body.path("dsfm_await_start").asBoolean();
+        long waitMillis = awaitsStart ? Long.MAX_VALUE : INIT_UPTIME_MILLIS - uptimeMillis.getAsLong();
         try {
             group.get(waitMillis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
@@ -205,7 +204,8 @@ public final class MaelstromNode implements AutoCloseable {
             Thread.currentThread().interrupt();
             return;
         }
-        reply(message, Message.newBody("init_ok"));
+        ObjectNode ok = Message.newBody("init_ok");
+        reply(message, awaitsStart ? ok.put("dsfm_started", true) : ok);
         Daemons.start("watch", this::watch);
     }
 

@@ -1,5 +1,6 @@
 package io.dsfm.maelstrom.harness.process;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.net.RpcClient;
@@ -25,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,7 +114,8 @@ public final class NodeCluster implements AutoCloseable {
             }
             return e.getMessage();
         }
-        boolean isFit = awaitFit(node, timeout);
+        // A node is fit once it has recovered any lost data, and is eligible to lead.
+        boolean isFit = awaitStatus(node, timeout, status -> status.path("fit").asBoolean());
         if (!process.process().isAlive() && process.process().exitStatus() == EXIT_NOT_RESTORED) {
             network.detach(node);
             return "cannot restore its snapshot";
@@ -154,17 +157,19 @@ public final class NodeCluster implements AutoCloseable {
         ObjectNode body = Message.newBody("init").put("node_id", node).put("dsfm_await_start", true);
         options.nodes().forEach(body.putArray("node_ids")::add);
         try (RpcClient client = new RpcClient(network)) {
-            client.ask(node, body, Set.of(), options.startTimeout());
+            JsonNode reply = client.ask(node, body, Set.of(), options.startTimeout());
+            if (reply.path("dsfm_started").asBoolean()) {
+                // Its peers' messages have piled up meanwhile. A request behind them could be read too late for its
+                // client.
+                awaitStatus(node, options.startTimeout(), status -> true);
+            }
             network.admitClients(node);
         }
     }
 
-    /**
-     * Waits until a node has recovered any lost data and is eligible to lead.
-     *
-     * @return whether it recovered in time
-     */
-    private boolean awaitFit(String node, Duration timeout) throws InterruptedException {
+    /** Polls a running node until its status meets the condition, and returns whether it did in time. */
+    private boolean awaitStatus(String node, Duration timeout, Predicate<JsonNode> condition)
+            throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         ObjectNode question = Message.newBody("dsfm_status");
         try (RpcClient client = new RpcClient(network)) {
@@ -172,9 +177,7 @@ public final class NodeCluster implements AutoCloseable {
                     && network.error() == null
                     && process(node).process().isAlive()) {
                 try {
-                    if (client.ask(node, question, Set.of("fit"), STATUS_TIMEOUT)
-                            .path("fit")
-                            .asBoolean()) {
+                    if (condition.test(client.ask(node, question, Set.of("fit"), STATUS_TIMEOUT))) {
                         return true;
                     }
                 } catch (RpcException e) {
