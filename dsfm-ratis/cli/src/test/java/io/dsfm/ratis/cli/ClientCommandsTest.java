@@ -234,6 +234,7 @@ final class ClientCommandsTest {
                 "snapshot",
                 "backup x",
                 "transfer n1",
+                "dispute --continue-from n1",
                 "query --deadline 300ms x",
                 "submit --deadline 300ms x")) {
             CommandRun run = CommandRun.of(Map.of("DSFM_NODES", address), "", command.split(" "));

@@ -18,10 +18,14 @@ import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.proto.DecideRequest;
+import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -167,6 +171,69 @@ final class DisputeCommandTest {
     }
 
     @Test
+    void aTieIsSettledWithANodeDownAndInputsWaiting() throws Exception {
+        policy = "agree:2";
+        startGroup("crooked, late", "crooked, late", "crooked, late");
+        try (GroupClient client = client()) {
+            client.submit("differ".getBytes(UTF_8), SubmitOptions.DEFAULT.withIdempotencyKey("differ"));
+            client.submit("after".getBytes(UTF_8));
+            while (status(1).getInstances(0).getSequence() < 3) {
+                Thread.sleep(50);
+            }
+            race.complete(null);
+            await("dispute", "n1/late, n2/late, n3/late");
+            stop(3);
+
+            run(0, "dispute --continue-from n1/late");
+
+            assertThat(List.of(status(1), status(2)))
+                    .anyMatch(status -> status.getInstancesList().stream()
+                            .allMatch(instance -> instance.getState().equals("trusted")));
+            assertServes("differ");
+        }
+        start(3, "crooked, late");
+        stop(1);
+        start(1, "crooked, late");
+        for (int node : nodes.keySet()) {
+            assertThat(replies(node, 4)).containsExactly("before", "differ", "after", "next");
+            while (!status(node).getReady()) {
+                Thread.sleep(50);
+            }
+        }
+    }
+
+    @Test
+    void aTimeoutDuringAHaltNamesTheHalt() throws Exception {
+        startGroup("crooked, late");
+        releaseAndHalt();
+        for (String command : List.of("submit", "query")) {
+            CommandRun run;
+            do { // on a busy machine, the deadline may pass before the leader answers
+                run = CommandRun.of(
+                        command, "--hex", "00", "--deadline=1s", "--config=" + directory.resolve("n1.yaml"));
+            } while (run.exitCode() == 4 && !run.err().contains("results are halted"));
+            assertThat(run.exitCode()).as(run.err()).isEqualTo(4);
+            assertThat(run.err()).doesNotContain("electing");
+        }
+    }
+
+    @Test
+    void aDecisionWaitsForASlowNodeButNotForAStoppedOne() throws Exception {
+        CompletableFuture<CommandRun> run;
+        try (ServerSocket silent = new ServerSocket(ports.get(0), 50, InetAddress.getLoopbackAddress())) {
+            silent.setSoTimeout((int) TIMEOUT.toMillis());
+            run = CompletableFuture.supplyAsync(
+                    () -> CommandRun.of("dispute", "--continue-from=n1", "--nodes=" + address(1)));
+            try (Socket first = silent.accept()) {
+                first.getInputStream().readAllBytes(); // until the handshake times out
+            }
+            silent.accept().close();
+        }
+        assertThat(run.get().exitCode()).isEqualTo(4);
+        assertThat(run.get().err()).contains("waiting: no node has answered in time");
+    }
+
+    @Test
     void aNodeRefusesADecisionForAnotherDispute() throws Exception {
         startGroup("crooked, late");
         DecideRequest.Builder uphold =
@@ -227,6 +294,12 @@ final class DisputeCommandTest {
 
     private NodeClient connect(int node) {
         return NodeClient.connect(address(node), "echo", TIMEOUT);
+    }
+
+    private Status status(int node) {
+        try (NodeClient client = connect(node)) {
+            return client.glance().join();
+        }
     }
 
     private StreamOptions options(int node, long from) {

@@ -22,6 +22,9 @@ public final class GroupAnswers {
     /** Part of the message from a node whose state machine has stopped. */
     private static final String STOPPED = "the state machine of ";
 
+    /** Part of the refusal from a leader during a dispute. */
+    private static final String HALTED = "results are halted";
+
     private GroupAnswers() {}
 
     /** {@code unanswered} is the message on timeout. */
@@ -60,7 +63,7 @@ public final class GroupAnswers {
         return new CommandException(
                 ExitCode.UNREACHABLE,
                 message + ": waited=" + group.deadline().toMillis() + "ms, nodes=" + group.addresses()
-                        + (hasLeader || message.contains(STOPPED) ? "" : LEADERLESS),
+                        + (hasLeader || message.contains(STOPPED) || message.contains(HALTED) ? "" : LEADERLESS),
                 cause);
     }
 }

@@ -61,7 +61,26 @@ public final class DisputeCommand extends GroupCommand {
         return (chosen == null ? show(wait) : decide(wait, chosen)).code();
     }
 
+    /** With {@code --continue-from}, waits for nodes that accept connections but are slow to answer. */
     private DisputeSurvey survey(GroupWait wait) throws Exception {
+        while (true) {
+            try {
+                return surveyOnce(wait);
+            } catch (CommandException e) {
+                if (chosen == null || !isSlow(e) || !wait.pause("no node has answered in time")) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static boolean isSlow(CommandException failure) {
+        String reasons = String.valueOf(failure.getMessage());
+        return failure.exitCode() == ExitCode.UNREACHABLE
+                && (reasons.contains("handshake timed out") || reasons.contains("request timed out"));
+    }
+
+    private DisputeSurvey surveyOnce(GroupWait wait) throws Exception {
         List<NodeAnswer<Status>> statuses = wait.pollOnce();
         GroupIds.requireOne(statuses);
         nodes = answering(statuses);

@@ -208,7 +208,10 @@ final class StatusTable {
                         + ": the set of voters is changing; meanwhile results are released only when committed");
             }
             if (status.getDivergences() > 0) {
-                lines.add(red.apply(" saw " + status.getDivergences() + " divergences, the last")
+                String count = status.getDivergences() == 1
+                        ? "1 divergence"
+                        : status.getDivergences() + " divergences, the last";
+                lines.add(red.apply(" saw " + count)
                         + status.getLastDivergence()
                         + (status.getLastDivergenceInput().isEmpty()
                                 ? ""

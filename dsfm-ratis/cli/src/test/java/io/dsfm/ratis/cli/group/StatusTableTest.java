@@ -111,7 +111,7 @@ final class StatusTableTest {
         assertThat(lines).anyMatch(line -> line.contains("ffffffffffffffff") && line.contains("1.5us"));
         assertThat(lines)
                 .contains(
-                        "n1 at localhost:8001 saw 1 divergences, the last: at sequence 7",
+                        "n1 at localhost:8001 saw 1 divergence: at sequence 7",
                         "n2 at localhost:8002 cannot be reached: connection refused");
     }
 

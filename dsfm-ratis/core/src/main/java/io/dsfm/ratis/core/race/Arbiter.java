@@ -84,7 +84,7 @@ public class Arbiter {
         isTrusted = tracker.isTrusted;
         offered = tracker.offered;
         truncations = new Truncations(instances);
-        chooser = new OutcomeChooser(policy, isTrusted);
+        chooser = new OutcomeChooser(policy, isTrusted, effects::waivedThroughIndex);
     }
 
     /**

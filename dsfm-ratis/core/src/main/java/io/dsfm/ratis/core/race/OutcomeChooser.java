@@ -2,6 +2,7 @@ package io.dsfm.ratis.core.race;
 
 import io.dsfm.ratis.core.base.outcome.OutcomeRun;
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 
 /**
  * Applies the {@link ReleasePolicy} for an {@link Arbiter}, and keeps score of which instance is first.
@@ -14,13 +15,15 @@ final class OutcomeChooser {
     /** The arbiter's array, which it keeps up to date. */
     private final boolean[] isTrusted;
 
+    private final LongSupplier waivedThroughIndex;
     private final LeadTimes[] leadTimes;
     /** For {@link ReleasePolicy.Sticky}: how often each instance was first in the current window. */
     private final int[] windowWins;
 
     private int followed;
 
-    OutcomeChooser(ReleasePolicy policy, boolean[] isTrusted) {
+    OutcomeChooser(ReleasePolicy policy, boolean[] isTrusted, LongSupplier waivedThroughIndex) {
+        this.waivedThroughIndex = waivedThroughIndex;
         this.policy = policy;
         this.isTrusted = isTrusted;
         leadTimes = new LeadTimes[isTrusted.length];
@@ -69,7 +72,21 @@ final class OutcomeChooser {
                 return i;
             }
         }
-        return -1;
+        return isWaived(outcomes, first) ? first : -1;
+    }
+
+    /** Whether an operator's choice covers the outcome, and every trusted instance has computed it. */
+    private boolean isWaived(OutcomeSet outcomes, int instance) {
+        long throughIndex = waivedThroughIndex.getAsLong();
+        OutcomeRun outcome = outcomes.byInstance[instance];
+        if (throughIndex == 0 || outcome == null || outcome.logIndex() > throughIndex) {
+            return false;
+        }
+        int trusted = 0;
+        for (boolean each : isTrusted) {
+            trusted += each ? 1 : 0;
+        }
+        return outcomes.agreeing(instance, isTrusted) == trusted;
     }
 
     void onDecided(long decided) {

@@ -10,6 +10,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Queries in progress: those that await an instance's answer, and those whose answer is held back because it reflects
@@ -102,16 +103,17 @@ public final class PendingQueries {
      * and a read index may never be reached.
      */
     public void failAll() {
-        asked.forEach(PendingQueries::fail);
-        asked.clear();
-        answered.forEach(PendingQueries::fail);
-        answered.clear();
-        uncommitted.forEach(PendingQueries::fail);
-        uncommitted.clear();
+        failAll(RefusalReason.NOT_LEADER, "the leader has changed; retry the query");
     }
 
-    private static void fail(Held query) {
-        query.reply.completeExceptionally(
-                new RefusedException(RefusalReason.NOT_LEADER, "the leader has changed; retry the query"));
+    /** Refuses all queries with this reason. */
+    public void failAll(RefusalReason reason, String detail) {
+        Consumer<Held> fail = query -> query.reply.completeExceptionally(new RefusedException(reason, detail));
+        asked.forEach(fail);
+        asked.clear();
+        answered.forEach(fail);
+        answered.clear();
+        uncommitted.forEach(fail);
+        uncommitted.clear();
     }
 }

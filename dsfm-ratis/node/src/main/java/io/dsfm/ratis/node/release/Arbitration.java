@@ -67,6 +67,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
     private final @Nullable QuarantineReason[] reasons;
 
     private final int instancesNeeded;
+    final ChoiceRecovery recovery;
     /** Not under the majority policy: one voter's success would quarantine the others, and could never get a majority. */
     private final boolean pollsOnFallback;
 
@@ -98,6 +99,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         this.contradictions = new OutcomeQueue.Contradicted[instances.size()];
         this.reasons = new QuarantineReason[instances.size()];
         this.instancesNeeded = ReleasePolicy.instancesNeeded(rules.policy());
+        this.recovery = new ChoiceRecovery(instances.size(), instancesNeeded);
         this.pollsOnFallback = !(rules.policy() instanceof ReleasePolicy.Majority);
     }
 
@@ -331,6 +333,11 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
     @Override
     public void divergence(Divergence divergence) {
         alarm.raise(divergence);
+    }
+
+    @Override
+    public long waivedThroughIndex() {
+        return recovery.waivedThroughIndex();
     }
 
     @Override

@@ -111,6 +111,9 @@ public final class CheckpointAgent {
     /** Follows the arbitration of a turn. */
     void follow() {
         rule.follow();
+        if (!rule.needsReplay()) {
+            arbitration.recovery.onTurn(rule.decisions(), check.checked().sequence(), arbitration.arbiter);
+        }
     }
 
     /** Ends a turn. */
@@ -129,6 +132,7 @@ public final class CheckpointAgent {
 
     /** All instances were restored from a snapshot. */
     void restart(Progress restored) {
+        arbitration.recovery.restart();
         rule.restart(restored.index(), restored.sequence(), implied -> {
             feed.onDecision(restored.index(), implied);
             return feed.decisions();
@@ -268,6 +272,9 @@ public final class CheckpointAgent {
         if (arbitration.isHalted()) {
             return "halted: instances disagree and none has a majority" + REMEDY;
         }
-        return verdict.refusesRequests() ? verdict.reason() + REMEDY : arbitration.states.problem();
+        String problem = verdict.refusesRequests() ? verdict.reason() + REMEDY : arbitration.states.problem();
+        return problem == null && arbitration.recovery.isPending(rule.decisions())
+                ? "waiting until enough instances have the chosen state"
+                : problem;
     }
 }

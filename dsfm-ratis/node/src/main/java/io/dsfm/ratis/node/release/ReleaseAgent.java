@@ -18,6 +18,7 @@ import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.query.PendingQueries;
 import io.dsfm.ratis.node.query.ReleaseCycle;
 import io.dsfm.ratis.proto.Leader;
+import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.support.thread.DutyThread;
 import io.dsfm.ratis.support.thread.Fatal;
 import java.util.List;
@@ -193,7 +194,9 @@ public final class ReleaseAgent {
         if (isLeader && level != ReleaseLevel.COMMITTED) {
             countOwnAcknowledgement();
         }
-        if (checkpoints.needsReplay() || checkpoints.isHalted()) {
+        if (isLeader && checkpoints.isHalted()) {
+            pendingQueries.failAll(RefusalReason.BUSY, "results are " + checkpoints.problem());
+        } else if (checkpoints.needsReplay() || checkpoints.isHalted()) {
             pendingQueries.failAll();
         }
         isBusy |= pendingQueries.release(gate, level);
