@@ -23,6 +23,8 @@ import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -63,6 +65,9 @@ final class DisputeCommandTest {
     private final CompletableFuture<Void> race = new CompletableFuture<>();
 
     private final Set<Long> idFloors = ConcurrentHashMap.newKeySet();
+    /** Keeps the variant {@code late} from writing the snapshot that a rebuild needs. */
+    private volatile boolean failsSnapshots;
+
     private int size;
     private String policy = "earliest";
 
@@ -191,15 +196,76 @@ final class DisputeCommandTest {
                             .allMatch(instance -> instance.getState().equals("trusted")));
             assertServes("differ");
         }
+        submit("next"); // no checkpoint follows a retry
         start(3, "crooked, late");
         stop(1);
         start(1, "crooked, late");
         for (int node : nodes.keySet()) {
             assertThat(replies(node, 4)).containsExactly("before", "differ", "after", "next");
+        }
+        awaitReady();
+    }
+
+    @Test
+    void theRecoveryFromATieSurvivesRestartsAndEndsTheWaiver() throws Exception {
+        policy = "agree:2";
+        race.complete(null);
+        startGroup("crooked, late", "crooked, late", "crooked, late");
+        try (GroupClient client = client()) {
+            client.submit("differ".getBytes(UTF_8));
+            await("dispute", "n1/late, n2/late, n3/late");
+            chooseWithoutRebuild();
+            CompletableFuture<Result> next = client.submit("next".getBytes(UTF_8));
+            List.of(1, 2, 3).forEach(this::stop);
+            failsSnapshots = false;
+            start(2, "crooked, late");
+            start(3, "crooked, late");
+            assertThat(next.get().sequence()).isEqualTo(3);
+            awaitReady();
+
+            CompletableFuture<Result> tied = client.submit("differ again".getBytes(UTF_8));
+            await("dispute", "not released: DIFFER AGAIN");
+            await("dispute", "n2/late, n3/late");
+            assertThat(tied).isNotDone();
+            run(0, "dispute --continue-from n2/late");
+        }
+        start(1, "crooked, late");
+        assertThat(replies(1, 4)).containsExactly("before", "differ", "next", "differ again");
+    }
+
+    @Test
+    void inputsWaitForTheRebuildAfterAChoiceBetweenStates() throws Exception {
+        policy = "agree:2";
+        race.complete(null);
+        startGroup("drifting, late");
+        try (GroupClient client = client()) {
+            client.submit("drift".getBytes(UTF_8)).get();
+            run("snapshot"); // compares the states
+            await("status", "leader, halted");
+            await("dispute", "--continue-from n1/late");
+            CompletableFuture<Result> next = client.submit("next".getBytes(UTF_8));
+            chooseWithoutRebuild();
+            failsSnapshots = false;
+
+            assertThat(next.get().sequence()).isEqualTo(3);
+        }
+    }
+
+    private void awaitReady() throws InterruptedException {
+        for (int node : nodes.keySet()) {
             while (!status(node).getReady()) {
                 Thread.sleep(50);
             }
         }
+    }
+
+    private void chooseWithoutRebuild() throws InterruptedException {
+        failsSnapshots = true;
+        Thread command = new Thread(() -> run("dispute --continue-from n1/late"));
+        command.start();
+        await("dispute", "enough instances have the chosen state");
+        command.interrupt();
+        command.join();
     }
 
     @Test
@@ -289,6 +355,7 @@ final class DisputeCommandTest {
     private GroupClient client() {
         return GroupClient.connect(
                 ClientOptions.builder(nodes.keySet().stream().map(this::address).toList())
+                        .deadline(TIMEOUT)
                         .build());
     }
 
@@ -369,8 +436,8 @@ final class DisputeCommandTest {
                 timeouts: {election-min: 1s, election-max: 1500ms}
                 members: %s
                 """.formatted(node, variants, policy, members));
-        StateMachineCatalog catalog =
-                new StateMachineCatalog(List.of(new EchoProvider(), new EchoProvider.Crooked(), new Late()));
+        StateMachineCatalog catalog = new StateMachineCatalog(
+                List.of(new EchoProvider(), new EchoProvider.Crooked(), new Late(), new Drifting()));
         nodes.put(node, DsfmNode.start(NodeConfigReader.read(file), catalog));
     }
 
@@ -380,6 +447,26 @@ final class DisputeCommandTest {
 
     private HostPort address(int node) {
         return HostPort.parse("127.0.0.1:" + ports.get(node - 1));
+    }
+
+    /** Counts its second input twice, which no reply shows. */
+    private static final class Drifting extends EchoProvider {
+
+        @Override
+        public String variant() {
+            return "drifting";
+        }
+
+        @Override
+        public StateMachine create() {
+            return new Echo(false) {
+                @Override
+                public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+                    super.execute(context, input, outputs);
+                    count += context.sequence() == 2 ? 1 : 0;
+                }
+            };
+        }
     }
 
     private final class Late extends EchoProvider {
@@ -398,6 +485,14 @@ final class DisputeCommandTest {
                         race.join();
                     }
                     super.execute(context, input, outputs);
+                }
+
+                @Override
+                public void writeSnapshot(OutputStream out) throws IOException {
+                    if (failsSnapshots) {
+                        throw new IOException("injected");
+                    }
+                    super.writeSnapshot(out);
                 }
 
                 @Override

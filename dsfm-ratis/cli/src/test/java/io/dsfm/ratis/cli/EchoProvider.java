@@ -101,7 +101,7 @@ public class EchoProvider implements StateMachineProvider {
     static class Echo implements StateMachine {
 
         private final boolean isCrooked;
-        private long count;
+        long count;
 
         Echo(boolean isCrooked) {
             this.isCrooked = isCrooked;

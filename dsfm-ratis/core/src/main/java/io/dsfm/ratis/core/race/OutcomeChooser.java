@@ -75,11 +75,14 @@ final class OutcomeChooser {
         return isWaived(outcomes, first) ? first : -1;
     }
 
-    /** Whether an operator's choice covers the outcome, and every trusted instance has computed it. */
+    /**
+     * Whether an operator's choice covers the outcome, and every trusted instance has computed it. After the choice, it covers
+     * only outcomes without a new output, such as a retry's: no checkpoint would decide those for a node that is still recovering.
+     */
     private boolean isWaived(OutcomeSet outcomes, int instance) {
         long throughIndex = waivedThroughIndex.getAsLong();
         OutcomeRun outcome = outcomes.byInstance[instance];
-        if (throughIndex == 0 || outcome == null || outcome.logIndex() > throughIndex) {
+        if (throughIndex == 0 || outcome == null || outcome.logIndex() > throughIndex && outcome.isNewResult()) {
             return false;
         }
         int trusted = 0;

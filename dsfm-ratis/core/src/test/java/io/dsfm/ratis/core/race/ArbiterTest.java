@@ -80,6 +80,18 @@ final class ArbiterTest implements EachResult {
     }
 
     @Test
+    void afterAChoiceOnlyOutcomesWithoutANewOutputAreWaived() {
+        Arbiter agreeing = arbiter(2, new ReleasePolicy.Agree(2), DisputePolicy.HALT);
+        waivedThroughIndex = 1;
+        agreeing.onUntrusted(1, QuarantineReason.DISAGREED);
+
+        agreeing.offer(0, Outcomes.refused(1, 2), 0);
+        agreeing.offer(0, Outcomes.executed(2, 3, 1), 0);
+
+        assertThat(positions()).containsExactly(1L);
+    }
+
+    @Test
     void theFirstOfEachPositionWins() {
         Outcome[] outcomes = {executed(1), executed(1), executed(2)};
         arbiter.offer(1, outcomes[0], 10);

@@ -66,6 +66,7 @@ public final class CheckpointAgent {
     public void onCommitted(EntryId id, byte[] entry) {
         Input.Decision decision = InputBatchCodec.decision(entry);
         if (decision != null) {
+            arbitration.recovery.onCommitted(id.index(), decision.kind());
             feed.onDecision(id.index(), decision);
         }
         Input.Checkpoint checkpoint = decision == null ? InputBatchCodec.checkpoint(entry) : Input.Checkpoint.NONE;
@@ -240,6 +241,11 @@ public final class CheckpointAgent {
         return arbitration.isBlocked();
     }
 
+    /** Whether an operator has chosen, and too few instances for the release policy have that state yet. */
+    public boolean awaitsChosenState() {
+        return arbitration.recovery.isPending();
+    }
+
     /** Whether an output is disputed, or the group has halted. */
     public boolean isDisputed() {
         boolean isChoiceUnseen = feed.decisions().lastIndex() > rule.decisions().lastIndex();
@@ -273,7 +279,7 @@ public final class CheckpointAgent {
             return "halted: instances disagree and none has a majority" + REMEDY;
         }
         String problem = verdict.refusesRequests() ? verdict.reason() + REMEDY : arbitration.states.problem();
-        return problem == null && arbitration.recovery.isPending(rule.decisions())
+        return problem == null && awaitsChosenState()
                 ? "waiting until enough instances have the chosen state"
                 : problem;
     }

@@ -1,55 +1,73 @@
 package io.dsfm.ratis.node.release;
 
+import io.dsfm.ratis.core.base.log.DecisionKind;
 import io.dsfm.ratis.core.base.log.Decisions;
 import io.dsfm.ratis.core.race.Arbiter;
+import io.dsfm.ratis.node.instance.Instance;
+import java.util.List;
 
 /**
- * Tracks a node under {@code agree:N} from an operator's choice until N instances have the chosen state.
+ * Tracks a node under {@code agree:N} from an operator's choice of an output or a state until N instances have the chosen state.
  *
  * <p>The losing instances are rebuilt from a snapshot, which may contain only decided outcomes. If those needed N instances,
  * the rebuild and the results would wait for each other. So the remaining instances decide the entries before the choice, and
  * the leader accepts no new input meanwhile.
  *
- * <p>Threading: the release duty cycle. Any thread may call {@link #isPending}.
+ * <p>Threading: the release duty cycle. Any thread may call {@link #onCommitted} and {@link #isPending}.
  */
 final class ChoiceRecovery {
 
-    private final int instances;
+    private record Choice(long index, boolean isOfState) {}
+
+    private final List<Instance> instances;
     private final int instancesNeeded;
 
-    /** The entry of the choice whose output this node has reproduced, or 0. */
+    private volatile Choice last = new Choice(0, false);
+    /** The entry of the choice whose output or state this node has reproduced, or 0. */
     private long reproducedIndex;
-    /** An instance that is still trusted at this position has the chosen state. */
+    /** An instance that is still trusted at this position has the chosen output. */
     private long reproducedPosition;
     /** The entry of the choice whose state enough instances have reached, or 0. */
     private volatile long recoveredIndex;
 
-    ChoiceRecovery(int instances, int instancesNeeded) {
+    ChoiceRecovery(List<Instance> instances, int instancesNeeded) {
         this.instances = instances;
         this.instancesNeeded = instancesNeeded;
     }
 
+    /** A decision is committed. Call it before the decision ends the halt, so that no input is admitted in between. */
+    void onCommitted(long index, DecisionKind kind) {
+        if (kind == DecisionKind.CHOOSE || kind == DecisionKind.UPHOLD || kind == DecisionKind.CHOOSE_STATE) {
+            last = new Choice(index, kind == DecisionKind.CHOOSE_STATE);
+        }
+    }
+
     /** Ends a turn in which no replay is due. The results through {@code checkedSequence} match the log. */
     void onTurn(Decisions decisions, long checkedSequence, Arbiter arbiter) {
-        if (!isPending(decisions)) {
+        Choice choice = last;
+        if (!isPending() || decisions.lastIndex() < choice.index || checkedSequence < decisions.settledSequence()) {
             return;
         }
-        Decisions.Choice choice = decisions.choices().get(decisions.choices().size() - 1);
-        if (checkedSequence < choice.chosen().sequence()) {
-            return;
-        }
-        if (reproducedIndex != choice.index()) {
-            reproducedIndex = choice.index();
+        if (reproducedIndex != choice.index) {
+            if (agreeing(choice, 0, arbiter) == 0) {
+                return;
+            }
+            reproducedIndex = choice.index;
             reproducedPosition = arbiter.decidedPosition();
         }
         long position = Math.min(reproducedPosition, arbiter.decidedPosition()); // the log may have been truncated
-        int agreeing = 0;
-        for (int i = 0; i < instances; i++) {
-            agreeing += arbiter.isTrusted(i) && arbiter.offeredPosition(i) >= position ? 1 : 0;
+        if (agreeing(choice, position, arbiter) >= instancesNeeded) {
+            recoveredIndex = choice.index;
         }
-        if (agreeing >= instancesNeeded) {
-            recoveredIndex = choice.index();
-        }
+    }
+
+    private long agreeing(Choice choice, long position, Arbiter arbiter) {
+        return instances.stream()
+                .filter(each ->
+                        arbiter.isTrusted(each.ordinal()) && arbiter.offeredPosition(each.ordinal()) >= position)
+                // An instance with another state stops at the choice, before it publishes that progress.
+                .filter(each -> !choice.isOfState || each.progress().index() >= choice.index && each.isTrusted())
+                .count();
     }
 
     /** All instances were restored from a snapshot, which may precede the choice. */
@@ -58,8 +76,8 @@ final class ChoiceRecovery {
         recoveredIndex = 0;
     }
 
-    boolean isPending(Decisions decisions) {
-        return instancesNeeded > 1 && decisions.lastChoiceIndex() > recoveredIndex;
+    boolean isPending() {
+        return instancesNeeded > 1 && last.index > recoveredIndex;
     }
 
     /** Returns the last entry whose outcomes need no N instances, or 0. */

@@ -134,6 +134,11 @@ final class CheckpointWriter {
         }
     }
 
+    /** See {@link AppendRule#decisionIndex}. */
+    long decisionIndex() {
+        return rule.decisionIndex();
+    }
+
     void onDecisionLogged(long index) {
         rule.onDecisionLogged(index);
     }

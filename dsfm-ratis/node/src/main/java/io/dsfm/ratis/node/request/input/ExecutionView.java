@@ -36,6 +36,11 @@ public interface ExecutionView extends AppendRule.View {
         return null;
     }
 
+    /** Whether a request would block the rebuild after an operator's choice, which may be the uncommitted decision at this index. */
+    default boolean awaitsChosenState(long loggedDecisionIndex) {
+        return false;
+    }
+
     /** Whether this thread can wait for an entry's checkpoint without delaying it. */
     boolean canAwaitDecided();
 
@@ -91,6 +96,12 @@ public interface ExecutionView extends AppendRule.View {
             @Override
             public boolean admits(Skips.Skip skip) {
                 return execution.feed().admits(skip);
+            }
+
+            @Override
+            public boolean awaitsChosenState(long loggedDecisionIndex) {
+                return ReleasePolicy.instancesNeeded(policy) > 1
+                        && (loggedDecisionIndex > decisionIndex() || checkpoints.awaitsChosenState());
             }
 
             @Override

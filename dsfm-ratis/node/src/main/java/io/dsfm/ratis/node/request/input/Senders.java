@@ -6,6 +6,7 @@ import io.dsfm.ratis.network.gateway.OutcomeSink;
 import io.dsfm.ratis.proto.Refusal;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,11 @@ final class Senders {
             sinks[slots++] = sink;
         }
         counts[slots - 1]++;
+    }
+
+    /** Whether a client waits for the outcome of any input. A keep-alive, for example, has no outcome. */
+    boolean isAnyWaiting() {
+        return Arrays.stream(sinks).anyMatch(Objects::nonNull);
     }
 
     /**
