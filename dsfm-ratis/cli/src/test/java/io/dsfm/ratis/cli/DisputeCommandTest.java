@@ -68,12 +68,14 @@ final class DisputeCommandTest {
     /** Keeps the variant {@code late} from writing the snapshot that a rebuild needs. */
     private volatile boolean failsSnapshots;
 
+    private final Thread choosing = new Thread(() -> run("dispute --continue-from n1/late"));
     private int size;
     private String policy = "earliest";
 
     @AfterEach
-    void stopNodes() {
+    void stopNodes() throws InterruptedException {
         race.complete(null);
+        choosing.join();
         nodes.values().forEach(DsfmNode::close);
     }
 
@@ -234,10 +236,35 @@ final class DisputeCommandTest {
     }
 
     @Test
-    void inputsWaitForTheRebuildAfterAChoiceBetweenStates() throws Exception {
-        policy = "agree:2";
+    void underMajorityATieIsSettledWithANodeDownAndInputsWaiting() throws Exception {
+        policy = "majority";
+        startGroup("crooked", "late", "plain");
+        awaitReady();
+        stop(3);
+        try (GroupClient client = client()) {
+            client.submit("differ".getBytes(UTF_8), SubmitOptions.DEFAULT.withIdempotencyKey("differ"));
+            client.submit("after".getBytes(UTF_8));
+            while (status(1).getInstances(0).getSequence() < 3) {
+                Thread.sleep(50);
+            }
+            race.complete(null);
+            await("dispute", "not released: differ");
+
+            run(0, "dispute --continue-from n2");
+
+            assertServes("differ");
+        }
+        assertThat(replies(2, 4)).containsExactly("before", "differ", "after", "next");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"agree:2 | drifting, late", "majority | late;drifting"})
+    void inputsWaitForTheRebuildAfterAChoiceBetweenStates(String releasePolicy, String variants) throws Exception {
+        policy = releasePolicy;
         race.complete(null);
-        startGroup("drifting, late");
+        startGroup(variants.split(";"));
         try (GroupClient client = client()) {
             client.submit("drift".getBytes(UTF_8)).get();
             run("snapshot"); // compares the states
@@ -261,11 +288,15 @@ final class DisputeCommandTest {
 
     private void chooseWithoutRebuild() throws InterruptedException {
         failsSnapshots = true;
-        Thread command = new Thread(() -> run("dispute --continue-from n1/late"));
-        command.start();
-        await("dispute", "enough instances have the chosen state");
-        command.interrupt();
-        command.join();
+        try (NodeClient client = connect(1)) {
+            long before = client.dispute(0).join().getDecisionIndex();
+            choosing.start();
+            while (client.dispute(0).join().getDecisionIndex() == before) {
+                Thread.sleep(50);
+            }
+        }
+        await("dispute", "results are waiting");
+        choosing.interrupt();
     }
 
     @Test

@@ -90,7 +90,8 @@ final class RequestParts {
                 metrics,
                 fatal);
         inputPath.pauseTimersWhile(() -> group.peers().heapNotices.mustTimersWait()
-                || execution.release().problem() != null);
+                || execution.release().problem() != null
+                || execution.release().checkpoints().awaitsChosenState());
         group.disputes().connect(this::decide);
         group.calls().connect(features::whyNoDecisions);
         compatibility = new LogCompatibility(

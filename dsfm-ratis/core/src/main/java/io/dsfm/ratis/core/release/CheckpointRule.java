@@ -32,6 +32,11 @@ public final class CheckpointRule {
         /** See {@link MajorityTracker#agreed}. */
         long decidedIndex();
 
+        /** Returns the last entry whose results need no majority because of an operator's choice, or 0. */
+        default long waivedThroughIndex() {
+            return 0;
+        }
+
         /** Returns the first sequence that an instance contradicts, and that the group has not upheld. */
         OptionalLong firstDissent();
 
@@ -61,7 +66,7 @@ public final class CheckpointRule {
     private volatile boolean isContradicted;
 
     /** The term in which this node leads, or 0. */
-    private long ledTerm;
+    private volatile long ledTerm;
 
     /** The last result that this node has chosen as the leader. */
     private long chosenSequence;
@@ -179,7 +184,14 @@ public final class CheckpointRule {
                     ? CheckpointAt.NONE
                     : Objects.requireNonNullElse(check.resultAt(disputed.orElse(0)), CheckpointAt.NONE);
         }
-        return majority == null ? check.decided() : majority.agreed(voters, instances.decidedIndex());
+        return majority == null || isWaived(check.decided())
+                ? check.decided()
+                : majority.agreed(voters, instances.decidedIndex());
+    }
+
+    private boolean isWaived(CheckpointAt result) {
+        long throughIndex = instances.waivedThroughIndex();
+        return throughIndex > 0 && result.entry().index() <= throughIndex;
     }
 
     /** Returns the checkpoint that this node may write as the leader of {@code term}, after the decision at that index. */

@@ -99,7 +99,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         this.contradictions = new OutcomeQueue.Contradicted[instances.size()];
         this.reasons = new QuarantineReason[instances.size()];
         this.instancesNeeded = ReleasePolicy.instancesNeeded(rules.policy());
-        this.recovery = new ChoiceRecovery(instances, instancesNeeded);
+        this.recovery = new ChoiceRecovery(instances, rules.policy());
         this.pollsOnFallback = !(rules.policy() instanceof ReleasePolicy.Majority);
     }
 

@@ -164,7 +164,8 @@ public final class CheckpointAgent {
     }
 
     NodeStance stance() {
-        return rule.stance(arbitration.dissents.stances(), arbitration.isBlocked());
+        boolean lacksChosenState = needsMajority && arbitration.recovery.isPending();
+        return rule.stance(arbitration.dissents.stances(), arbitration.isBlocked() || lacksChosenState);
     }
 
     long decisionIndex() {
@@ -241,9 +242,14 @@ public final class CheckpointAgent {
         return arbitration.isBlocked();
     }
 
-    /** Whether an operator has chosen, and too few instances for the release policy have that state yet. */
+    /** For a leader: whether an operator has chosen, and too few instances for the release policy have that state yet. */
     public boolean awaitsChosenState() {
-        return arbitration.recovery.isPending();
+        return arbitration.recovery.isPending() || arbitration.recovery.awaitsVoters();
+    }
+
+    /** Most voters have the state that the decisions through this entry have chosen. */
+    public void onMajorityRecovered(long decisionIndex) {
+        releaseCycle.execute(() -> arbitration.recovery.onMajorityRecovered(decisionIndex));
     }
 
     /** Whether an output is disputed, or the group has halted. */
@@ -279,8 +285,7 @@ public final class CheckpointAgent {
             return "halted: instances disagree and none has a majority" + REMEDY;
         }
         String problem = verdict.refusesRequests() ? verdict.reason() + REMEDY : arbitration.states.problem();
-        return problem == null && awaitsChosenState()
-                ? "waiting until enough instances have the chosen state"
-                : problem;
+        boolean isRecovering = rule.isLeader() ? awaitsChosenState() : arbitration.recovery.isPending();
+        return problem == null && isRecovering ? "waiting until enough instances have the chosen state" : problem;
     }
 }

@@ -3,17 +3,19 @@ package io.dsfm.ratis.node.release;
 import io.dsfm.ratis.core.base.log.DecisionKind;
 import io.dsfm.ratis.core.base.log.Decisions;
 import io.dsfm.ratis.core.race.Arbiter;
+import io.dsfm.ratis.core.race.ReleasePolicy;
 import io.dsfm.ratis.node.instance.Instance;
 import java.util.List;
 
 /**
- * Tracks a node under {@code agree:N} from an operator's choice of an output or a state until N instances have the chosen state.
+ * Tracks a node from an operator's choice of an output or a state until enough instances have the chosen state: N of its own
+ * under {@code agree:N}, or those of most voters under {@code majority}.
  *
- * <p>The losing instances are rebuilt from a snapshot, which may contain only decided outcomes. If those needed N instances,
+ * <p>The losing instances are rebuilt from a snapshot, which may contain only final results. If those needed agreement,
  * the rebuild and the results would wait for each other. So the remaining instances decide the entries before the choice, and
  * the leader accepts no new input meanwhile.
  *
- * <p>Threading: the release duty cycle. Any thread may call {@link #onCommitted} and {@link #isPending}.
+ * <p>Threading: the release duty cycle. Any thread may call {@link #onCommitted}, {@link #isPending} and {@link #awaitsVoters}.
  */
 final class ChoiceRecovery {
 
@@ -21,6 +23,7 @@ final class ChoiceRecovery {
 
     private final List<Instance> instances;
     private final int instancesNeeded;
+    private final boolean needsMajority;
 
     private volatile Choice last = new Choice(0, false);
     /** The entry of the choice whose output or state this node has reproduced, or 0. */
@@ -29,10 +32,13 @@ final class ChoiceRecovery {
     private long reproducedPosition;
     /** The entry of the choice whose state enough instances have reached, or 0. */
     private volatile long recoveredIndex;
+    /** Most voters have recovered from the choices through this entry. Only a leader finds that out. */
+    private volatile long majorityIndex;
 
-    ChoiceRecovery(List<Instance> instances, int instancesNeeded) {
+    ChoiceRecovery(List<Instance> instances, ReleasePolicy policy) {
         this.instances = instances;
-        this.instancesNeeded = instancesNeeded;
+        this.instancesNeeded = ReleasePolicy.instancesNeeded(policy);
+        this.needsMajority = policy instanceof ReleasePolicy.Majority;
     }
 
     /** A decision is committed. Call it before the decision ends the halt, so that no input is admitted in between. */
@@ -76,12 +82,22 @@ final class ChoiceRecovery {
         recoveredIndex = 0;
     }
 
-    boolean isPending() {
-        return instancesNeeded > 1 && last.index > recoveredIndex;
+    void onMajorityRecovered(long decisionIndex) {
+        majorityIndex = decisionIndex;
     }
 
-    /** Returns the last entry whose outcomes need no N instances, or 0. */
+    /** Whether too few of this node's instances have the chosen state. */
+    boolean isPending() {
+        return (instancesNeeded > 1 || needsMajority) && last.index > recoveredIndex;
+    }
+
+    /** Whether too few voters are known to have the chosen state. */
+    boolean awaitsVoters() {
+        return needsMajority && last.index > majorityIndex;
+    }
+
+    /** Returns the last entry whose outcomes need no agreement, or 0. */
     long waivedThroughIndex() {
-        return reproducedIndex > recoveredIndex ? reproducedIndex : 0;
+        return reproducedIndex > (needsMajority ? majorityIndex : recoveredIndex) ? reproducedIndex : 0;
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * @param decisionIndex the last decision that this reflects
  * @param decided its last result, which may have no checkpoint yet
  * @param checkedSequence its last result that matches a committed checkpoint
- * @param isBlocked whether its own instances cannot supply the next result, because they are tied or too few
+ * @param isBlocked whether its own instances cannot supply the next result, because they are tied, too few, or lack the chosen state
  */
 public record NodeStance(
         long decisionIndex, CheckpointAt decided, long checkedSequence, boolean isBlocked, List<Stance> instances) {}

@@ -100,8 +100,12 @@ public interface ExecutionView extends AppendRule.View {
 
             @Override
             public boolean awaitsChosenState(long loggedDecisionIndex) {
-                return ReleasePolicy.instancesNeeded(policy) > 1
-                        && (loggedDecisionIndex > decisionIndex() || checkpoints.awaitsChosenState());
+                boolean needsAgreement =
+                        ReleasePolicy.instancesNeeded(policy) > 1 || policy instanceof ReleasePolicy.Majority;
+                boolean isChoosing = needsAgreement
+                        && loggedDecisionIndex > decisionIndex()
+                        && execution.release().problem() != null;
+                return isChoosing || checkpoints.awaitsChosenState();
             }
 
             @Override
