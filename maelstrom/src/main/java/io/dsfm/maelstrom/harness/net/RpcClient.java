@@ -94,7 +94,8 @@ public final class RpcClient implements AutoCloseable {
         }
         for (Map.Entry<String, JsonNode> entry : reply.properties()) {
             String name = entry.getKey();
-            if (!replyKeys.contains(name) && !ALWAYS_ALLOWED.contains(name)) {
+            boolean isRequested = name.equals("dsfm_started") && request.has("dsfm_await_start");
+            if (!replyKeys.contains(name) && !ALWAYS_ALLOWED.contains(name) && !isRequested) {
                 throw malformed(destination, "unknown key " + name, request, reply);
             }
         }
