@@ -48,7 +48,11 @@ final class GroupHealthTest {
         start("n1", NODES, "never");
         start("n2", NODES, "never");
         // This comes first, because its longer deadline allows for loading the client's classes.
-        assertThat(run("n1", "status", "--self").err()).contains("not ready", "no data");
+        String notReady;
+        do { // a node leaves the state "starting" at its first tick
+            notReady = run("n1", "status", "--self").err();
+        } while (notReady.contains("node=n1, starting"));
+        assertThat(notReady).contains("not ready", "no data");
         CommandRun early = runUntilAnswered("n1", "bootstrap", "--deadline=1s");
         assertThat(early.exitCode()).isEqualTo(4);
         assertThat(early.err()).contains("has not started", "n3 at");
