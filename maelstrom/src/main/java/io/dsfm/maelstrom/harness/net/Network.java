@@ -32,6 +32,8 @@ public final class Network implements AutoCloseable {
     /** Messages in flight beyond this limit are dropped and counted. */
     public static final int MAX_IN_FLIGHT = 200_000;
 
+    private static final Set<String> STARTUP_REQUESTS = Set.of("init", "dsfm_status");
+
     private final NetworkOptions options;
     private final long seed;
     private final AtomicReference<@Nullable String> error = new AtomicReference<>();
@@ -95,7 +97,7 @@ public final class Network implements AutoCloseable {
         known.add(id);
         return id;
     }
-    /** Lets client requests other than {@code init} reach the node. */
+    /** Lets client requests other than {@code init} and {@code dsfm_status} reach the node. */
     public synchronized void admitClients(String node) {
         serving.add(node);
     }
@@ -212,9 +214,7 @@ public final class Network implements AutoCloseable {
         boolean isFromClient = !nodes.contains(message.source());
         Consumer<Message> endpoint = endpoints.get(destination);
         if (endpoint != null
-                && (!isFromClient
-                        || serving.contains(destination)
-                        || message.type().equals("init"))) {
+                && (!isFromClient || serving.contains(destination) || STARTUP_REQUESTS.contains(message.type()))) {
             delivered++;
             return endpoint;
         }

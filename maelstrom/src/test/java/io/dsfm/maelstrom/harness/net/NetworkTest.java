@@ -138,6 +138,7 @@ final class NetworkTest {
             assertThatThrownBy(() -> client.ask("n0", body("read"), Set.of(), PATIENCE))
                     .isInstanceOf(RpcException.class);
             client.ask("n0", body("init"), Set.of(), PATIENCE);
+            client.ask("n0", body("dsfm_status"), Set.of(), PATIENCE);
             network.admitClients("n0");
             client.ask("n0", body("read"), Set.of(), PATIENCE);
         }
