@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.release;
 
+import io.dsfm.ratis.core.base.log.Decisions;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.outcome.CheckpointAt;
 import io.dsfm.ratis.core.base.outcome.Outcome;
@@ -92,7 +93,24 @@ public final class Dissents {
                 .takeWhile(each -> each.sequenceAt(each.position()) <= own.sequence())
                 .limit(OUTPUTS_MAX)
                 .toList();
-        add(new Dissent(instance, result, own, matchedSequence, outputs));
+        add(traceToChoice(new Dissent(instance, result, own, matchedSequence, outputs)));
+    }
+
+    /**
+     * An instance that has lost a tie may reach a later checkpoint before its output is compared with the chosen one. Its dissent
+     * is then only a consequence of what the operator has settled, and must not start another dispute.
+     */
+    private Dissent traceToChoice(Dissent dissent) {
+        Decisions decisions = feed.decisions();
+        for (Outcome output : dissent.outputs()) {
+            Input.Checkpoint own = new Input.Checkpoint(output.sequenceAt(output.position()), output.chainDigest());
+            Input.Checkpoint chosen = decisions.chosenAt(own.sequence());
+            if (chosen != null && !chosen.equals(own)) {
+                CheckpointAt result = new CheckpointAt(dissent.result().entry(), chosen);
+                return new Dissent(dissent.instance(), result, own, dissent.matchedSequence(), dissent.outputs());
+            }
+        }
+        return dissent;
     }
 
     void add(Dissent dissent) {

@@ -2,6 +2,7 @@ package io.dsfm.ratis.core.base.log;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The effect of the committed {@link Input.Decision}s. A choice revokes checkpoints that precede it in the log, so every
@@ -68,6 +69,15 @@ public record Decisions(long lastIndex, long haltedSequence, long settledSequenc
     /** Returns the entry of the last choice, or 0. */
     public long lastChoiceIndex() {
         return choices.isEmpty() ? 0 : choices.get(choices.size() - 1).index;
+    }
+
+    /** Returns the digest that an operator has chosen at this sequence, or null if there is none or a later choice has revoked it. */
+    public Input.@Nullable Checkpoint chosenAt(long sequence) {
+        return choices.stream()
+                .filter(choice -> choice.chosen.sequence() == sequence && !isRevoked(choice.index, sequence))
+                .map(Choice::chosen)
+                .findAny()
+                .orElse(null);
     }
 
     /** Whether a snapshot that ends with this entry and this sequence may hold revoked results. */

@@ -36,6 +36,20 @@ final class DecisionsTest {
         assertThat(Decisions.NONE.with(8, HALT).after(9, bytes).isHalted()).isEqualTo(kind.isHalt());
     }
 
+    @Test
+    void aChosenDigestStandsUntilAChoiceAtOrBeforeItsSequence() {
+        assertThat(CHOSEN.chosenAt(6)).isNull();
+        assertThat(CHOSEN.with(11, new Input.Decision(DecisionKind.CHOOSE, 6, 66))
+                        .chosenAt(5))
+                .isEqualTo(new Input.Checkpoint(5, 55));
+        assertThat(CHOSEN.with(11, new Input.Decision(DecisionKind.CHOOSE, 5, 66))
+                        .chosenAt(5))
+                .isEqualTo(new Input.Checkpoint(5, 66));
+        assertThat(CHOSEN.with(11, new Input.Decision(DecisionKind.CHOOSE, 4, 44))
+                        .chosenAt(5))
+                .isNull();
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"FAIL", "SKIP_WITH_KEY"})
     void aDecisionAboutACallIsReadAsWritten(SkipKind kind) {
