@@ -58,12 +58,8 @@ final class Cluster implements AutoCloseable {
     /** The leader priorities of the nodes that start from now on. */
     volatile Map<String, Integer> priorities = Map.of();
 
-    /** Set before any node starts. Only {@link #faultyNode} has the bug. */
-    volatile @Nullable Defect defect;
-
-    volatile String faultyNode = "";
-    /** The sequence of the last wrong reply that any instance has computed. */
-    volatile long wrongSequence;
+    /** Set before any node starts, if the case has a defect. */
+    volatile @Nullable Variants variants;
 
     private final Path directory;
     private final boolean hasSlowCall;
@@ -190,7 +186,12 @@ final class Cluster implements AutoCloseable {
     private NodeConfig configOfJournal(String node, Setup setup) {
         String group = directory.getFileName().toString(); // names the case in the log
         return config(group, node, setup, Journal.APPLICATION, NodeConfig.SessionLimits.DEFAULT)
-                .withInstances(instances)
+                .withInstances(
+                        variants == null
+                                ? instances
+                                : variants.names().stream()
+                                        .map(InstanceProfile::of)
+                                        .toList())
                 .with(network.withPriorities(new LeaderPriorities(priorities, RETURN_DELAY)));
     }
 
@@ -208,7 +209,7 @@ final class Cluster implements AutoCloseable {
                 directory.resolve(node),
                 setup.members().stream().map(Cluster::member).toList(),
                 application,
-                List.of("v1"),
+                variants == null ? List.of("v1") : variants.names(),
                 release,
                 arbitration(),
                 timeouts,
@@ -222,15 +223,14 @@ final class Cluster implements AutoCloseable {
         if (hasSlowCall) {
             return new NodeConfig.Arbitration(usual.policy(), usual.dispute(), SlowCall.STALL);
         }
-        return defect == null
+        return variants == null
                 ? usual
-                : new NodeConfig.Arbitration(Case.name(defect.policy()), usual.dispute(), usual.stall());
+                : new NodeConfig.Arbitration(variants.defect.policy().setting, usual.dispute(), usual.stall());
     }
 
     private StateMachineCatalog catalog(String node) {
-        if (defect != null) {
-            return new StateMachineCatalog(List.of(new FaultyJournal.Provider(
-                    defect, () -> node.equals(faultyNode), sequence -> wrongSequence = sequence)));
+        if (variants != null) {
+            return new StateMachineCatalog(variants.on(node));
         }
         if (!hasSlowCall) {
             return Journal.catalog();

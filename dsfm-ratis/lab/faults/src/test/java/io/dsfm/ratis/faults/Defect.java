@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 /**
  * The bug of one node's variant, and the policy that meets it. Its text is like {@code reply+leader+faster+earliest}.
  *
- * @param role the node's role when the bug strikes
- * @param pace how long the variant takes for that input, compared with the others
+ * @param role the node's role when the bug strikes. In a tie, it is the node whose output the operator chooses
+ * @param pace how long that node takes for that input, compared with the others
  */
 record Defect(Symptom symptom, Role role, Pace pace, Policy policy) {
 
@@ -18,7 +18,9 @@ record Defect(Symptom symptom, Role role, Pace pace, Policy policy) {
         REPLY,
         /** A correct reply, and a wrong state that only a later reply shows. */
         STATE,
-        EXCEPTION
+        EXCEPTION,
+        /** So many wrong replies that the policy releases none: from each node's second variant, or from all other nodes. */
+        TIE
     }
 
     enum Role {
@@ -32,8 +34,15 @@ record Defect(Symptom symptom, Role role, Pace pace, Policy policy) {
     }
 
     enum Policy {
-        EARLIEST,
-        MAJORITY
+        EARLIEST("earliest"),
+        MAJORITY("majority"),
+        AGREE("agree:2");
+
+        final String setting;
+
+        Policy(String setting) {
+            this.setting = setting;
+        }
     }
 
     static List<Defect> all() {
@@ -45,6 +54,7 @@ record Defect(Symptom symptom, Role role, Pace pace, Policy policy) {
                 }
             }
         }
+        all.removeIf(each -> each.policy == (each.isTie() ? Policy.EARLIEST : Policy.AGREE));
         return all;
     }
 
@@ -53,6 +63,10 @@ record Defect(Symptom symptom, Role role, Pace pace, Policy policy) {
                 .filter(each -> each.toString().equals(text))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("invalid defect: '" + text + "', accepted: " + all()));
+    }
+
+    boolean isTie() {
+        return symptom == Symptom.TIE;
     }
 
     /** Whether the node releases its wrong output if it leads. Otherwise the group must never need an operator. */

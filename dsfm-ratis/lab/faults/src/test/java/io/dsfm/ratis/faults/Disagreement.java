@@ -21,7 +21,6 @@ import io.dsfm.ratis.stored.replay.ReplayStart;
 import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.restore.RestoreException;
 import io.dsfm.ratis.stream.StreamResult;
-import io.dsfm.statemachine.StateMachineProvider;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -46,32 +45,54 @@ final class Disagreement {
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final Stage stage;
+    private final Variants variants;
     private final Defect defect;
     private final boolean revokes;
     /** For each sequence, its replies, and where each was first seen. */
     private final Map<Long, Map<Journal.Reply, String>> seen = new ConcurrentSkipListMap<>();
 
     private final List<CompletableFuture<?>> watchers = new CopyOnWriteArrayList<>();
+    /** The chain digest of the correct output in a tie. */
+    private volatile long correctDigest;
+
     private volatile boolean hasDecided;
     private volatile boolean hasFaultyNodeLed;
     private volatile boolean isOver;
 
     /** {@code revokes} says whether the operator chooses the correct output, or keeps the released one. */
-    Disagreement(Stage stage, Defect defect, boolean revokes) {
+    Disagreement(Stage stage, Variants variants, boolean revokes) {
         this.stage = stage;
-        this.defect = defect;
+        this.variants = variants;
+        this.defect = variants.defect;
         this.revokes = revokes;
         if (defect.role() == Defect.Role.FOLLOWER) {
             stage.subject = stage.followers().get(0);
         }
-        stage.cluster.faultyNode = defect.role() == Defect.Role.LEADER ? stage.leader : stage.subject;
+        variants.node = defect.role() == Defect.Role.LEADER ? stage.leader : stage.subject;
+    }
+
+    /** Returns when all instances have computed their outputs, and an operator could choose one. A write follows the tied input. */
+    void causeTie() {
+        stage.submitKeyed(FaultyJournal.TRIGGER)
+                .thenAccept(result -> see(result.sequence(), result.reply(), "the first reply"));
+        stage.write();
+        Operator.require("a tie", () -> {
+            Map<String, Long> digests = stage.operator.unreleasedDigests(variants.wrongSequence);
+            correctDigest = digests.getOrDefault(variants.node + "/0", 0L);
+            return digests.size() == stage.voters().size() * variants.names().size();
+        });
     }
 
     /** Returns when all nodes have passed the bug. */
     void run() {
-        stage.unavailable.add(stage.cluster.faultyNode);
+        if (!defect.isTie()) {
+            stage.unavailable.add(variants.node);
+        }
         stage.voters().forEach(node -> watch(() -> readStream(node, sequence -> isOver)));
         watch(this::decideIfHalted);
+        if (defect.isTie()) {
+            stage.write().join(); // unlike a retry, this first input after the choice needs agreement again
+        }
         submit("a reply");
         stage.operator.until(this::isAgreed);
     }
@@ -128,20 +149,28 @@ final class Disagreement {
     }
 
     private void decideIfHalted() {
-        if (mayNeedAllVoters()) {
-            hasDecided |= stage.operator.tryDecide(revokes, stage.cluster.wrongSequence);
+        if (defect.isTie()) {
+            stage.operator.tryBreakTie(variants.wrongSequence, correctDigest);
+        } else if (mayNeedAllVoters()) {
+            hasDecided |= stage.operator.tryDecide(revokes, variants.wrongSequence);
         }
     }
 
+    /** Whether a quorum may have to wait for these nodes. In a tie under {@code majority}, only one has the chosen state. */
+    boolean mayWaitFor(List<String> victims) {
+        return mayNeedAllVoters()
+                || defect.isTie() && defect.policy() == Defect.Policy.MAJORITY && victims.contains(variants.node);
+    }
+
     /** Whether a wrong output may hold up a quorum, until all nodes are counted and the operator has decided. */
-    boolean mayNeedAllVoters() {
+    private boolean mayNeedAllVoters() {
         return defect.canWin() && hasFaultyNodeLed;
     }
 
     void onMessage(Message message) {
         if (message.type() == PeerMessage.APPEND_ENTRIES
                 && message.part() != Part.REPLY
-                && message.from().equals(stage.cluster.faultyNode)) {
+                && message.from().equals(variants.node)) {
             hasFaultyNodeLed = true;
         }
     }
@@ -153,7 +182,7 @@ final class Disagreement {
     }
 
     private static boolean isWrong(Journal.Reply reply) {
-        return reply.version() == FaultyJournal.WRONG;
+        return reply.version() < 0;
     }
 
     private boolean isAgreed() {
@@ -198,7 +227,7 @@ final class Disagreement {
     private boolean replay(String node, boolean isFaulty) {
         var range = new ReplayRange(ReplayRange.OLDEST, ReplayRange.END, Integer.MAX_VALUE);
         try (StoredData data = StoredData.open(stage.cluster.file(node))) {
-            return new Replay(data, variant(isFaulty), List.of(), range, 1 << 10, new Silent())
+            return new Replay(data, variants.offline(isFaulty), List.of(), range, 1 << 10, new Silent())
                     .run(outcome -> {
                         ByteBuffer reply = new OutputReader(outcome.response().output()).reply();
                         byte[] bytes = new byte[reply.remaining()];
@@ -218,14 +247,10 @@ final class Disagreement {
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
         try {
             RecoverableData.of(stage.cluster.file(node)).backUp(backup);
-            Restore.dryRun(new ByteArrayInputStream(backup.toByteArray()), variant(false));
+            Restore.dryRun(new ByteArrayInputStream(backup.toByteArray()), variants.offline(false));
         } catch (IOException | DamagedDataException | RestoreException e) {
             throw new AssertionError("cannot restore a backup of " + node + ": " + e, e);
         }
-    }
-
-    private List<StateMachineProvider> variant(boolean isFaulty) {
-        return List.of(new FaultyJournal.Provider(defect, () -> isFaulty, sequence -> {}));
     }
 
     void stop() {

@@ -40,6 +40,8 @@ final class FaultEnumerationTest {
 
     /** The defects have too many runs to sample each, so these stand for them. */
     private static final List<String> DEFECTS = List.of(
+            "choose+tie+follower+faster+majority/3/committed/busy/decision/leader/subject/1/kill-all",
+            "choose+tie+leader+faster+agree/3/committed/idle/checkpoint/leader/follower/2/kill-sender",
             "revoke+reply+leader+faster+earliest/3/committed/idle/halt/leader/follower/1/kill-all",
             "revoke+reply+leader+faster+earliest/3/committed/idle/decision/leader/follower/1/kill-sender",
             "revoke+state+leader+slower+earliest/3/covered/busy/count/leader/follower/1/isolate-sender",

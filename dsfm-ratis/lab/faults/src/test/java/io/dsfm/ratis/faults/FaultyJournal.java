@@ -9,37 +9,35 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
-/** A {@link Journal} that has a {@link Defect} on one node. */
+/** A {@link Journal} that can have a {@link Defect}. */
 final class FaultyJournal implements StateMachine {
 
     /** The input on which the bug strikes. */
     static final long TRIGGER = 2_000_000;
     /** The input whose reply shows a wrong state. */
     static final long PROBE = TRIGGER + 1;
-    /** The version in a wrong reply. */
-    static final int WRONG = -1;
-
-    private static final Duration DELAY = Duration.ofMillis(60);
+    /** The bug number of a correct variant. Any other is negated to give the version in a wrong reply. */
+    static final int NO_BUG = 0;
 
     private final Journal journal = new Journal(1);
     private final Provider provider;
     private boolean isStateWrong;
 
-    /** {@code isFaulty} is asked at each input, because the node is chosen after the first election. */
-    record Provider(Defect defect, BooleanSupplier isFaulty, LongConsumer onWrongReply)
+    /** The suppliers are asked at each input, because the nodes get their roles after the first election. */
+    record Provider(
+            String variant,
+            Defect.Symptom symptom,
+            IntSupplier bug,
+            Supplier<Duration> delay,
+            LongConsumer onWrongReply)
             implements StateMachineProvider {
         @Override
         public String application() {
             return Journal.APPLICATION;
-        }
-
-        @Override
-        public String variant() {
-            return "v1";
         }
 
         @Override
@@ -60,20 +58,21 @@ final class FaultyJournal implements StateMachine {
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         long number = input.getLong();
-        boolean isFaulty = provider.isFaulty.getAsBoolean();
-        if (number >= TRIGGER && isFaulty == (provider.defect.pace() == Defect.Pace.SLOWER)) {
-            LockSupport.parkNanos(DELAY.toNanos());
+        int bug = provider.bug.getAsInt();
+        if (number >= TRIGGER) {
+            Threads.pause(provider.delay.get());
         }
-        Defect.Symptom symptom = isFaulty && number == TRIGGER ? provider.defect.symptom() : null;
+        Defect.Symptom symptom = bug != NO_BUG && number == TRIGGER ? provider.symptom : null;
         if (symptom == Defect.Symptom.EXCEPTION) {
             throw new IllegalStateException("the variant's bug");
         }
         isStateWrong |= symptom == Defect.Symptom.STATE;
-        boolean isWrong = symptom == Defect.Symptom.REPLY || isStateWrong && number == PROBE;
+        boolean isWrong =
+                symptom == Defect.Symptom.REPLY || symptom == Defect.Symptom.TIE || isStateWrong && number == PROBE;
         if (isWrong) {
             provider.onWrongReply.accept(context.sequence());
         }
-        outputs.reply(new Journal.Reply(number, journal.append(number), isWrong ? WRONG : 1).bytes());
+        outputs.reply(new Journal.Reply(number, journal.append(number), isWrong ? -bug : 1).bytes());
     }
 
     @Override

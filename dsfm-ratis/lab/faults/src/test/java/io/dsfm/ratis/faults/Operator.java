@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -175,15 +176,7 @@ final class Operator implements AutoCloseable {
 
     /** If the log holds a halt, keeps the released output or chooses a dissenter's at a sequence. Returns whether it has asked. */
     boolean tryDecide(boolean revokes, long sequence) {
-        List<DisputeReport> reports = cluster.running().stream()
-                .map(node -> console.ask(
-                                node,
-                                id -> ClientFrame.newBuilder()
-                                        .setDispute(DisputeRequest.newBuilder().setCorrelationId(id)))
-                        .exceptionally(failure -> NodeFrame.getDefaultInstance())
-                        .join()
-                        .getDispute())
-                .toList();
+        List<DisputeReport> reports = disputeReports();
         DisputeReport leader = reports.stream()
                 .filter(report -> report.getLeads() && report.getHaltedSequence() > 0)
                 .findAny()
@@ -211,8 +204,49 @@ final class Operator implements AutoCloseable {
         } else {
             request.setUphold(true);
         }
-        succeeds(console.ask(leader.getNode(), id -> ClientFrame.newBuilder().setDecide(request.setCorrelationId(id))));
+        decide(leader, request);
         return true;
+    }
+
+    /** Returns the chain digests of the outputs that wait for agreement, by {@code NODE/ORDINAL}. */
+    Map<String, Long> unreleasedDigests(long sequence) {
+        Map<String, Long> digests = new HashMap<>();
+        for (DisputeReport report : disputeReports()) {
+            report.getInstancesList().stream()
+                    .filter(instance -> instance.containsChainDigests(sequence))
+                    .forEach(instance -> digests.put(
+                            report.getNode() + "/" + instance.getOrdinal(), instance.getChainDigestsOrThrow(sequence)));
+        }
+        return digests;
+    }
+
+    /** Chooses an unreleased output, unless the log has a decision already: a tie must never need a second one. */
+    void tryBreakTie(long sequence, long chainDigest) {
+        disputeReports().stream()
+                .filter(report ->
+                        report.getLeads() && report.getDecisionIndex() == 0 && report.getReleasedSequence() < sequence)
+                .forEach(leader -> decide(
+                        leader,
+                        DecideRequest.newBuilder()
+                                .setReleasedSequence(leader.getReleasedSequence())
+                                .setSequence(sequence)
+                                .setChainDigest(chainDigest)));
+    }
+
+    private void decide(DisputeReport leader, DecideRequest.Builder request) {
+        succeeds(console.ask(leader.getNode(), id -> ClientFrame.newBuilder().setDecide(request.setCorrelationId(id))));
+    }
+
+    private List<DisputeReport> disputeReports() {
+        return cluster.running().stream()
+                .map(node -> console.ask(
+                                node,
+                                id -> ClientFrame.newBuilder()
+                                        .setDispute(DisputeRequest.newBuilder().setCorrelationId(id)))
+                        .exceptionally(failure -> NodeFrame.getDefaultInstance())
+                        .join()
+                        .getDispute())
+                .toList();
     }
 
     /** Asks each node to skip the input on which it is stuck. A node without a leader would answer only much later. */

@@ -393,7 +393,7 @@ enum Protocol {
 
         @Override
         List<Defect> defects() {
-            return Defect.all();
+            return Defect.all().stream().filter(each -> !each.isTie()).toList();
         }
     },
     /** The leader releases a wrong output, the group halts, and the operator chooses the correct one. */
@@ -406,6 +406,20 @@ enum Protocol {
         @Override
         List<Defect> defects() {
             return Defect.all().stream().filter(Defect::halts).toList();
+        }
+    },
+    /** No output has enough agreement to be released. The operator chooses the correct one, and the losers are rebuilt. */
+    CHOOSE(3, 3, DECISION, CHECKPOINT, COUNT, TIMEOUT_NOW, SNAPSHOT_END, INPUTS) {
+        @Override
+        Runnable prepare(Stage stage) {
+            Disagreement tie = stage.disagree(false);
+            tie.causeTie();
+            return tie::run;
+        }
+
+        @Override
+        List<Defect> defects() {
+            return Defect.all().stream().filter(Defect::isTie).toList();
         }
     },
     /** One group calls another. It needs the service library, so {@code CallTrial} in the API port's module runs it. */

@@ -119,7 +119,7 @@ final class SlowCall {
     static boolean isAgreed(List<Status> nodes) {
         record View(Set<SkippedInput> skips, long sequence, long digest) {}
         boolean areTrusted = nodes.stream()
-                .map(node -> node.getInstances(0))
+                .flatMap(node -> node.getInstancesList().stream())
                 .allMatch(instance -> instance.getState().equals("trusted") && !instance.hasStuck());
         return areTrusted
                 && nodes.stream()

@@ -190,7 +190,7 @@ final class Stage implements Scene, AutoCloseable {
     }
 
     Disagreement disagree(boolean revokes) {
-        disagreement = new Disagreement(this, cluster.defect, revokes);
+        disagreement = new Disagreement(this, cluster.variants, revokes);
         return disagreement;
     }
 

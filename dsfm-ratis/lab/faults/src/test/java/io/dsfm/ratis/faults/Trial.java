@@ -61,7 +61,7 @@ final class Trial {
 
     static Outcome run(Case test, Path directory) {
         Cluster cluster = new Cluster(directory, test.release(), flushPause(test), test.protocol());
-        cluster.defect = test.defect();
+        cluster.variants = test.defect() == null ? null : new Variants(test.defect());
         List<String> failures = new ArrayList<>();
         Trial trial;
         try (Stage stage = new Stage(cluster, Stage.nodes(test.protocol().grows() ? 1 : test.voters()))) {
@@ -110,7 +110,8 @@ final class Trial {
             stage.leader = stage.operator.leader().map(Status::getNode).orElse("n1");
         }
         Runnable protocol = test.protocol().prepare(stage);
-        if (test.protocol() != Protocol.BOOTSTRAP && stage.unavailable.isEmpty()) {
+        boolean isServing = test.protocol() != Protocol.BOOTSTRAP && test.protocol() != Protocol.CHOOSE;
+        if (isServing && stage.unavailable.isEmpty()) {
             awaitReadsOnly();
         }
         return protocol;
@@ -163,7 +164,9 @@ final class Trial {
             if (hasQuorum(trap.sprung.join())) {
                 Operator.require(
                         "a write during the fault, which leaves a quorum",
-                        () -> write.isDone() || isResultOutOfReach(trap.sprung.join()) || isDisputed());
+                        () -> write.isDone()
+                                || isResultOutOfReach(trap.sprung.join())
+                                || isDisputed(trap.sprung.join()));
                 write.getNow(null); // throws if the write has failed
             }
         }
@@ -180,8 +183,8 @@ final class Trial {
                         .allMatch(victims(at)::contains);
     }
 
-    private boolean isDisputed() {
-        return stage.disagreement != null && stage.disagreement.mayNeedAllVoters();
+    private boolean isDisputed(Message at) {
+        return stage.disagreement != null && stage.disagreement.mayWaitFor(victims(at));
     }
 
     private void writeIfIdle() {
