@@ -21,6 +21,7 @@ import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.tls.ClientTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -229,7 +230,7 @@ public final class TestGroup implements AutoCloseable {
         return this;
     }
 
-    TestGroup start() throws Exception {
+    public TestGroup start() throws Exception {
         startAllOf(members.ids().toArray(String[]::new));
         return this;
     }
@@ -491,7 +492,7 @@ public final class TestGroup implements AutoCloseable {
         return awaitLeader("a leader", node -> true);
     }
 
-    GroupClient client() {
+    public GroupClient client() {
         return client(nextClientId++);
     }
 
@@ -569,6 +570,10 @@ public final class TestGroup implements AutoCloseable {
             }
             LockSupport.parkNanos(10_000_000);
         }
+    }
+
+    public SnapshotStore snapshotStore(String node) {
+        return node(node).parts().storage().store();
     }
 
     @Override

@@ -107,7 +107,10 @@ final class Evidence {
         try {
             Path record = store.create(indices.getMin(), lastIndex, losers.size(), control);
             for (Instance loser : losers) {
-                writeState(loser, record.resolve("instance-" + loser.ordinal() + ".snapshot"), control);
+                Path file = record.resolve("instance-" + loser.ordinal() + ".snapshot");
+                if (!Files.exists(file)) {
+                    writeState(loser, file, control);
+                }
             }
             LOG.warn(
                     "kept the evidence of a lost dispute; reproduce it with 'dsfm replay': directory={}, instances={}",

@@ -76,10 +76,14 @@ final class EvidenceStore {
         if (oldestNanos == OldestData.NONE) {
             throw new IOException("the node has no snapshot or log from before the dispute");
         }
+        Path record = directory.resolve("index-" + lastIndex + "-since-" + TimeUnit.NANOSECONDS.toMillis(oldestNanos));
+        if (Files.exists(record.resolve(DataIdentity.FILE))) {
+            return record; // an instance that has lost a tie loses again in the replay of the same log
+        }
+        FileTree.delete(record); // a crash may have left part of it
         StoredJar.in(data).forEach(jar -> files.add(jar.file()));
         makeRoom(files.stream().mapToLong(file -> file.toFile().length()).sum() + states * snapshots.latestBytes());
 
-        Path record = directory.resolve("index-" + lastIndex + "-since-" + TimeUnit.NANOSECONDS.toMillis(oldestNanos));
         Files.createDirectories(directory);
         Files.createDirectory(record);
         try {
