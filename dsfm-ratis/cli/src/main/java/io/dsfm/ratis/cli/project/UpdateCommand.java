@@ -73,6 +73,7 @@ public final class UpdateCommand extends DsfmCommand {
             print("  2. Copy the jar that the nodes run, and name the copy as 'jar' under 'variants' in their files.");
             print("  3. Build the new jar: mvn package");
             print("  4. Deploy it: ./dsfm deploy --config n1.yaml target/NAME.jar --activate");
+            print("     The nodes need 'deploy: on'. For shards, pass --shards instead of --config.");
             print("  5. Remove 'jar' from the nodes' files again, before you delete the copy.");
         } else {
             print("  Build the project: mvn package");
