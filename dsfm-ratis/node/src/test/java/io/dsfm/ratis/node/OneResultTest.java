@@ -285,6 +285,57 @@ final class OneResultTest {
         }
     }
 
+    @Test
+    void aNeededInstanceThatStallsOnEveryNodeOnlyDelaysTheResult() throws Exception {
+        CountDownLatch stuck = new CountDownLatch(1);
+        try (TestGroup group = impatientPairs("plain+broken", "plain+broken", "plain+broken");
+                GroupClient client = clientOfN1(group)) {
+            LedgerMachine.gate = stuck;
+            CompletableFuture<Result> result = client.submit(input("wait"));
+            try {
+                eventually(
+                        "all nodes notice the stall",
+                        () -> Stream.of("n1", "n2", "n3")
+                                .allMatch(node -> execution(group, node)
+                                        .release()
+                                        .checkpoints()
+                                        .isBlocked()));
+                eventually(
+                        "the group says why it waits", () -> reason(group, "n1").contains("too few"));
+                assertThat(result).as("a result of one instance").isNotDone();
+            } finally {
+                stuck.countDown();
+            }
+
+            assertThat(count(result)).isEqualTo(1);
+            assertThat(count(client.submit(input("next")))).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aNeededInstanceThatStallsOnlyOnTheLeaderIsRebuiltAfterATransfer() throws Exception {
+        CountDownLatch stuck = new CountDownLatch(1);
+        try (TestGroup group = impatientPairs("plain+broken", "plain+other", "plain+other");
+                GroupClient client = clientOfN1(group)) {
+            Instance slow = execution(group, "n1").instances().get(1);
+            LedgerMachine.gate = stuck;
+            try {
+                assertThat(count(client.submit(input("wait")))).isEqualTo(1);
+                eventually("the instance is quarantined", () -> !slow.isTrusted() || slow.rebuilds() > 0);
+            } finally {
+                stuck.countDown();
+            }
+
+            eventually("the instance is rebuilt", () -> slow.rebuilds() > 0 && slow.isTrusted());
+        }
+    }
+
+    private TestGroup impatientPairs(String... variants) throws Exception {
+        return withQuickElections(variants)
+                .with(new Arbitration("agree:2", Arbitration.DEFAULT.dispute(), Duration.ofMillis(500)))
+                .start();
+    }
+
     private TestGroup withQuickElections(String... variants) throws Exception {
         return new TestGroup(directory, variants)
                 .with(Timeouts.DEFAULT.withElection(Duration.ofSeconds(1), Duration.ofSeconds(2)));

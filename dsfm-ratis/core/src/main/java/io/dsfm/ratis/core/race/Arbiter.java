@@ -33,13 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 public class Arbiter {
 
-    /** Outcomes retained after all instances agreed, so that a rebuilt instance can be compared as it replays them. */
-    private static final int COMPARED_KEPT = 8_192;
-    /** Approximate size limit for those retained outcomes. */
-    private static final double COMPARED_BYTES_MAX = 16 << 20;
-    /** Window of the moving average of output sizes. */
-    private static final int AVERAGED = 16;
-
     private final DisputePolicy disputePolicy;
     private final ResultMerger effects;
     /** Whether there is only one instance, and its outcomes need no second one. */
@@ -61,11 +54,10 @@ public class Arbiter {
     private @Nullable OutcomeRun lastResult;
     /** Outcomes up to this position, inclusive, have been discarded. */
     private long discarded;
-    /** Moving average of output sizes. */
-    private double outputBytes;
 
     private long highest;
     private int disputes;
+    private boolean awaitsStalled;
     /** The last fallback that lost to another node. */
     private @Nullable Outcome rejected;
 
@@ -80,7 +72,7 @@ public class Arbiter {
         this.effects = new ResultMerger(effects);
         isAlone = instances == 1 && ReleasePolicy.instancesNeeded(policy) == 1;
         ring = new OutcomeRing(instances, leadMax);
-        tracker = new InstanceTracker(instances);
+        tracker = new InstanceTracker(instances, ReleasePolicy.instancesNeeded(policy));
         isTrusted = tracker.isTrusted;
         offered = tracker.offered;
         truncations = new Truncations(instances);
@@ -198,7 +190,7 @@ public class Arbiter {
             return;
         }
         outcomes.add(instance, outcome);
-        outputBytes += (outcome.outputBytesAt(position) - outputBytes) / AVERAGED;
+        ring.onOutput(outcome.outputBytesAt(position));
         chooser.count(outcomes, instance, outcome, nowNanos);
         if (outcome.isFallback() && position > decided) {
             effects.onFallback(outcome.at(position));
@@ -436,23 +428,26 @@ public class Arbiter {
      * nothing while a dispute is open.
      */
     private void discardCompared() {
-        double bytesEach = (outputBytes + 1) * offered.length;
-        // With a single instance, there is nothing to compare a rebuilt instance with.
-        long kept = offered.length == 1 ? 0 : (long) Math.min(COMPARED_KEPT, COMPARED_BYTES_MAX / bytesEach);
-        long through = comparedPosition() - kept;
+        long through = comparedPosition() - ring.comparedKept();
         while (disputes == 0 && discarded < through) {
             ring.drop(++discarded);
         }
     }
 
     /**
-     * Quarantines instances that lag behind another instance by more than {@code stallNanos}.
+     * Quarantines instances that lag behind another instance by more than {@code stallNanos}. One that the next result needs
+     * stays trusted, because its rebuild would wait for that result.
      *
      * @param nowNanos on the clock of {@link #offer}
      */
     public void tick(long nowNanos, long stallNanos) {
+        awaitsStalled = false;
         for (int i = 0; i < offered.length; i++) {
-            if (tracker.isStalled(i, ring, decided, nowNanos, stallNanos) && trustedCount() > 1) {
+            boolean isStalled = tracker.isStalled(i, ring, decided, nowNanos, stallNanos) && trustedCount() > 1;
+            if (isStalled && tracker.isNeeded(i, ring, decided, isChoosing)) {
+                tracker.onSpared(i);
+                awaitsStalled = true;
+            } else if (isStalled) {
                 quarantine(i, QuarantineReason.STALLED);
             }
         }
@@ -563,6 +558,11 @@ public class Arbiter {
 
     public int trustedCount() {
         return tracker.trustedCount();
+    }
+
+    /** Whether some instances are trusted, but too few of them keep up for the release policy. */
+    public boolean lacksInstances() {
+        return awaitsStalled || trustedCount() > 0 && trustedCount() < tracker.needed;
     }
 
     /** Whether the instance may supply results and counts towards the node's progress. */

@@ -1,11 +1,16 @@
 package io.dsfm.ratis.core.race;
 
+import io.dsfm.ratis.core.base.outcome.OutcomeRun;
+
 /**
  * Which instances an {@link Arbiter} trusts, how far each has come, and which it must wait for.
  *
  * <p>Threading: one thread.
  */
 final class InstanceTracker {
+
+    /** How many instances must agree on a new result. */
+    final int needed;
 
     final boolean[] isTrusted;
     /** By instance: the position of its last outcome. */
@@ -20,7 +25,8 @@ final class InstanceTracker {
 
     private final long[] lastNanos;
 
-    InstanceTracker(int instances) {
+    InstanceTracker(int instances, int needed) {
+        this.needed = needed;
         isTrusted = new boolean[instances];
         offered = new long[instances];
         admittedAt = new long[instances];
@@ -71,6 +77,37 @@ final class InstanceTracker {
         long sinceNanos = isCatchingUp[instance] ? Math.max(next.firstNanos, lastNanos[instance]) : next.firstNanos;
         boolean isLate = next.position == due && nowNanos - sinceNanos > stallNanos;
         return isTrusted[instance] && isLate && (!isReplaying || next.fallback(isTrusted) != null);
+    }
+
+    /**
+     * Whether the next new result has too few outcomes without this instance. A follower does not wait for one that lags behind
+     * the leader's checkpoints, or that holds up a fallback, which a checkpoint alone may not decide.
+     */
+    boolean isNeeded(int instance, OutcomeRing ring, long decided, boolean isChoosing) {
+        boolean isLagging = offered[instance] < decided;
+        for (long position = decided + 1; position <= mostOffered(); position++) {
+            OutcomeRun next = ring.at(position).firstOutcome(isTrusted);
+            if (next != null && next.isNewResult()) {
+                boolean mayWait =
+                        isChoosing ? !isLagging || trustedCount() == needed : !isLagging && !next.isFallback();
+                return mayWait && couldSupplyMissing(position);
+            }
+        }
+        return false;
+    }
+
+    /** A stalled instance stays trusted. Once it moves again, it gets time to catch up. */
+    void onSpared(int instance) {
+        isCatchingUp[instance] = true;
+    }
+
+    /** Whether too few trusted instances have offered the position, and the others could make up for that. */
+    private boolean couldSupplyMissing(long position) {
+        int offering = 0;
+        for (int i = 0; i < offered.length; i++) {
+            offering += isTrusted[i] && offered[i] >= position ? 1 : 0;
+        }
+        return offering < needed && needed <= trustedCount();
     }
 
     boolean isOfferedByAll(long position) {

@@ -76,13 +76,12 @@ final class OutcomeChooser {
     }
 
     /**
-     * Whether an operator's choice covers the outcome, and every trusted instance has computed it. After the choice, it covers
-     * only outcomes without a new output, such as a retry's: no checkpoint would decide those for a node that is still recovering.
+     * Whether every trusted instance has computed the outcome, and it needs no others: an operator's choice covers it, or it has no
+     * new output, like a retry's. No checkpoint would decide the latter, so it would hold up the snapshot for a rebuild.
      */
     private boolean isWaived(OutcomeSet outcomes, int instance) {
-        long throughIndex = waivedThroughIndex.getAsLong();
         OutcomeRun outcome = outcomes.byInstance[instance];
-        if (throughIndex == 0 || outcome == null || outcome.logIndex() > throughIndex && outcome.isNewResult()) {
+        if (outcome == null || outcome.isNewResult() && outcome.logIndex() > waivedThroughIndex.getAsLong()) {
             return false;
         }
         int trusted = 0;

@@ -23,6 +23,13 @@ final class OutcomeRing {
     /** Enough for the inputs of a few entries, whose sets are dropped together when the slowest instance catches up. */
     private static final int SPARES_MAX = 4_096;
 
+    /** Outcomes retained after all instances agreed, so that a rebuilt instance can be compared as it replays them. */
+    private static final int COMPARED_KEPT = 8_192;
+    /** Approximate size limit for those retained outcomes. */
+    private static final double COMPARED_BYTES_MAX = 16 << 20;
+    /** Window of the moving average of output sizes. */
+    private static final int AVERAGED = 16;
+
     /** Sentinel for a position without outcomes. Must not be modified. */
     private final OutcomeSet none;
 
@@ -30,6 +37,8 @@ final class OutcomeRing {
     private final int slotsMax;
     private @Nullable OutcomeSet[] slots;
     private final ArrayDeque<OutcomeSet> spares = new ArrayDeque<>();
+    /** Moving average of output sizes. */
+    private double outputBytes;
 
     /** Creates a ring that can hold at least {@code span} consecutive positions. */
     OutcomeRing(int instances, int span) {
@@ -42,6 +51,17 @@ final class OutcomeRing {
     /** Returns the maximum number of consecutive positions. */
     int span() {
         return slotsMax;
+    }
+
+    void onOutput(long sizeBytes) {
+        outputBytes += (sizeBytes - outputBytes) / AVERAGED;
+    }
+
+    /** Returns how many positions to retain after all instances have agreed on them. */
+    long comparedKept() {
+        double bytesEach = (outputBytes + 1) * instances;
+        // With a single instance, there is nothing to compare a rebuilt instance with.
+        return instances == 1 ? 0 : (long) Math.min(COMPARED_KEPT, COMPARED_BYTES_MAX / bytesEach);
     }
 
     /** Returns the set for a position, or the empty sentinel. */

@@ -142,6 +142,18 @@ final class ArbiterFallbackTest implements EachResult {
         assertThat(effects).containsExactly("1 STALLED", "fallback 1");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyALeaderWaitsForAStalledInstanceThatAFallbackNeeds(boolean leads) {
+        Arbiter arbiter = arbiter(2, "agree:2");
+        arbiter.onChoosing(leads);
+        arbiter.offer(0, fallback(1), 0);
+
+        arbiter.tick(11, 10);
+
+        assertThat(arbiter.isTrusted(1)).isEqualTo(leads);
+    }
+
     @Test
     void aRebuiltInstanceIsAwaitedWhileItReplaysUnlessItStalls() {
         Arbiter arbiter = arbiter(2, "earliest");

@@ -80,9 +80,8 @@ final class ArbiterTest implements EachResult {
     }
 
     @Test
-    void afterAChoiceOnlyOutcomesWithoutANewOutputAreWaived() {
+    void anOutcomeWithoutANewOutputNeedsOnlyTheTrustedInstances() {
         Arbiter agreeing = arbiter(2, new ReleasePolicy.Agree(2), DisputePolicy.HALT);
-        waivedThroughIndex = 1;
         agreeing.onUntrusted(1, QuarantineReason.DISAGREED);
 
         agreeing.offer(0, Outcomes.refused(1, 2), 0);
@@ -273,6 +272,54 @@ final class ArbiterTest implements EachResult {
 
         arbiter.tick(401, 100);
         assertThat(effects).last().isEqualTo("quarantined 1 STALLED");
+    }
+
+    @Test
+    void aStalledInstanceStaysTrustedWhileTheNextResultNeedsIt() {
+        Arbiter agreeing = arbiter(3, new ReleasePolicy.Agree(2), DisputePolicy.HALT);
+        agreeing.offer(0, executed(1), 0);
+        agreeing.tick(101, 100);
+        assertThat(agreeing.lacksInstances()).isTrue();
+        assertThat(effects).isEmpty();
+
+        agreeing.offer(1, executed(1), 102);
+        agreeing.tick(103, 100);
+
+        assertThat(positions()).containsExactly(1L);
+        assertThat(agreeing.lacksInstances()).isFalse();
+        assertThat(effects).containsExactly("quarantined 2 STALLED");
+    }
+
+    @Test
+    void aSparedInstanceGetsTimeToCatchUpButIsNotNeededForARefusal() {
+        Arbiter agreeing = arbiter(2, new ReleasePolicy.Agree(2), DisputePolicy.HALT);
+        agreeing.offer(0, executed(1), 0);
+        agreeing.offer(0, Outcomes.refused(2, 2), 0);
+        agreeing.tick(101, 100);
+        agreeing.offer(1, executed(1), 150);
+        agreeing.tick(151, 100);
+        assertThat(effects).isEmpty();
+
+        agreeing.tick(251, 100);
+
+        assertThat(effects).containsExactly("quarantined 1 STALLED");
+        assertThat(positions()).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void onlyALeaderWaitsForALaggingInstanceThatBecomesNeeded() {
+        Arbiter agreeing = arbiter(3, new ReleasePolicy.Agree(2), DisputePolicy.HALT);
+        agreeing.offer(0, executed(1), 0);
+        agreeing.offer(1, executed(1), 0);
+        agreeing.offer(0, executed(2), 0);
+        agreeing.onUntrusted(1, QuarantineReason.THREW);
+        agreeing.tick(101, 100);
+        assertThat(agreeing.isTrusted(2)).isTrue();
+
+        agreeing.onChoosing(false);
+        agreeing.tick(102, 100);
+
+        assertThat(agreeing.isTrusted(2)).isFalse();
     }
 
     @Test

@@ -66,7 +66,6 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
     /** By instance: why it was last quarantined. */
     private final @Nullable QuarantineReason[] reasons;
 
-    private final int instancesNeeded;
     final ChoiceRecovery recovery;
     /** Not under the majority policy: one voter's success would quarantine the others, and could never get a majority. */
     private final boolean pollsOnFallback;
@@ -98,7 +97,6 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         this.states = new LocalStates(instances, this, alarm, releaseCycle);
         this.contradictions = new OutcomeQueue.Contradicted[instances.size()];
         this.reasons = new QuarantineReason[instances.size()];
-        this.instancesNeeded = ReleasePolicy.instancesNeeded(rules.policy());
         this.recovery = new ChoiceRecovery(instances, rules.policy());
         this.pollsOnFallback = !(rules.policy() instanceof ReleasePolicy.Majority);
     }
@@ -151,7 +149,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
             takeContradiction(instance);
         }
         isHalted = arbiter.isDisputed() && isHalted;
-        isBlocked = isHalted || arbiter.trustedCount() > 0 && arbiter.trustedCount() < instancesNeeded;
+        isBlocked = isHalted || arbiter.lacksInstances();
     }
 
     /** An instance that has failed on an input, or executed a skipped one, does not dispute the result. */
