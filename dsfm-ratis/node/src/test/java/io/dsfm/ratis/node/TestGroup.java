@@ -45,7 +45,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,10 +58,6 @@ public final class TestGroup implements AutoCloseable {
 
     /** An injected bug shortens it, because its test waits in vain. */
     static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("dsfm.group.seconds", 60));
-
-    private static final Pattern LEADER_CHANGED =
-            Pattern.compile("reason=NOT_LEADER|the leader is not ready|is not the leader|an earlier leader began");
-    private static final Pattern ALREADY_CHANGED = Pattern.compile("is already a (member|voter)|no such member");
 
     private final Path directory;
     private String name = "test";
@@ -307,26 +302,8 @@ public final class TestGroup implements AutoCloseable {
                 .build());
     }
 
-    /** Repeats the request on the next leader, as the command line does, if the leader changes. */
     void change(MemberRequest request) throws Exception {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        boolean mayHaveChanged = false;
-        while (true) {
-            HostPort leader = config(awaitLeader()).self().clientAddress();
-            try (NodeClient client = NodeClient.connect(leader, "test", TIMEOUT)) {
-                client.changeMember(request).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-                return;
-            } catch (ExecutionException e) {
-                String why = String.valueOf(e.getMessage());
-                if (mayHaveChanged && ALREADY_CHANGED.matcher(why).find()) {
-                    return;
-                }
-                if (!LEADER_CHANGED.matcher(why).find() || System.nanoTime() - deadlineNanos > 0) {
-                    throw e;
-                }
-                mayHaveChanged |= why.contains("it is not certain");
-            }
-        }
+        MembershipClient.send(request, () -> config(awaitLeader()).self().clientAddress());
     }
 
     /** Makes this node the leader. A transfer is refused or fails while the node is behind. */
