@@ -43,7 +43,7 @@ public final class Guard {
         }
     }
 
-    /** A class initializer begins. If it were stopped, the class would be unusable until the JVM ends. */
+    /** A class initializer begins. If it were stopped, the class would be unusable until the JVM exits. */
     public static void enterInitializer() {
         Attempt attempt = Attempt.current();
         if (attempt != null) {
