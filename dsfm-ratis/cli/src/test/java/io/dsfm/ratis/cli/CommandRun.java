@@ -22,7 +22,10 @@ public record CommandRun(int exitCode, String out, String err) {
     }
 
     static CommandRun of(Map<String, String> environment, String input, String... arguments) {
-        StringWriter out = new StringWriter();
+        return of(environment, input, new StringWriter(), arguments);
+    }
+
+    static CommandRun of(Map<String, String> environment, String input, StringWriter out, String... arguments) {
         StringWriter err = new StringWriter();
         CommandLine commandLine =
                 Dsfm.commandLine(environment, new ByteArrayInputStream(input.getBytes(UTF_8)), arguments);

@@ -25,6 +25,7 @@ import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -174,6 +175,42 @@ final class DisputeCommandTest {
             assertThat(run(0, "dispute --continue-from " + choice)).contains("revoked=0");
 
             assertThat(waiting.get().reply()).asString(UTF_8).isEqualTo("differ");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"agree:2 | crooked, plain;crooked, plain | n1/plain", "majority | crooked;plain | n2"})
+    void aChoiceReportsATieThatFollowsIt(String releasePolicy, String variants, String choice) throws Exception {
+        policy = releasePolicy;
+        startGroup(variants.split(";"));
+        CompletableFuture<Void> tiedAgain = new CompletableFuture<>();
+        // Holds the command after its decision, so that it misses the time in which the group serves.
+        StringWriter out = new StringWriter() {
+            @Override
+            public void flush() {
+                if (toString().contains("continuing from")) {
+                    tiedAgain.join();
+                }
+            }
+        };
+        try (GroupClient client = client()) {
+            CompletableFuture<Result> first = client.submit("differ".getBytes(UTF_8));
+            await("dispute", "not released: DIFFER");
+            CompletableFuture<CommandRun> command = CompletableFuture.supplyAsync(
+                    () -> CommandRun.of(Map.of(), "", out, arguments("dispute --continue-from " + choice)));
+            first.get();
+            awaitReady();
+            client.submit("differ again".getBytes(UTF_8));
+            await("dispute", "not released: DIFFER AGAIN");
+            tiedAgain.complete(null);
+
+            assertThat(command.get().exitCode()).as("%s", command.get()).isEqualTo(5);
+            assertThat(command.get().err()).contains("halted again");
+            run(0, "dispute --continue-from " + choice);
+        } finally {
+            tiedAgain.complete(null);
         }
     }
 
@@ -436,10 +473,14 @@ final class DisputeCommandTest {
     }
 
     private CommandRun run(String line) {
-        return CommandRun.of(Stream.concat(
+        return CommandRun.of(arguments(line));
+    }
+
+    private String[] arguments(String line) {
+        return Stream.concat(
                         Stream.of(line.split(" ")),
                         Stream.of("--deadline=60s", "--config=" + directory.resolve("n1.yaml")))
-                .toArray(String[]::new));
+                .toArray(String[]::new);
     }
 
     private void startGroup(String... variants) throws Exception {

@@ -110,7 +110,7 @@ public final class DisputeCommand extends GroupCommand {
     private ExitCode show(GroupWait wait) throws Exception {
         DisputeSurvey survey = survey(wait);
         Dispute dispute = survey.dispute();
-        String problem = survey.problem().replace("; see 'dsfm dispute'", "");
+        String problem = survey.problem().replace(DisputeSurvey.REMEDY, "");
         if (json) {
             print(DisputeText.json(problem, dispute));
         } else if (dispute == null) {
@@ -144,7 +144,7 @@ public final class DisputeCommand extends GroupCommand {
                                     + " keep the released output, or restore an earlier backup");
                 }
                 record(wait, NodeRequests.member(nodes, leader.get().getNode()), dispute, name);
-                awaitService(wait);
+                awaitService(wait, dispute.sequence());
                 return ExitCode.OK;
             }
             String reason = leader.isPresent()
@@ -182,7 +182,7 @@ public final class DisputeCommand extends GroupCommand {
         }
     }
 
-    private void awaitService(GroupWait wait) throws Exception {
+    private void awaitService(GroupWait wait, long settledSequence) throws Exception {
         while (true) {
             List<Status> statuses = NodeAnswer.values(wait.poll()).toList();
             if (statuses.stream()
@@ -190,12 +190,10 @@ public final class DisputeCommand extends GroupCommand {
                 print("the group serves again; remove or fix the faulty variant");
                 return;
             }
-            if (statuses.stream().anyMatch(Status::getHalted)
-                    && survey(wait)
-                            .leader()
-                            .filter(leader -> leader.getHaltedSequence() > 0
-                                    || leader.getProblem().contains("no instance reproduces"))
-                            .isPresent()) {
+            boolean mayBeHalted = statuses.stream()
+                    .anyMatch(status ->
+                            status.getHalted() || status.getReadyReason().contains(DisputeSurvey.REMEDY));
+            if (mayBeHalted && survey(wait).isHaltedAfter(settledSequence)) {
                 throw new CommandException(
                         ExitCode.DIVERGENCE,
                         "the decision is recorded, but the group has halted again; see 'dsfm dispute'");

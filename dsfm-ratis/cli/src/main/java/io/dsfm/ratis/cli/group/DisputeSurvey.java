@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class DisputeSurvey {
 
+    /** Ends a node's description of a problem that may need a decision. */
+    static final String REMEDY = "; see 'dsfm dispute'";
+
     private static final long NONE = Long.MAX_VALUE;
     private static final int RESULTS_MAX = 100_000;
 
@@ -94,6 +97,27 @@ final class DisputeSurvey {
     /** Whether unreleased outputs differ, but the leader does not hold results yet. A new leader must poll the voters first. */
     boolean awaitsRuling() {
         return problem().isEmpty() && firstTie() != NONE;
+    }
+
+    /** Whether the group needs another decision, after the one about this sequence. */
+    boolean isHaltedAfter(long settledSequence) {
+        return leader().filter(leader -> leader.getHaltedSequence() > 0
+                        || leader.getProblem().contains("no instance reproduces")
+                        || (leader.getProblem().contains(REMEDY)
+                                && releasedSequence >= settledSequence
+                                && isNextOutputTied()))
+                .isPresent();
+    }
+
+    /** The loser of a settled tie does not count: all its later digests differ, until it is rebuilt. */
+    private boolean isNextOutputTied() {
+        long next = releasedSequence + 1;
+        long outputs = instances(reports)
+                .filter(each -> each.getTrusted() && hasComputedReleased(each) && each.containsChainDigests(next))
+                .mapToLong(each -> each.getChainDigestsOrThrow(next))
+                .distinct()
+                .count();
+        return outputs > 1;
     }
 
     /** Whether the side's state stands, or one of its nodes can compute it again. Every other choice would lose all states. */

@@ -62,6 +62,22 @@ final class DisputeSurveyTest {
     }
 
     @Test
+    void theRemainsOfASettledTieAreNotAnotherOne() throws Exception {
+        InstanceOutputs.Builder instance =
+                InstanceOutputs.newBuilder().setTrusted(true).setAgreedSequence(4);
+        author.setLeads(true).setInstances(0, instance.putChainDigests(5, 50));
+        dissenter.setInstances(0, instance.putChainDigests(5, 51));
+        assertThat(survey().isHaltedAfter(4)).as("before the leader's ruling").isFalse();
+
+        author.setProblem("halted" + DisputeSurvey.REMEDY);
+        assertThat(survey().isHaltedAfter(4)).isTrue();
+        assertThat(survey().isHaltedAfter(5)).as("the settled tie itself").isFalse();
+
+        dissenter.setInstances(0, instance.setAgreedSequence(3));
+        assertThat(survey().isHaltedAfter(4)).as("its loser").isFalse();
+    }
+
+    @Test
     void aChoiceNeedsOneOfItsNodesToReplay() throws Exception {
         Dispute dispute = survey().dispute();
         assertThat(survey().canContinueFrom(dispute.sideOf("n2"))).isTrue();
