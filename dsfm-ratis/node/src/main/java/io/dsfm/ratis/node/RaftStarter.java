@@ -6,6 +6,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.node.NodeStartException.Kind;
+import io.dsfm.ratis.node.release.MachineCreationException;
 import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.RaftListener;
 import io.dsfm.ratis.raft.server.RatisReplica;
@@ -88,6 +89,10 @@ final class RaftStarter {
         if (lost != null) {
             return new NodeStartException(
                     Kind.FAILED, "no instance could restore the stored state: " + lost.getMessage(), e);
+        }
+        MachineCreationException uncreated = find(e, MachineCreationException.class);
+        if (uncreated != null) {
+            return new NodeStartException(Kind.FAILED, String.valueOf(uncreated.getMessage()), e);
         }
         if (find(e, RefusedSnapshotException.class) != null) {
             return new NodeStartException(Kind.DAMAGED, describe(e), e);

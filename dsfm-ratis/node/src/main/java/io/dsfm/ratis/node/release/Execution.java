@@ -300,7 +300,7 @@ public final class Execution implements InstanceListener {
             int attempts = instances.size() > 1 ? ATTEMPTS_WITH_OTHERS : ATTEMPTS_ALONE;
             for (Instance instance : instances) {
                 BooleanSupplier isOver = () -> instance.isEnded() || isCancelled.getAsBoolean();
-                restored.add(instance.replaceState(attempts, instance.store()::create, replica -> {
+                restored.add(instance.replaceState(attempts, () -> createEmpty(instance), replica -> {
                     if (file != null) {
                         SnapshotFile.read(
                                 file, identity, (version, in) -> restoreVerified(replica, version, in, isOver));
@@ -318,6 +318,16 @@ public final class Execution implements InstanceListener {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while restoring a snapshot: file=" + file, e);
+        }
+    }
+
+    private static Replica createEmpty(Instance instance) throws MachineCreationException {
+        try {
+            return instance.store().create();
+        } catch (VersionException | MachineLostException e) {
+            throw e;
+        } catch (RuntimeException | LinkageError e) {
+            throw new MachineCreationException(e);
         }
     }
 
