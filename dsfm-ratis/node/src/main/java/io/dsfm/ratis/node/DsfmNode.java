@@ -145,6 +145,12 @@ public final class DsfmNode implements AutoCloseable {
             NodeConfig config, boolean isJoining, StateMachineCatalog catalog, Surroundings surroundings)
             throws ConfigException, DamagedDataException, NodeStartException {
         VariantCheck.Chosen chosen = VariantCheck.choose(config, "configuration", catalog.providers());
+        return launchChosen(config, isJoining, chosen, surroundings);
+    }
+
+    static DsfmNode launchChosen(
+            NodeConfig config, boolean isJoining, VariantCheck.Chosen chosen, Surroundings surroundings)
+            throws ConfigException, DamagedDataException, NodeStartException {
         NodeConfig full = config.withInstances(config.fullInstances());
         int version = chosen.version(config);
         ProcessorCheck.check(config);

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.application.jar.Build;
+import io.dsfm.ratis.application.jar.jvm.IsolationError;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.InstanceProfile;
@@ -68,6 +69,9 @@ final class InstanceFactory {
                         wake,
                         fatal));
             }
+        } catch (IsolationError e) {
+            parts.forEach(Part::discard);
+            throw new ConfigException(problem(instances.size(), e));
         } catch (RuntimeException | Error e) {
             parts.forEach(Part::discard);
             throw e;
@@ -101,6 +105,8 @@ final class InstanceFactory {
                 }
             } catch (MachineLostException | IllegalArgumentException e) {
                 problems.add(problem(i, part.profile(), e));
+            } catch (IsolationError e) {
+                problems.add(problem(i, e));
             }
         }
         if (!problems.isEmpty()) {
@@ -108,6 +114,14 @@ final class InstanceFactory {
             throw new ConfigException(problems);
         }
         return parts;
+    }
+
+    private static Problem problem(int ordinal, IsolationError e) {
+        return new Problem(
+                "configuration",
+                "variants[" + ordinal + "]",
+                String.valueOf(e.getMessage()),
+                "instances that can share a JVM");
     }
 
     private static Problem problem(int ordinal, InstanceProfile profile, Exception e) {

@@ -63,7 +63,7 @@ final class DeployTest extends VersionedGroup {
                         .with(config.network().withDeploy(true)));
     }
 
-    private static DeployReply stage(TestGroup group, String node, Path jar) throws Exception {
+    static DeployReply stage(TestGroup group, String node, Path jar) throws Exception {
         return stage(group, node, Files.readAllBytes(jar), StoredJar.sha256(jar));
     }
 
@@ -86,7 +86,7 @@ final class DeployTest extends VersionedGroup {
     }
 
     /** Sends the jar to the leader alone, so that the others must fetch it. */
-    private static void deploy(TestGroup group, Path jar) throws Exception {
+    static void deploy(TestGroup group, Path jar) throws Exception {
         String leader = group.awaitLeader();
         DeployReply staged = stage(group, leader, jar);
         assertThat(ask(group, leader, client -> client.activate(staged.getVersion(), staged.getJar()))

@@ -8,10 +8,9 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.network.api.ApiPorts;
-import io.dsfm.ratis.node.DsfmNode;
+import io.dsfm.ratis.node.NodeLaunch;
 import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.StateMachineCatalog;
-import io.dsfm.ratis.node.Surroundings;
 import io.dsfm.ratis.node.preflight.ListenCheck;
 import io.dsfm.ratis.node.preflight.ProcessorCheck;
 import io.dsfm.ratis.node.preflight.VariantCheck;
@@ -122,8 +121,7 @@ public record NodeRun(
         ApiPorts.check(config);
         ListenCheck.check(config);
         DataDirectory.check(config, chosen.version(config));
-        return new HostedNodes.Launch(
-                config, () -> DsfmNode.launch(config, joins, catalog, Surroundings.ofSockets(config)));
+        return new HostedNodes.Launch(config, () -> NodeLaunch.launch(config, joins, chosen));
     }
 
     /** Synchronized, so that the lines of one node stay together. */

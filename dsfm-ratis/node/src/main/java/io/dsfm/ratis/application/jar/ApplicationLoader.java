@@ -1,5 +1,6 @@
 package io.dsfm.ratis.application.jar;
 
+import io.dsfm.ratis.application.jar.jvm.RedirectedCalls;
 import java.io.IOException;
 import java.net.URL;
 import java.util.Enumeration;
@@ -44,6 +45,8 @@ final class ApplicationLoader extends BuildLoader {
     /** Commands are annotated for DSFM's picocli, so an application that adds commands shares it. */
     private final boolean hasCommands;
 
+    private volatile boolean hasBorrowed;
+
     ApplicationLoader(URL[] classPath, ClassLoader dsfm) {
         super("application", classPath, dsfm);
         brought = LIBRARIES.entrySet().stream()
@@ -57,6 +60,9 @@ final class ApplicationLoader extends BuildLoader {
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         if (isShared(name)) {
+            if (name.startsWith("io.dsfm.ratis.") && !RedirectedCalls.isSupport(name)) {
+                hasBorrowed = true;
+            }
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {
@@ -79,8 +85,17 @@ final class ApplicationLoader extends BuildLoader {
             if (isBrought(name)) {
                 throw e;
             }
-            return getParent().loadClass(name);
+            Class<?> lent = getParent().loadClass(name);
+            if (!lent.isAnnotation()) {
+                hasBorrowed = true;
+            }
+            return lent;
         }
+    }
+
+    /** Whether the application has used a class of DSFM's class path, which its jar would lack in a {@link VariantLoader}. */
+    boolean hasBorrowed() {
+        return hasBorrowed;
     }
 
     private boolean isShared(String name) {

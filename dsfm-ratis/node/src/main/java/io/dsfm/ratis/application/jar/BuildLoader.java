@@ -1,10 +1,16 @@
 package io.dsfm.ratis.application.jar;
 
+import io.dsfm.ratis.application.jar.jvm.RedirectedCalls;
+import io.dsfm.ratis.application.jar.jvm.Registries;
 import io.dsfm.statemachine.ClassTransformer;
+import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.VariantSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.security.CodeSigner;
+import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -21,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the classes of one build through its {@link ClassTransformer}s, and remembers their names, which predict the
- * classes that the next build will need. These classes serve the provider and its text format. Each instance
+ * classes that the next build will need. These classes serve the provider and the first instance. Each further instance
  * runs a copy of them in an {@link InstanceLoader}.
  *
  * <p>Threading: thread-safe.
  */
-abstract class BuildLoader extends URLClassLoader {
+abstract class BuildLoader extends URLClassLoader implements Registries.Owner {
     /**
      * The logging classes, which every build shares with the node so that its lines reach the node's log. SLF4J's API is
      * backward compatible. A plain package name would be relocated along with DSFM's own copies of these libraries.
@@ -46,18 +52,26 @@ abstract class BuildLoader extends URLClassLoader {
     /** Joined at run time, because a constant would be relocated. */
     private static final String PROTOBUF_CLASS = String.join("/", "com", "google", "protobuf", "Descriptors.class");
 
+    private static final List<String> PROVIDER_LISTS = List.of(
+            "META-INF/services/" + StateMachineProvider.class.getName(),
+            "META-INF/services/" + VariantSource.class.getName(),
+            "META-INF/services/io.dsfm.service.store.Engine",
+            "META-INF/dsfm/services");
+
     static {
         registerAsParallelCapable();
     }
 
     private final Queue<String> defined = new ConcurrentLinkedQueue<>();
     private final ClassFiles files = new ClassFiles();
-    /** Kept in memory, so that a rebuilt instance runs the same code even if a build tool has overwritten the files. */
+    /** Kept in memory, so that a later copy runs the same code even if a build tool has overwritten the files. */
     private final Map<String, ClassFiles.ClassFile> filesToCopy = new ConcurrentHashMap<>();
     /** Kept for the same reason. Guarded by itself. */
     private final Map<String, List<URL>> providerLists = new HashMap<>();
     /** False if the build has relocated Protobuf, whose types occur in the service library's signatures. */
     private final boolean sharesServiceRuntime;
+
+    private final ClassCopies copies = new ClassCopies(this);
 
     private volatile List<ClassTransformer> transformers = List.of();
 
@@ -66,9 +80,19 @@ abstract class BuildLoader extends URLClassLoader {
         sharesServiceRuntime = findResource(PROTOBUF_CLASS) != null;
     }
 
+    final ClassCopies copies() {
+        return copies;
+    }
+
+    @Override
+    public final Registries registries() {
+        return copies.original().registries();
+    }
+
     /** Finds the build's transformers. Call it once, before the first class is loaded. */
     final void findTransformers() {
         openJars();
+        keepProviderLists();
         transformers = Stream.concat(
                         Stream.of(new OlderBudgets()),
                         ServiceLoader.load(ClassTransformer.class, this).stream()
@@ -84,6 +108,17 @@ abstract class BuildLoader extends URLClassLoader {
             }
         } catch (IOException | SecurityException e) {
             // Reported when a class of that jar is needed.
+        }
+    }
+
+    /** Reads them now, because a copy of the classes may be needed only after the jar has been overwritten. */
+    private void keepProviderLists() {
+        try {
+            for (String name : PROVIDER_LISTS) {
+                List<URL> unused = providerLists(name);
+            }
+        } catch (IOException | SecurityException e) {
+            // Reported when the providers are loaded.
         }
     }
 
@@ -106,7 +141,7 @@ abstract class BuildLoader extends URLClassLoader {
         return List.copyOf(defined);
     }
 
-    /** Returns the resources with this name, as the first instance saw them. */
+    /** Returns the resources with this name, as they were when first read. */
     final List<URL> providerLists(String name) throws IOException {
         synchronized (providerLists) {
             List<URL> lists = providerLists.get(name);
@@ -133,12 +168,19 @@ abstract class BuildLoader extends URLClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.equals(NativeCalls.TARGET)) {
+        if (!RedirectedCalls.isSupport(name)) {
             return super.loadClass(name, resolve);
+        }
+        if (!RedirectedCalls.isTarget(name)) {
+            return Class.forName(name, false, RedirectedCalls.class.getClassLoader());
         }
         synchronized (getClassLoadingLock(name)) {
             Class<?> loaded = findLoadedClass(name);
-            return loaded == null ? define(name, NativeCalls.targetFile(getURLs()[0])) : loaded;
+            if (loaded != null) {
+                return loaded;
+            }
+            CodeSource source = new CodeSource(getURLs()[0], (CodeSigner[]) null);
+            return define(name, new ClassFiles.ClassFile(RedirectedCalls.targetFile(name), source, null));
         }
     }
 
@@ -167,7 +209,7 @@ abstract class BuildLoader extends URLClassLoader {
                     bytes = transformer.transform(bytes);
                 }
             }
-            return isSharedByInstances(name) ? bytes : NativeCalls.redirect(bytes);
+            return isSharedByInstances(name) ? bytes : RedirectedCalls.redirect(bytes);
         } catch (RuntimeException e) {
             throw new LinkageError("cannot transform a class: class=" + name + ", url=" + url + ", " + e, e);
         }
@@ -180,6 +222,9 @@ abstract class BuildLoader extends URLClassLoader {
         definePackageOf(name, file);
         Class<?> type = defineClass(name, file.bytes(), 0, file.bytes().length, file.source());
         defined.add(name);
+        if (filesToCopy.containsKey(name)) {
+            copies.original().onDefined(type, file.bytes());
+        }
         return type;
     }
 

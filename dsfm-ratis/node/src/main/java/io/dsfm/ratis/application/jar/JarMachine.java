@@ -15,6 +15,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,19 +33,23 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
     private final StateMachine machine;
     private final MachineInternals internals;
     final ContextLoader contextLoader;
+    final ClassCopy classes;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private JarMachine(StateMachine machine, ContextLoader contextLoader) {
+    private JarMachine(StateMachine machine, ClassCopy classes) {
         this.machine = machine;
         this.internals = MachineInternals.of(machine);
-        this.contextLoader = contextLoader;
+        this.contextLoader = classes.context();
+        this.classes = classes;
+        classes.retain();
     }
 
     /** Wraps {@code machine}. The wrapper is {@link Revertible} and {@link Freezable} if the machine is. */
-    static StateMachine of(StateMachine machine, ContextLoader loader) {
+    static StateMachine of(StateMachine machine, ClassCopy classes) {
         if (machine instanceof Revertible) {
-            return machine instanceof Freezable ? new WithBoth(machine, loader) : new WithRollback(machine, loader);
+            return machine instanceof Freezable ? new WithBoth(machine, classes) : new WithRollback(machine, classes);
         }
-        return machine instanceof Freezable ? new WithViews(machine, loader) : new JarMachine(machine, loader);
+        return machine instanceof Freezable ? new WithViews(machine, classes) : new JarMachine(machine, classes);
     }
 
     /** Returns the {@link Transferable} capability of any machine, wrapped or not, or null if it has none. */
@@ -76,14 +81,31 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
         ClassLoader before = contextLoader.enter(); // a lambda would be allocated for every input
         try {
             machine.execute(context, input, outputs);
+        } catch (Error e) {
+            throw classes.explain(e);
         } finally {
             contextLoader.leave(before);
+            classes.requireIsolated();
+        }
+    }
+
+    /** Makes a call that yields a result, with the checks of {@link #execute}. */
+    private <T> T compute(ContextLoader.Call<T, RuntimeException> call) {
+        try {
+            return contextLoader.call(call);
+        } catch (Error e) {
+            throw classes.explain(e);
+        } finally {
+            classes.requireIsolated();
         }
     }
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
-        contextLoader.run(() -> machine.onTimer(context, timerId, outputs));
+        Object unused = compute(() -> {
+            machine.onTimer(context, timerId, outputs);
+            return null;
+        });
     }
 
     @Override
@@ -123,12 +145,12 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
 
     @Override
     public byte[] query(String caller, ByteBuffer query) {
-        return contextLoader.call(() -> machine.query(caller, query));
+        return compute(() -> machine.query(caller, query));
     }
 
     @Override
     public byte @Nullable [] tryQuery(String caller, ByteBuffer query) {
-        return contextLoader.call(() -> internals.tryQuery(caller, query));
+        return compute(() -> internals.tryQuery(caller, query));
     }
 
     @Override
@@ -182,8 +204,8 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
                 contextLoader.run(closeable::close);
             }
         } finally {
-            if (contextLoader.loader() instanceof InstanceLoader loader) {
-                contextLoader.run(loader::removeThreadLocals);
+            if (isClosed.compareAndSet(false, true)) {
+                classes.release();
             }
         }
     }
@@ -207,20 +229,20 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
     }
 
     private static final class WithRollback extends JarMachine implements Revertible {
-        WithRollback(StateMachine machine, ContextLoader loader) {
-            super(machine, loader);
+        WithRollback(StateMachine machine, ClassCopy classes) {
+            super(machine, classes);
         }
     }
 
     private static final class WithViews extends JarMachine implements Freezable {
-        WithViews(StateMachine machine, ContextLoader loader) {
-            super(machine, loader);
+        WithViews(StateMachine machine, ClassCopy classes) {
+            super(machine, classes);
         }
     }
 
     private static final class WithBoth extends JarMachine implements Revertible, Freezable {
-        WithBoth(StateMachine machine, ContextLoader loader) {
-            super(machine, loader);
+        WithBoth(StateMachine machine, ClassCopy classes) {
+            super(machine, classes);
         }
     }
 }

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -38,6 +40,9 @@ public final class JarStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(JarStore.class);
     private static final String PARTIAL = ".part";
+    /** A second name of a received jar, under which it was loaded before its version, and so its final name, was known. */
+    private static final String LOADED = ".loaded";
+
     private static final long JAR_BYTES_MAX = 1L << 30;
     /** What a jar must leave free, because the node stops if its log cannot grow. */
     private static final long RESERVE_BYTES = 64L << 20;
@@ -74,10 +79,11 @@ public final class JarStore {
     /** Loads the stored jars. The data directory must be locked. A damaged jar is later fetched again. */
     public void open() {
         try {
+            deleteSecondNames("");
             for (StoredJar file : isEnabled() ? StoredJar.in(config.dataDirectory()) : List.<StoredJar>of()) {
                 try {
                     file.verify();
-                    load(file);
+                    add(file, open(file.file(), file.isDeployed()));
                 } catch (IOException e) {
                     LOG.warn("ignoring a stored jar: {}", e.getMessage());
                 }
@@ -85,6 +91,18 @@ public final class JarStore {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private void deleteSecondNames(String prefix) throws IOException {
+        if (Files.isDirectory(folder)) {
+            for (Path file : FileTree.list(folder, prefix + "*" + LOADED)) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private static String secondNamePrefix(String sha256, boolean isDeployed) {
+        return (isDeployed ? "deployed-" : "configured-") + sha256 + "-";
     }
 
     public List<Jar> all() {
@@ -142,7 +160,8 @@ public final class JarStore {
     }
 
     /** Keeps a copy of the configured jar, in place of an earlier copy of its version. */
-    public void copy(Path configured, int version) throws IOException, InterruptedException {
+    public void copy(Path configured, List<Build> running) throws IOException, InterruptedException {
+        int version = running.get(0).version();
         Jar earlier = find(version, DeployedJars.CONFIGURED).orElse(null);
         if (earlier != null) {
             if (earlier.fingerprint() == Fingerprint.ofContent(configured)) {
@@ -154,17 +173,27 @@ public final class JarStore {
         Path partial = partial(sha256);
         requireRoom(Files.size(configured));
         Files.copy(configured, partial, StandardCopyOption.REPLACE_EXISTING);
-        complete(sha256, false);
+        // A trial machine would initialize the classes that are already running a second time.
+        boolean isProven = running.stream().map(Build::provider).allMatch(VariantJar::isSelfContained);
+        complete(sha256, false, isProven);
     }
 
     /** Verifies a received file, tries it, and makes it durable. Returns an earlier jar with the same content, if any. */
     public Jar complete(String sha256, boolean isDeployed) throws IOException, InterruptedException {
+        return complete(sha256, isDeployed, false);
+    }
+
+    private Jar complete(String sha256, boolean isDeployed, boolean isProven) throws IOException, InterruptedException {
         Path partial = partial(sha256);
+        Path loaded = folder.resolve(secondNamePrefix(sha256, isDeployed) + UUID.randomUUID() + LOADED);
+        Jar added = null;
         try {
             if (!StoredJar.sha256(partial).equals(sha256)) {
                 throw new IOException("the received jar does not have the announced SHA-256; send it again");
             }
-            int version = tryInTime(partial);
+            linkOrCopy(partial, loaded);
+            List<StateMachineProvider> providers = tryInTime(loaded, () -> tryOut(loaded, isDeployed, isProven));
+            int version = providers.get(0).specificationVersion();
             Optional<Jar> same = find(version, isDeployed ? Fingerprint.ofContent(partial) : DeployedJars.CONFIGURED);
             if (same.isPresent()) {
                 return same.get();
@@ -174,14 +203,27 @@ public final class JarStore {
             Files.move(partial, file.file(), StandardCopyOption.ATOMIC_MOVE);
             DurableFile.force(folder);
             DurableFile.force(config.dataDirectory());
-            return load(file);
+            added = add(file, providers);
+            return added;
         } finally {
             Files.deleteIfExists(partial);
+            if (added == null) {
+                Files.deleteIfExists(loaded);
+            }
         }
     }
 
-    private int tryInTime(Path file) throws IOException, InterruptedException {
-        FutureTask<Integer> trial = new FutureTask<>(() -> tryOut(file));
+    private void linkOrCopy(Path existing, Path second) throws IOException {
+        try {
+            Files.createLink(second, existing);
+        } catch (IOException | UnsupportedOperationException e) {
+            requireRoom(Files.size(existing));
+            Files.copy(existing, second);
+        }
+    }
+
+    private static <T> T tryInTime(Path file, Callable<T> task) throws IOException, InterruptedException {
+        FutureTask<T> trial = new FutureTask<>(task);
         Daemons.start("jar-trial", trial);
         try {
             return trial.get(LOAD_SECONDS, TimeUnit.SECONDS);
@@ -207,34 +249,52 @@ public final class JarStore {
         return "the jar's state machine cannot be created: " + root;
     }
 
-    /** Checks that every instance could run the jar, and returns its version. */
-    private int tryOut(Path file) throws IOException {
+    /** Checks that every instance could run the jar, and returns their providers. */
+    private List<StateMachineProvider> tryOut(Path file, boolean isDeployed, boolean isProven) throws IOException {
         if (config.fullInstances().stream().anyMatch(InstanceProfile::hasProgram)) {
             throw new IOException(
                     "an instance runs an external command, which a jar cannot replace; upgrade through 'variants'");
         }
         SortedSet<Integer> versions = new TreeSet<>();
-        for (InstanceProfile own : config.fullInstances()) {
-            StateMachineProvider build = VariantJar.open(file, config.application(), own.variant());
+        List<StateMachineProvider> providers = open(file, isDeployed);
+        for (int i = 0; i < providers.size(); i++) {
+            StateMachineProvider build = providers.get(i);
             if (build.requiredOutputBytes() > config.limits().outputBytes()) {
                 throw new IOException("the jar needs 'limits.output-bytes' of at least " + build.requiredOutputBytes());
             }
             versions.add(build.specificationVersion());
-            Machines.close(build.create(own.settings()));
+            if (!isProven) {
+                MachineSource source =
+                        new MachineSource(new Build(config.fullInstances().get(i), build));
+                Machines.close(source.create());
+                source.release();
+            }
         }
         if (versions.size() > 1 || versions.first() < 1) {
             throw new IOException(
                     "the jar's variants have the versions " + versions + "; accepted: one version, from 1");
         }
-        return versions.first();
+        return providers;
     }
 
-    private Jar load(StoredJar file) throws IOException {
+    /** Returns a provider for each instance. */
+    private List<StateMachineProvider> open(Path file, boolean isDeployed) throws IOException {
+        List<StateMachineProvider> providers = new ArrayList<>();
+        for (InstanceProfile own : config.fullInstances()) {
+            providers.add(
+                    isDeployed
+                            ? VariantJar.openDeployed(file, config.application(), own.variant())
+                            : VariantJar.open(file, config.application(), own.variant()));
+        }
+        return providers;
+    }
+
+    private Jar add(StoredJar file, List<StateMachineProvider> providers) {
         List<Build> builds = new ArrayList<>();
         for (InstanceProfile own : config.fullInstances()) {
             InstanceProfile profile =
                     own.from(file.file()).named(own.name().isEmpty() ? "v" + file.version() : own.name());
-            builds.add(new Build(profile, file.open(config.application(), own.variant())));
+            builds.add(new Build(profile, providers.get(builds.size())));
         }
         Jar jar = new Jar(file, Fingerprint.ofContent(file.file()), builds);
         all.add(jar);
@@ -245,6 +305,7 @@ public final class JarStore {
     public void remove(Jar jar) throws IOException {
         all.remove(jar);
         Files.deleteIfExists(jar.file().file());
+        deleteSecondNames(secondNamePrefix(jar.file().sha256(), jar.file().isDeployed()));
         LOG.info("deleted a jar that is no longer needed: file={}", jar.file().file());
     }
 

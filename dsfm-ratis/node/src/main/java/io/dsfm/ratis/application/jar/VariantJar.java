@@ -1,5 +1,6 @@
 package io.dsfm.ratis.application.jar;
 
+import io.dsfm.ratis.application.jar.jvm.IsolationError;
 import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -16,12 +17,11 @@ import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.function.Function;
 import java.util.jar.JarFile;
-import java.util.stream.Stream;
 
 /**
- * A variant loaded from its own jar. Variants on the {@link ApplicationClassPath} get the same wrapper. Each machine that
- * it creates has a new {@link InstanceLoader}, so it shares no static fields with the provider or another machine. A loader is
- * unloaded once it is unreachable.
+ * A variant loaded from its own jar. Variants on the {@link ApplicationClassPath} get the same wrapper. A node creates its machines
+ * through a {@link MachineSource} for each instance. Those that {@link #create()} returns share their static fields with each other, so
+ * they belong on one thread. A loader is unloaded once it is unreachable.
  *
  * <p>Threading: thread-safe.
  */
@@ -123,6 +123,12 @@ public final class VariantJar implements StateMachineProvider {
                         + (all.isEmpty() ? "no provider in META-INF/services" : String.join(", ", all)));
     }
 
+    /** Whether a build has needed nothing so far that a copy of its jar would lack. */
+    static boolean isSelfContained(StateMachineProvider build) {
+        return build instanceof VariantJar jar
+                && !(jar.loader instanceof ApplicationLoader classPath && classPath.hasBorrowed());
+    }
+
     boolean isFromSource() {
         return isFromSource;
     }
@@ -206,24 +212,46 @@ public final class VariantJar implements StateMachineProvider {
     }
 
     private StateMachine createWith(Function<StateMachineProvider, StateMachine> factory) {
-        if (sharesStatics) {
-            return contextLoader.call(() -> JarMachine.of(factory.apply(provider), contextLoader));
+        ClassCopies copies = loader.copies();
+        String name = Variants.nameOf(provider);
+        try {
+            return createIn(sharesStatics ? copies.original() : copies.ofVariant(name), factory);
+        } catch (IsolationError e) {
+            // A command runs its variants on one thread, so they can share classes that cannot be initialized twice.
+            if (!copies.tryShareOriginal(name)) {
+                throw e;
+            }
+            return createIn(copies.original(), factory);
         }
-        ContextLoader own = new ContextLoader(new InstanceLoader(loader));
-        return own.call(() -> JarMachine.of(factory.apply(providerIn(own.loader())), own));
     }
 
-    private StateMachineProvider providerIn(ClassLoader instance) {
+    StateMachine createIn(ClassCopy classes, Function<StateMachineProvider, StateMachine> factory) {
+        classes.requireIsolated();
+        try {
+            return classes.context().call(() -> JarMachine.of(factory.apply(providerIn(classes)), classes));
+        } catch (Error e) {
+            throw classes.explain(e);
+        } catch (RuntimeException e) {
+            // A singleton may also be created on first use. Invalid settings and a service's engine have their own
+            // messages.
+            boolean isCopy = !classes.equals(loader.copies().original());
+            if (isCopy && !isFromSource && !(e instanceof IllegalArgumentException)) {
+                throw new IsolationError("create() threw " + e, e);
+            }
+            throw e;
+        }
+    }
+
+    private StateMachineProvider providerIn(ClassCopy classes) {
+        // The provider of a bundled sample is on the JVM's class path, whose classes all groups would share.
+        boolean isOfBuild = isFromSource || loader.equals(provider.getClass().getClassLoader());
+        if (isOfBuild && classes.equals(loader.copies().original())) {
+            return provider;
+        }
         String name = Variants.nameOf(provider);
-        Stream<StateMachineProvider> copies = isFromSource
-                ? VariantSources.variants(instance).stream()
-                        .filter(copy -> Variants.nameOf(copy).equals(name))
-                : ServiceLoader.load(StateMachineProvider.class, instance).stream()
-                        .filter(listed -> listed.type()
-                                .getName()
-                                .equals(provider.getClass().getName()))
-                        .map(ServiceLoader.Provider::get);
-        return copies.filter(copy -> copy.specificationVersion() == specificationVersion())
+        return classes.providers().stream()
+                .filter(copy -> Variants.nameOf(copy).equals(name))
+                .filter(copy -> copy.specificationVersion() == specificationVersion())
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(
                         "the build no longer lists its variant; restore its files, or restart: variant=" + name));
@@ -231,6 +259,14 @@ public final class VariantJar implements StateMachineProvider {
 
     @Override
     public TextFormat textFormat() {
-        return contextLoader.wrap(TextFormat.class, contextLoader.call(provider::textFormat));
+        TextFormat format = contextLoader.call(provider::textFormat);
+        // The default format and a service's run none of the application's code.
+        if (isFromSource || !loader.equals(format.getClass().getClassLoader())) {
+            return contextLoader.wrap(TextFormat.class, format);
+        }
+        ClassCopy classes = loader.copies().forText();
+        ContextLoader context = classes.context();
+        return context.wrap(
+                TextFormat.class, context.call(() -> providerIn(classes).textFormat()));
     }
 }

@@ -120,10 +120,8 @@ public final class Variants {
      * them. Does nothing unless both come from a jar or from the application's class path.
      */
     public static void preload(StateMachine next, StateMachineProvider running) {
-        if (next instanceof JarMachine target
-                && target.contextLoader.loader() instanceof InstanceLoader loader
-                && running instanceof VariantJar model) {
-            loader.preloadLike(model.loader());
+        if (next instanceof JarMachine target && running instanceof VariantJar model) {
+            target.classes.preloadLike(model.loader());
         }
     }
 

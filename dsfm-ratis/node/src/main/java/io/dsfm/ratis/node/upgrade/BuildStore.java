@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.upgrade;
 import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.jar.JarMachine;
+import io.dsfm.ratis.application.jar.MachineSource;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.node.instance.ProcessReplicas;
@@ -13,7 +14,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One build and its host process, if it has one, which starts on first use.
+ * One instance's build, with its copy of the classes or its host process. It gets either on first use.
  *
  * <p>Threading: any thread; only the replica's thread uses the machines.
  */
@@ -23,6 +24,7 @@ final class BuildStore {
     private final NodeConfig config;
     private final SnapshotStore snapshots;
     private final Runnable onLost;
+    private final MachineSource source;
     private @Nullable ProcessReplicas process;
     private boolean isClosed;
     private volatile boolean isTransferable;
@@ -32,6 +34,7 @@ final class BuildStore {
         this.config = config;
         this.snapshots = snapshots;
         this.onLost = onLost;
+        this.source = new MachineSource(build);
     }
 
     Build build() {
@@ -54,17 +57,26 @@ final class BuildStore {
     StateMachine machine(int version) {
         try {
             ProcessReplicas host = open();
-            StateMachine machine =
-                    host == null ? provider().create(build.profile().settings()) : host.machine();
-            onMachine(machine);
+            StateMachine machine = host == null ? source.create() : host.machine();
+            noteCapabilities(machine);
             return Builds.at(version, provider(), machine);
         } catch (IOException e) {
             throw new MachineLostException("cannot start a host process: " + e.getMessage(), e);
         }
     }
 
-    /** Notes the capabilities of a machine of this build, which a trial may have created. */
+    /** Continues with a machine of this build, which a trial may have created. */
     void onMachine(StateMachine machine) {
+        source.adopt(machine);
+        noteCapabilities(machine);
+    }
+
+    /** Gives up the classes, but not the host process. */
+    void releaseClasses() {
+        source.release();
+    }
+
+    private void noteCapabilities(StateMachine machine) {
         isTransferable = JarMachine.transferable(machine) != null;
     }
 
@@ -110,8 +122,15 @@ final class BuildStore {
         return made;
     }
 
-    /** Ends the host process, if any. The next machine gets a new one. */
+    /** Like {@link #dispose}, on the thread of an instance that continues with another build. */
+    void retire() {
+        source.retire();
+        dispose();
+    }
+
+    /** Gives up the classes, and ends the host process, if any. The next machine gets a new process. */
     void dispose() {
+        source.release();
         ProcessReplicas made = detach();
         if (made != null) {
             made.dispose();

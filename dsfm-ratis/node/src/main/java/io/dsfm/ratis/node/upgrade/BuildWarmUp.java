@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads and compiles the code of a build before it takes over, since results would otherwise wait for that. It
  * runs the handover between two empty machines, and executes the log's latest inputs on the new one. No copy of
- * the state is needed, but code that only a real state reaches is not compiled. The machine that takes over has its own
- * class loader, so it gains only from the code that a build's instances share: the service library, Protobuf and the JDK.
+ * the state is needed, but code that only a real state reaches is not compiled.
  *
  * <p>Threading: the trial's thread; single use.
  */

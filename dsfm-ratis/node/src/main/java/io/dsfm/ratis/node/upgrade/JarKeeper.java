@@ -83,7 +83,7 @@ public final class JarKeeper {
         boolean isOneJar = files.size() == 1 && Files.isRegularFile(files.get(0));
         if (version == builds.version() && !store.hasDeployed(version) && isOneJar) {
             try {
-                store.copy(files.get(0), version);
+                store.copy(files.get(0), builds.configured());
             } catch (IOException e) {
                 LOG.warn(
                         "cannot keep a copy of the configured jar, so leave it in place: file={}, {}",

@@ -217,8 +217,12 @@ public final class VersionTrial {
                 && !Builds.executes(target.provider(), from);
         if (mayHandOver) {
             phase = "warming up the new version";
+            // A service's constructor also runs beside its calls for a long query, so an empty one needs no classes of
+            // its own.
+            BuildStore running = live.of(from);
+            BuildStore source = Variants.isFromSource(running.provider()) ? running : copies.of(running.build());
             new BuildWarmUp(request.feed(), request.finalIndex().getAsLong(), live.outputBytesMax(), this::onStep)
-                    .run(copies.of(live.of(from).build()), from, copies.of(target), request.version());
+                    .run(source, from, copies.of(target), request.version());
             prepared = copies.of(target).machine(request.version());
             Variants.preload(prepared, live.of(from).provider());
             Takeover takeover = planOnInstance(prepared);

@@ -235,6 +235,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     @Override
     public void forgetLatest() {
         latest = null;
+        builds.forEach(BuildStore::releaseClasses); // another thread continues in the forgotten machine
     }
 
     @Override
@@ -450,7 +451,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     public void discard(StateMachine machine, int version) {
         BuildStore store = ran.get(version);
         if (store != null && store != running()) {
-            store.dispose();
+            store.retire();
         }
     }
 

@@ -2,6 +2,7 @@ package io.dsfm.ratis.application.jar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -15,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every instance has its own static fields and native libraries, and leaves nothing behind. */
+/** Every instance keeps its own static fields and native libraries, and a replaced build leaves nothing behind. */
 @Timeout(120)
 final class InstanceLoaderTest {
 
@@ -35,6 +35,11 @@ final class InstanceLoaderTest {
                 public String variant() { return "plain"; }
                 public int specificationVersion() { return 1; }
                 public byte[] schema() { return new byte[] {++Machine.calls}; }
+                public TextFormat textFormat() {
+                    return new TextFormat() {
+                        public String formatReply(java.nio.ByteBuffer reply) { return "" + ++Machine.calls; }
+                    };
+                }
                 public StateMachine create() { return new Machine(); }
             }
             """;
@@ -87,20 +92,83 @@ final class InstanceLoaderTest {
                 : VariantJar.open(jar(), "calls", "plain");
     }
 
+    private static MachineSource instanceOf(StateMachineProvider provider) {
+        return new MachineSource(new Build(InstanceProfile.of("plain"), provider));
+    }
+
     private static int ask(StateMachine machine, String query) {
         return machine.query(ByteBuffer.wrap(query.getBytes(StandardCharsets.UTF_8)))[0];
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void instancesShareNoStaticFieldWithEachOtherOrTheProvider(boolean isOnClassPath) throws IOException {
+    void aSingleInstanceRunsTheProvidersClasses(boolean isOnClassPath) throws IOException {
         StateMachineProvider provider = open(isOnClassPath);
-        StateMachine first = provider.create();
 
-        assertThat(ask(first, "count")).isEqualTo(1);
         assertThat(provider.schema()).containsExactly(1);
-        assertThat(ask(provider.create(Map.of()), "count")).isEqualTo(1);
-        assertThat(ask(first, "count")).isEqualTo(2);
+        assertThat(ask(instanceOf(provider).create(), "count")).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eachInstanceKeepsItsOwnStaticFieldsThroughRestores(boolean isOnClassPath) throws IOException {
+        StateMachineProvider provider = open(isOnClassPath);
+        MachineSource first = instanceOf(provider);
+        MachineSource second = instanceOf(provider);
+
+        assertThat(askOnce(first, "count")).isEqualTo(1);
+        assertThat(askOnce(first, "count")).isEqualTo(2);
+        assertThat(askOnce(second, "count")).isEqualTo(1);
+        assertThat(askOnce(second, "count")).isEqualTo(2);
+        assertThat(askOnce(first, "count")).isEqualTo(3);
+    }
+
+    private static int askOnce(MachineSource source, String query) {
+        StateMachine machine = source.create();
+        int answer = ask(machine, query);
+        Machines.close(machine);
+        return answer;
+    }
+
+    @Test
+    void releasedClassesAreReusedOnlyOnceTheirMachineIsClosed() throws IOException {
+        StateMachineProvider provider = open(false);
+        MachineSource source = instanceOf(provider);
+        StateMachine hanging = source.create();
+        assertThat(ask(hanging, "count")).isEqualTo(1);
+
+        source.release();
+        assertThat(askOnce(source, "count")).isEqualTo(1);
+
+        Machines.close(hanging);
+        assertThat(askOnce(instanceOf(provider), "count")).isEqualTo(2);
+    }
+
+    @Test
+    void anInstanceKeepsTheClassesOfAStandbyThatItHasTakenOver() throws IOException {
+        StateMachineProvider provider = open(false);
+        MachineSource trial = instanceOf(provider);
+        MachineSource instance = instanceOf(provider);
+        StateMachine standby = trial.create();
+        assertThat(ask(standby, "count")).isEqualTo(1);
+
+        trial.release();
+        instance.adopt(standby);
+        Machines.close(standby);
+
+        assertThat(askOnce(instanceOf(provider), "count")).isEqualTo(1);
+        assertThat(askOnce(instance, "count")).isEqualTo(2);
+    }
+
+    @Test
+    void aNodeKeepsTheTextFormatAwayFromItsInstancesButACommandDoesNot() throws IOException {
+        StateMachineProvider onNode = open(false);
+        assertThat(askOnce(instanceOf(onNode), "count")).isEqualTo(1);
+        assertThat(onNode.textFormat().formatReply(ByteBuffer.allocate(0))).isEqualTo("1");
+
+        StateMachineProvider inCommand = VariantJar.open(jar(), "calls", "plain");
+        assertThat(ask(inCommand.create(), "count")).isEqualTo(1);
+        assertThat(inCommand.textFormat().formatReply(ByteBuffer.allocate(0))).isEqualTo("2");
     }
 
     @Test
@@ -119,12 +187,12 @@ final class InstanceLoaderTest {
     }
 
     @Test
-    void aRebuildRunsTheSameCodeAfterTheJarIsOverwritten() throws IOException {
+    void aLaterCopyRunsTheSameCodeAfterTheJarIsOverwritten() throws IOException {
         StateMachineProvider provider = open(false);
         Machines.close(provider.create());
         Files.writeString(jar(), "another build");
 
-        assertThat(ask(provider.create(), "count")).isEqualTo(1);
+        assertThat(askOnce(instanceOf(provider), "count")).isEqualTo(1);
     }
 
     @Tag("slow") // needs gcc
@@ -138,17 +206,11 @@ final class InstanceLoaderTest {
             for (String way : List.of(
                     "System.load", "Runtime.load", "Runtime::load", "System.loadLibrary", "Runtime.loadLibrary")) {
                 String query = way + " " + library;
-                StateMachine first = provider.create();
-                StateMachine second = provider.create();
-                assertThat(ask(first, query)).as(way).isEqualTo(1);
-                assertThat(ask(second, query)).as(way).isEqualTo(1);
-
-                Machines.close(first);
-                StateMachine rebuilt = provider.create();
-                assertThat(ask(rebuilt, query)).as(way).isEqualTo(1);
-                assertThat(ask(second, query)).as(way).isEqualTo(2);
-                Machines.close(second);
-                Machines.close(rebuilt);
+                MachineSource first = instanceOf(provider);
+                MachineSource second = instanceOf(provider);
+                assertThat(askOnce(first, query)).as(way).isEqualTo(1);
+                assertThat(askOnce(second, query)).as(way).isEqualTo(1);
+                assertThat(askOnce(first, query)).as(way).isEqualTo(2);
             }
         } finally {
             System.setProperty("java.library.path", before);
@@ -157,28 +219,29 @@ final class InstanceLoaderTest {
 
     @Tag("slow") // needs gcc
     @Test
-    void rebuildsOnOneThreadLeaveNoLoaderFileOrLibraryBehind() throws Exception {
-        StateMachineProvider provider = open(true);
+    void buildsOnOneThreadLeaveNoLoaderFileOrLibraryBehind() throws Exception {
+        Releases.compile(jar(), "calls.Provider", PROVIDER, MACHINE);
         String query = "System.load " + compileLibrary();
-        List<WeakReference<ClassLoader>> loaders = new ArrayList<>(List.of(runAndClose(provider, query)));
-        long openFiles = descriptorsOfJar();
+        List<WeakReference<ClassLoader>> loaders = new ArrayList<>();
 
         for (int i = 0; i < 20; i++) {
-            loaders.add(runAndClose(provider, query));
+            loaders.add(runAndRetire(query));
         }
 
-        assertThat(descriptorsOfJar()).isEqualTo(openFiles);
         while (loaders.stream().anyMatch(loader -> !loader.refersTo(null))
+                || descriptorsOfJar() > 0
                 || Files.readString(Path.of("/proc/self/maps")).contains("libcalls.so")) {
             System.gc();
             Thread.sleep(10); // a thread of the JVM unloads the libraries
         }
-        runAndClose(provider, query);
+        runAndRetire(query);
     }
 
-    private static WeakReference<ClassLoader> runAndClose(StateMachineProvider provider, String query) {
-        StateMachine machine = provider.create();
+    private WeakReference<ClassLoader> runAndRetire(String query) throws IOException {
+        MachineSource source = instanceOf(VariantJar.open(jar(), "calls", "plain"));
+        StateMachine machine = source.create();
         assertThat(ask(machine, query)).isEqualTo(1);
+        source.retire();
         Machines.close(machine);
         return new WeakReference<>(((JarMachine) machine).contextLoader.loader());
     }

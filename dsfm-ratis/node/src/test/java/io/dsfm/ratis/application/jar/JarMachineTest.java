@@ -2,6 +2,7 @@ package io.dsfm.ratis.application.jar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.application.jar.jvm.Registries;
 import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
@@ -9,6 +10,7 @@ import io.dsfm.statemachine.Transferable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Proxy;
+import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.Test;
 final class JarMachineTest {
 
     private final ClassLoader loader = new ClassLoader(getClass().getClassLoader()) {};
+    private final ClassCopy classes =
+            new ClassCopy(loader, new Registries(loader), new ApplicationLoader(new URL[0], loader).copies());
     private final List<String> callsWithLoader = new ArrayList<>();
 
     private Object recording(Class<?>... types) {
@@ -29,7 +33,7 @@ final class JarMachineTest {
     }
 
     private StateMachine wrapped(Class<?>... types) {
-        return JarMachine.of((StateMachine) recording(types), new ContextLoader(loader));
+        return JarMachine.of((StateMachine) recording(types), classes);
     }
 
     @Test

@@ -66,12 +66,12 @@ final class VariantJarTest {
     }
 
     @Test
-    void staticStateBelongsToOneInstance() {
+    void staticStateBelongsToOneLoadedJar() {
         StateMachineProvider first = open(next);
         first.create();
         StateMachine third = List.of(first.create(), first.create()).get(1);
 
-        assertThat(ask(third, "made")).containsExactly(1);
+        assertThat(ask(third, "made")).containsExactly(3);
         assertThat(ask(open(next).create(), "made")).containsExactly(1);
     }
 

@@ -2,11 +2,11 @@ package io.dsfm.ratis.node.upgrade.shadow;
 
 import io.dsfm.ratis.application.host.RemoteMachines;
 import io.dsfm.ratis.application.jar.Build;
+import io.dsfm.ratis.application.jar.MachineSource;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.statemachine.StateMachine;
-import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class MachineFactory {
 
     private final InstanceProfile profile;
-    private final StateMachineProvider provider;
+    private final MachineSource source;
     private final Duration timeout;
     private final @Nullable RemoteMachines processes;
     private volatile @Nullable ThreadedMachine threaded;
@@ -29,7 +29,7 @@ final class MachineFactory {
     /** Starts the host process, if the build has one, without waiting for it. */
     MachineFactory(Build build, NodeConfig config) throws IOException {
         this.profile = build.profile();
-        this.provider = build.provider();
+        this.source = new MachineSource(build);
         this.timeout = config.arbiter().stall();
         this.processes = profile.process() == null ? null : RemoteMachines.of(build, config);
     }
@@ -46,10 +46,12 @@ final class MachineFactory {
         ThreadedMachine before = threaded;
         if (before != null) {
             before.close();
+            before.awaitClosed();
             if (before.isHanging()) {
                 throw new MachineLostException("the state machine hangs and occupies a core until the node restarts;"
                         + " run it out of process");
             }
+            source.release(); // the next machine gets the same classes, unless the last one is still running
         }
         if (isClosed) {
             throw new MachineLostException("the node is shutting down");
@@ -57,7 +59,7 @@ final class MachineFactory {
         ThreadedMachine next = new ThreadedMachine(profile.label(), timeout);
         threaded = next;
 
-        return next.begin(() -> provider.create(profile.settings()));
+        return next.begin(source::create);
     }
 
     /** Returns the host's heap usage in percent. Only for the thread that uses the machines. */
@@ -102,5 +104,6 @@ final class MachineFactory {
         if (last != null) {
             last.awaitClosed();
         }
+        source.release();
     }
 }

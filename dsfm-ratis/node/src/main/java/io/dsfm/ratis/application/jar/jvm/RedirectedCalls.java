@@ -1,30 +1,47 @@
-package io.dsfm.ratis.application.jar;
+package io.dsfm.ratis.application.jar.jvm;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URL;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.CodeSigner;
-import java.security.CodeSource;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Redirects a class's calls of {@code load} and {@code loadLibrary}, in {@link System} and {@link Runtime}, to
- * {@link NativeLibraries}. A class loader has no hook for {@code load}.
+ * Redirects a class's calls of the JVM's registries to {@link NativeLibraries}, {@link RegistryCalls} and {@link DriverCalls}. A
+ * class loader has no hook for them.
  *
  * <p>No instruction moves, so this needs no bytecode library, which would reject the class files of later Java versions.
  *
  * <p>Source: The Java Virtual Machine Specification, chapters 4 and 6.
  */
-final class NativeCalls {
+public final class RedirectedCalls {
 
-    static final String TARGET = NativeLibraries.class.getName();
+    /** {@code methods} matches a name followed by a descriptor. The target has a static method for each. */
+    private record Redirect(String owner, Pattern methods, Class<?> target) {
+        Redirect(String owner, String methods, Class<?> target) {
+            this(owner, Pattern.compile(methods), target);
+        }
+    }
 
-    private static final Pattern LOAD_METHOD = Pattern.compile("java/lang/(System|Runtime)\\.load(Library)?");
+    /** The only owner whose methods are not static. */
+    private static final String RUNTIME = "java/lang/Runtime";
+
+    private static final List<Redirect> REDIRECTS = List.of(
+            new Redirect("java/lang/System", "load(Library)?\\(.*", NativeLibraries.class),
+            new Redirect(RUNTIME, "load(Library)?\\(.*", NativeLibraries.class),
+            new Redirect(
+                    "java/security/Security",
+                    "(addProvider|insertProviderAt|removeProvider|getProviders?)\\(.*",
+                    RegistryCalls.class),
+            new Redirect("javax/crypto/Cipher", "getInstance\\((Ljava/lang/String;){2}\\).*", RegistryCalls.class),
+            new Redirect("java/lang/management/ManagementFactory", "getPlatformMBeanServer\\(.*", RegistryCalls.class),
+            new Redirect("java/sql/DriverManager", "(getConnection|getDrivers?|drivers)\\(.*", DriverCalls.class));
+
+    private static final String PACKAGE_PREFIX = RedirectedCalls.class.getPackageName() + ".";
     private static final int POOL_COUNT_OFFSET = 8;
 
     // Tags in the constant pool.
@@ -63,7 +80,7 @@ final class NativeCalls {
     private final ByteArrayOutputStream added = new ByteArrayOutputStream();
     private int nextConstant;
 
-    private NativeCalls(byte[] classFile) {
+    private RedirectedCalls(byte[] classFile) {
         file = ByteBuffer.wrap(classFile.clone());
         nextConstant = file.getChar(POOL_COUNT_OFFSET);
         constants = new int[nextConstant];
@@ -84,26 +101,37 @@ final class NativeCalls {
         poolEnd = offset;
     }
 
-    /** Returns the class file of {@link #TARGET}, as if it came from {@code location}. */
-    static ClassFiles.ClassFile targetFile(URL location) throws ClassNotFoundException {
-        try (InputStream in = NativeLibraries.class.getResourceAsStream("NativeLibraries.class")) {
-            return new ClassFiles.ClassFile(in.readAllBytes(), new CodeSource(location, (CodeSigner[]) null), null);
+    /** Whether a class belongs to this package, which redirected classes must be able to see. */
+    public static boolean isSupport(String className) {
+        return className.startsWith(PACKAGE_PREFIX);
+    }
+
+    /** Whether calls are redirected to a class, which each loader must then define itself. */
+    public static boolean isTarget(String className) {
+        return REDIRECTS.stream().anyMatch(each -> each.target().getName().equals(className));
+    }
+
+    /** Returns the class file of a {@linkplain #isTarget target}. */
+    public static byte[] targetFile(String className) throws ClassNotFoundException {
+        String file = className.substring(PACKAGE_PREFIX.length()) + ".class";
+        try (InputStream in = RedirectedCalls.class.getResourceAsStream(file)) {
+            return in.readAllBytes();
         } catch (IOException e) {
-            throw new ClassNotFoundException(TARGET, e);
+            throw new ClassNotFoundException(className, e);
         }
     }
 
-    static byte[] redirect(byte[] classFile) {
+    /** Returns the class file with its calls redirected. */
+    public static byte[] redirect(byte[] classFile) {
         String text = new String(classFile, StandardCharsets.ISO_8859_1);
-        boolean mayLoad =
-                text.contains("load") && (text.contains("java/lang/System") || text.contains("java/lang/Runtime"));
-        return mayLoad ? new NativeCalls(classFile).rewrite() : classFile;
+        boolean mayCall = REDIRECTS.stream().anyMatch(each -> text.contains(each.owner()));
+        return mayCall ? new RedirectedCalls(classFile).rewrite() : classFile;
     }
 
     private byte[] rewrite() {
         for (int index = 1; index < constants.length; index++) {
             if (file.get(constants[index]) == METHOD) {
-                redirectIfLoad(index);
+                redirectIfListed(index);
             }
         }
         if (redirected.isEmpty()) {
@@ -122,17 +150,21 @@ final class NativeCalls {
                 .array();
     }
 
-    private void redirectIfLoad(int method) {
+    private void redirectIfListed(int method) {
         String owner = text(reference(reference(method, 0), 0));
         int name = reference(reference(method, 1), 0);
-        if (!LOAD_METHOD.matcher(owner + "." + text(name)).matches()) {
-            return;
+        int descriptor = reference(reference(method, 1), 1);
+        for (Redirect each : REDIRECTS) {
+            if (each.owner().equals(owner)
+                    && each.methods().matcher(text(name) + text(descriptor)).matches()) {
+                String receiver = owner.equals(RUNTIME) ? "L" + RUNTIME + ";" : "";
+                int type = addText("(" + receiver + text(descriptor).substring(1));
+                int target = addText(each.target().getName().replace('.', '/'));
+                file.putChar(constants[method] + 1, (char) add(CLASS, target));
+                file.putChar(constants[method] + 3, (char) add(NAME_AND_TYPE, name, type));
+                redirected.add(method);
+            }
         }
-        String receiver = owner.endsWith("Runtime") ? "Ljava/lang/Runtime;" : "";
-        int type = addText("(" + receiver + "Ljava/lang/String;)V");
-        file.putChar(constants[method] + 1, (char) add(CLASS, addText(TARGET.replace('.', '/'))));
-        file.putChar(constants[method] + 3, (char) add(NAME_AND_TYPE, name, type));
-        redirected.add(method);
     }
 
     private void makeHandlesStatic() {

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.application.jar;
+package io.dsfm.ratis.application.jar.jvm;
 
 import java.io.File;
 import java.io.IOException;
@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Loads a private copy of a native library, because the JVM lets only one class loader load a given file. {@link NativeCalls}
+ * Loads a private copy of a native library, because the JVM lets only one class loader load a given file. {@link RedirectedCalls}
  * redirects the application's calls here.
  *
  * <p>The JVM binds a library to its caller's loader, so every loader defines this class again. It may use only the JDK.

@@ -1,0 +1,88 @@
+package io.dsfm.ratis.application.jar;
+
+import io.dsfm.ratis.application.jar.jvm.Registries;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The copies of one build's classes. The first instance runs the original, which also serves the provider. A copy is added only if
+ * all are in use, so static initializers run once for each instance that runs at the same time.
+ *
+ * <p>Threading: thread-safe. No application code runs under its lock.
+ */
+final class ClassCopies {
+
+    private final BuildLoader build;
+    private final ClassCopy original;
+    private final List<ClassCopy> all = new ArrayList<>();
+    private final Map<String, ClassCopy> byVariant = new HashMap<>();
+    private @Nullable ClassCopy forText;
+    private boolean hasInstances;
+    private volatile boolean areSeveral;
+
+    ClassCopies(BuildLoader build) {
+        this.build = build;
+        this.original = new ClassCopy(build, new Registries(build), this);
+        all.add(original);
+    }
+
+    ClassCopy original() {
+        return original;
+    }
+
+    /** Takes the first copy that is not in use. The caller releases it. */
+    synchronized ClassCopy take() {
+        for (ClassCopy copy : all) {
+            if (copy.tryTake()) {
+                return copy;
+            }
+        }
+        ClassCopy added = newCopy();
+        added.retain();
+        all.add(added);
+        return added;
+    }
+
+    /** Returns the copy for a variant's machines outside a node, in a command or a host process. It is never released. */
+    synchronized ClassCopy ofVariant(String name) {
+        return byVariant.computeIfAbsent(name, unused -> take());
+    }
+
+    /** Lets a variant's further machines run the original, unless a node's instance may run that on another thread. */
+    synchronized boolean tryShareOriginal(String name) {
+        if (!hasInstances) {
+            byVariant.put(name, original);
+        }
+        return !hasInstances;
+    }
+
+    /** Notes that a node's threads may run this build. */
+    synchronized void onInstance() {
+        hasInstances = true;
+    }
+
+    /** Returns the copy for the text format, which a node calls while instances run, and which may use their static codecs. */
+    synchronized ClassCopy forText() {
+        if (hasInstances && forText == null) {
+            forText = newCopy();
+        }
+        return forText == null ? original : forText;
+    }
+
+    private ClassCopy newCopy() {
+        areSeveral = true;
+        return new InstanceLoader(build).copy();
+    }
+
+    boolean areSeveral() {
+        return areSeveral;
+    }
+
+    /** The original defines every class before a copy does, so it knows whether any of them has a security provider. */
+    boolean mayConfuseProviders() {
+        return areSeveral && original.registries().providers().hasProviderClass();
+    }
+}

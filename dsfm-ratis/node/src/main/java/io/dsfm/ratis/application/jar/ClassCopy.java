@@ -1,0 +1,153 @@
+package io.dsfm.ratis.application.jar;
+
+import io.dsfm.ratis.application.jar.jvm.IsolationError;
+import io.dsfm.ratis.application.jar.jvm.Registries;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Queue;
+import java.util.ServiceLoader;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A build's classes in one class loader, and so one set of their static fields. It is in use while a {@link MachineSource}
+ * holds it or one of its machines is open. No other source can take it meanwhile.
+ *
+ * <p>Threading: thread-safe.
+ */
+final class ClassCopy {
+
+    private final ContextLoader context;
+    private final Registries registries;
+    private final ClassCopies siblings;
+    private final AtomicInteger uses = new AtomicInteger();
+    private final Queue<Class<?>> threadLocalUsers = new ConcurrentLinkedQueue<>();
+    private volatile boolean isRetired;
+    private volatile @Nullable List<StateMachineProvider> providers;
+
+    ClassCopy(ClassLoader loader, Registries registries, ClassCopies siblings) {
+        this.context = new ContextLoader(loader);
+        this.registries = registries;
+        this.siblings = siblings;
+    }
+
+    ContextLoader context() {
+        return context;
+    }
+
+    Registries registries() {
+        return registries;
+    }
+
+    /** Notes a class that has its own static fields in this copy. */
+    void onDefined(Class<?> type, byte[] classFile) {
+        registries.providers().onDefined(type);
+        if (new String(classFile, StandardCharsets.ISO_8859_1).contains("ThreadLocal;")) {
+            threadLocalUsers.add(type);
+        }
+    }
+
+    /** Instantiates all the build's providers, as the original did, because one may set up a library for the others. */
+    List<StateMachineProvider> providers() {
+        List<StateMachineProvider> known = providers;
+        if (known == null) {
+            ClassLoader loader = context.loader();
+            List<StateMachineProvider> listed = ServiceLoader.load(StateMachineProvider.class, loader).stream()
+                    .map(ServiceLoader.Provider::get)
+                    .toList();
+            known = Stream.concat(listed.stream(), VariantSources.variants(loader).stream())
+                    .toList();
+            providers = known;
+        }
+        return known;
+    }
+
+    /** Loads and links the classes with the names that another build has loaded. Initializes none. */
+    void preloadLike(BuildLoader other) {
+        for (String name : other.definedNames()) {
+            try {
+                // Reflection links a class, which includes its verification.
+                Class<?> loaded = Class.forName(name, false, context.loader());
+                Constructor<?>[] unused = loaded.getDeclaredConstructors();
+            } catch (ClassNotFoundException | LinkageError e) {
+                // This build does not have the class, or lacks an optional dependency of it.
+            }
+        }
+    }
+
+    /** Takes the copy if it is not in use. */
+    boolean tryTake() {
+        boolean isTaken = uses.compareAndSet(0, 1);
+        if (isTaken) {
+            isRetired = false;
+        }
+        return isTaken;
+    }
+
+    void retain() {
+        uses.incrementAndGet();
+    }
+
+    void release() {
+        if (isRetired && uses.get() == 1) {
+            context.run(this::removeThreadLocals);
+        }
+        uses.decrementAndGet();
+    }
+
+    /** Notes that the instance has switched to another build. */
+    void retire() {
+        isRetired = true;
+    }
+
+    /** Throws an {@link IsolationError} if the call that has just ended may have used another copy's classes. */
+    void requireIsolated() {
+        if (siblings.mayConfuseProviders()) {
+            registries.providers().requireRouted();
+        }
+    }
+
+    /** Adds the likely cause and the remedy to a static initializer's failure, if the build has other copies. */
+    Error explain(Error failure) {
+        if (!siblings.areSeveral() || failure instanceof IsolationError || failure instanceof VirtualMachineError) {
+            return failure;
+        }
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            for (StackTraceElement frame : cause.getStackTrace()) {
+                if (frame.getMethodName().equals("<clinit>")) {
+                    return new IsolationError(
+                            "the static initializer of " + frame.getClassName() + " threw " + cause, failure);
+                }
+            }
+        }
+        return failure;
+    }
+
+    /**
+     * Removes the current thread's values of all static {@link ThreadLocal}s. The thread then runs the next build,
+     * and a value would keep this loader reachable through its class.
+     */
+    private void removeThreadLocals() {
+        for (Class<?> type : threadLocalUsers) {
+            try {
+                for (Field field : type.getDeclaredFields()) {
+                    if (Modifier.isStatic(field.getModifiers())
+                            && ThreadLocal.class.isAssignableFrom(field.getType())) {
+                        field.setAccessible(true);
+                        if (field.get(null) instanceof ThreadLocal<?> local) {
+                            local.remove();
+                        }
+                    }
+                }
+            } catch (IllegalAccessException | LinkageError e) {
+                // The class lacks an optional dependency, or its initializer has failed.
+            }
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.dsfm.ratis.application.jar;
+
+import io.dsfm.statemachine.StateMachine;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the successive in-process machines of one instance, shadow or trial. They all run the same {@link ClassCopy}, which no
+ * other source gets meanwhile. So a rollback or a restore initializes no class again, and two threads share no static field.
+ *
+ * <p>Threading: thread-safe. No application code runs under its lock.
+ */
+public final class MachineSource {
+
+    private final Build build;
+    private @Nullable ClassCopy held;
+
+    public MachineSource(Build build) {
+        this.build = build;
+        if (build.provider() instanceof VariantJar jar && build.profile().process() == null) {
+            jar.loader().copies().onInstance();
+        }
+    }
+
+    /** Returns a machine in its initial state. */
+    public StateMachine create() {
+        Map<String, String> settings = build.profile().settings();
+        if (!(build.provider() instanceof VariantJar jar)) {
+            return build.provider().create(settings);
+        }
+        ClassCopy copy = retained(jar);
+        try {
+            return jar.createIn(copy, provider -> provider.create(settings));
+        } finally {
+            copy.release();
+        }
+    }
+
+    /** The extra use covers a constructor that still runs when another thread releases this source. */
+    private synchronized ClassCopy retained(VariantJar jar) {
+        if (held == null) {
+            held = jar.loader().copies().take();
+        }
+        held.retain();
+        return held;
+    }
+
+    /** Continues with the classes of an open machine, which the instance may have taken over from a trial. */
+    public void adopt(StateMachine machine) {
+        if (machine instanceof JarMachine own) {
+            own.classes.retain();
+            releaseIfAny(replace(own.classes));
+        }
+    }
+
+    /**
+     * Gives up the classes, which become free once their machines are closed. If a thread hangs in one of them, the next machine
+     * therefore gets another copy.
+     */
+    public void release() {
+        releaseIfAny(replace(null));
+    }
+
+    /** Like {@link #release}, on the thread of an instance that continues with another build. */
+    public void retire() {
+        ClassCopy last = replace(null);
+        if (last != null) {
+            last.retire();
+            last.release();
+        }
+    }
+
+    private synchronized @Nullable ClassCopy replace(@Nullable ClassCopy next) {
+        ClassCopy last = held;
+        held = next;
+        return last;
+    }
+
+    private static void releaseIfAny(@Nullable ClassCopy copy) {
+        if (copy != null) {
+            copy.release();
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.dsfm.ratis.node;
+
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.node.preflight.VariantCheck;
+
+/** Launches a node whose variants a command has already loaded. Loading a jar again would repeat its static initializers. */
+public final class NodeLaunch {
+
+    private NodeLaunch() {}
+
+    /** Like {@link DsfmNode#launch}, on sockets. */
+    public static DsfmNode launch(NodeConfig config, boolean isJoining, VariantCheck.Chosen chosen)
+            throws ConfigException, DamagedDataException, NodeStartException {
+        return DsfmNode.launchChosen(config, isJoining, chosen, Surroundings.ofSockets(config));
+    }
+}
