@@ -40,6 +40,9 @@ final class ApiListing {
               | ratis/cli/(CommandProvider|CommandException|ExitCode)
             )(\\$\\w+)*\\.class""", Pattern.COMMENTS);
 
+    /** The sample's clients match on these records. */
+    private static final Pattern SAMPLE_DOMAIN = Pattern.compile("io/dsfm/sample/matching/domain/[\\w$]+\\.class");
+
     /** The exceptions that the same page lists. */
     private static final Set<String> INTERNAL = Set.of(
             "Caller",
@@ -68,10 +71,14 @@ final class ApiListing {
     /** Adds to the lists. The arguments are the checkout whose jars are on the class path, and the directory of the lists. */
     public static void main(String[] arguments) throws IOException, ClassNotFoundException {
         Path lists = Path.of(arguments[1]);
-        List<Class<?>> types = publicTypes();
+        List<Class<?>> types = types(PUBLIC).filter(ApiListing::isPublicApi).toList();
+        Stream<Class<?>> records = Stream.concat(
+                        types.stream(), types(SAMPLE_DOMAIN).filter(ApiListing::isAccessible))
+                .filter(Class::isRecord);
         extend(lists.resolve("classes.txt"), types.stream().map(Class::getName));
         extend(lists.resolve("members.txt"), types.stream().flatMap(ApiListing::members));
         extend(lists.resolve("abstract-methods.txt"), types.stream().flatMap(ApiListing::abstractMethods));
+        extend(lists.resolve("records.txt"), records.map(ApiListing::recordHeader));
         extend(lists.resolve("options.txt"), options());
         extend(lists.resolve("keys.txt"), keys());
         extend(lists.resolve("metrics.txt"), metrics(Path.of(arguments[0])));
@@ -112,6 +119,17 @@ final class ApiListing {
         return Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getDeclaredMethods()))
                 .filter(method -> Modifier.isAbstract(method.getModifiers()) && method.getDefaultValue() == null)
                 .map(method -> type.getName() + ": " + signature(method));
+    }
+
+    /** Returns a record's name, followed by its components in order. A record pattern depends on all of them. */
+    static String recordHeader(Class<?> type) {
+        if (!type.isRecord()) {
+            return type.getName() + " is not a record";
+        }
+        return Stream.of(type.getRecordComponents())
+                .map(component -> component.getGenericType().getTypeName() + " " + component.getName())
+                .collect(Collectors.joining(", ", type.getName() + "(", ")"))
+                .replace("java.lang.", "");
     }
 
     /** Lists every visible command, and every name of its options. */
@@ -174,19 +192,23 @@ final class ApiListing {
         return Class.forName(name, false, Dsfm.class.getClassLoader());
     }
 
-    private static List<Class<?>> publicTypes() throws IOException, ClassNotFoundException {
+    private static Stream<Class<?>> types(Pattern files) throws IOException, ClassNotFoundException {
         List<Class<?>> types = new ArrayList<>();
         for (String path : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             try (ZipFile jar = new ZipFile(path)) {
                 for (String entry : jar.stream()
                         .map(ZipEntry::getName)
-                        .filter(PUBLIC.asMatchPredicate())
+                        .filter(files.asMatchPredicate())
                         .toList()) {
                     types.add(load(entry.replace(".class", "").replace('/', '.')));
                 }
             }
         }
-        return types.stream().filter(ApiListing::isPublicApi).toList();
+        return types.stream();
+    }
+
+    private static boolean isAccessible(Class<?> type) {
+        return isVisible(type.getModifiers()) && (!type.isMemberClass() || isAccessible(type.getDeclaringClass()));
     }
 
     private static boolean isPublicApi(Class<?> type) {

@@ -23,6 +23,19 @@ final class PublicApiTest {
     }
 
     @Test
+    void keepsTheComponentsOfEveryRecord() throws Exception {
+        List<String> released = Files.readAllLines(LISTS.resolve("records.txt"));
+
+        assertThat(released).isNotEmpty();
+        for (String header : released) {
+            Class<?> type = ApiListing.load(header.substring(0, header.indexOf('(')));
+            assertThat(ApiListing.recordHeader(type))
+                    .as("a changed component breaks record patterns; put new data into a new type")
+                    .isEqualTo(header);
+        }
+    }
+
+    @Test
     void addsNoAbstractMethodThatAProgramWouldHaveToImplement() throws Exception {
         List<String> released = Files.readAllLines(LISTS.resolve("abstract-methods.txt"));
 
