@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,8 +19,23 @@ import java.util.List;
  */
 record ClassFile(String name, List<String> supertypes, List<Method> methods) {
 
-    /** A method, and the members that its code calls, instantiates or reads, and the static fields that it assigns. */
-    record Method(String name, String descriptor, List<Reference> references, List<Reference> assigned) {}
+    /**
+     * A method, and the members that its code calls, instantiates or reads, and the static fields that it assigns.
+     *
+     * @param isSynchronized whether the method or one of its blocks holds a monitor
+     */
+    record Method(
+            String name,
+            String descriptor,
+            List<Reference> references,
+            List<Reference> assigned,
+            boolean isSynchronized) {
+
+        boolean takesLock() {
+            return isSynchronized
+                    || references.stream().anyMatch(member -> member.owner().startsWith("java.util.concurrent.locks."));
+        }
+    }
 
     /**
      * A reference to a member.
@@ -37,11 +53,18 @@ record ClassFile(String name, List<String> supertypes, List<Method> methods) {
         return new Reader(new DataInputStream(stream)).read();
     }
 
+    boolean takesLock() {
+        return methods.stream().anyMatch(Method::takesLock);
+    }
+
     private static final class Reader {
+
+        private record RawMethod(int modifiers, String name, String descriptor, byte[] code) {}
 
         private static final int MAGIC = 0xcafebabe;
         private static final int PUTSTATIC = 179;
         private static final int NEW = 187;
+        private static final int MONITORENTER = 194;
 
         private final DataInputStream in;
         private Object[] pool = {};
@@ -75,21 +98,33 @@ record ClassFile(String name, List<String> supertypes, List<Method> methods) {
                 in.readFully(new byte[6]);
                 readAttributes();
             }
-            List<String[]> names = new ArrayList<>();
-            List<byte[]> codes = new ArrayList<>();
+            List<RawMethod> methods = new ArrayList<>();
             for (int left = in.readUnsignedShort(); left > 0; left--) {
-                in.readUnsignedShort();
-                names.add(new String[] {text(in.readUnsignedShort()), text(in.readUnsignedShort())});
-                codes.add(readAttributes());
+                methods.add(new RawMethod(
+                        in.readUnsignedShort(),
+                        text(in.readUnsignedShort()),
+                        text(in.readUnsignedShort()),
+                        readAttributes()));
             }
             // The class attributes come last. They include the bootstrap methods that the code refers to.
             readAttributes();
-            List<Method> methods = new ArrayList<>();
-            for (int i = 0; i < names.size(); i++) {
-                methods.add(
-                        new Method(names.get(i)[0], names.get(i)[1], references(codes.get(i)), assigned(codes.get(i))));
+            return new ClassFile(
+                    name, supertypes, methods.stream().map(this::resolve).toList());
+        }
+
+        private Method resolve(RawMethod method) {
+            byte[] code = method.code();
+            boolean isSynchronized = Modifier.isSynchronized(method.modifiers()) || entersMonitor(code);
+            return new Method(method.name(), method.descriptor(), references(code), assigned(code), isSynchronized);
+        }
+
+        private static boolean entersMonitor(byte[] code) {
+            for (int at = 0; at < code.length; at += Opcodes.length(code, at)) {
+                if ((code[at] & 0xff) == MONITORENTER) {
+                    return true;
+                }
             }
-            return new ClassFile(name, supertypes, methods);
+            return false;
         }
 
         private void readPool() throws IOException {

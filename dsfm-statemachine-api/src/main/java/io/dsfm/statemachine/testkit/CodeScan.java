@@ -155,6 +155,15 @@ final class CodeScan {
         return assigned;
     }
 
+    /** The names of the reached classes that take a lock anywhere. */
+    Set<String> lockingClasses() {
+        return reachedFrom.keySet().stream()
+                .map(Node::owner)
+                .distinct()
+                .filter(type -> load(type).filter(ClassFile::takesLock).isPresent())
+                .collect(Collectors.toSet());
+    }
+
     /** The host may call any instance method. */
     private void startHosted(Class<?> hosted) {
         isHosted = true;

@@ -17,6 +17,7 @@ import java.text.NumberFormat;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -63,9 +64,12 @@ final class StaticFields {
 
     private final List<String> allowed;
     private final FieldDigest hasher = new FieldDigest(List.of(), this::contents);
-    /** Leaves out the values of thread locals, which no other thread sees. */
+    /** Leaves out the objects that two threads may use at once. */
     private final FieldDigest sharedHasher =
-            new FieldDigest(List.of(), value -> value instanceof ThreadLocal<?> ? "" : contents(value));
+            new FieldDigest(List.of(), value -> isThreadSafe(value) ? "" : contents(value));
+
+    /** The kit cannot tell what a lock guards, so it assumes that these classes guard all their fields. */
+    private final Set<String> lockingClasses = new HashSet<>();
 
     private final Set<Field> watched = new LinkedHashSet<>();
     /** The initial digests of the fields that have not changed yet. */
@@ -80,6 +84,7 @@ final class StaticFields {
         this.allowed = allowed;
         for (StateMachineProvider provider : providers) {
             CodeScan scan = CodeScan.of(provider, List.of());
+            lockingClasses.addAll(scan.lockingClasses());
             List<Field> assigned = ReachableCode.staticFields(provider, scan.assigned());
             for (Field field : ReachableCode.staticFields(provider, scan.applicationMembers())) {
                 if (!FieldDigest.isGenerated(field) && !isLogger(field.getType()) && field.trySetAccessible()) {
@@ -128,11 +133,13 @@ final class StaticFields {
         return List.copyOf(mutable);
     }
 
-    /** Runs an action, and returns the names of the mutable fields that it changed for all threads, except allowed ones. */
+    /** Runs an action, and returns the names of the mutable fields that it changed, except thread-safe and allowed ones. */
     List<String> changedBy(Runnable action) {
         Map<Field, Long> before = new LinkedHashMap<>();
         for (Field field : watched) {
-            if (!unchanged.containsKey(field) && !isAllowed(FieldDigest.name(field))) {
+            boolean isGuarded =
+                    lockingClasses.contains(field.getDeclaringClass().getName());
+            if (!unchanged.containsKey(field) && !isGuarded && !isAllowed(FieldDigest.name(field))) {
                 before.put(field, sharedDigest(field));
             }
         }
@@ -141,6 +148,14 @@ final class StaticFields {
                 .filter(field -> sharedDigest(field) != before.get(field))
                 .map(FieldDigest::name)
                 .toList();
+    }
+
+    private boolean isThreadSafe(Object value) {
+        String type = value.getClass().getName();
+        return value instanceof ThreadLocal<?>
+                || type.startsWith("java.util.concurrent.")
+                || type.startsWith("java.util.Collections$Synchronized")
+                || lockingClasses.contains(type);
     }
 
     private long sharedDigest(Field field) {

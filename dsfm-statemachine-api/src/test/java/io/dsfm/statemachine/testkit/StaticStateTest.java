@@ -8,9 +8,12 @@ import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
@@ -230,6 +233,52 @@ final class StaticStateTest {
         assertThat(catchThrowableOfType(TestKitFailure.class, kit(Racing::new)::run))
                 .hasMessageContainingAll("and its frozen view both change", "Racing.SCRATCH");
         assertThat(warningsOf(kit(PerThread::new))).hasSize(1);
+    }
+
+    private static final class Meter {
+        long uses;
+
+        synchronized void mark() {
+            uses++;
+        }
+    }
+
+    private static final class Metered extends Freezing {
+        static final AtomicLong USES = new AtomicLong();
+        static final Map<String, Long> CONCURRENT = new ConcurrentSkipListMap<>();
+        static final Map<String, Long> WRAPPED = Collections.synchronizedMap(new TreeMap<>());
+        static final Meter METER = new Meter();
+
+        @Override
+        ByteBuffer scratch() {
+            USES.incrementAndGet();
+            CONCURRENT.merge("uses", 1L, Long::sum);
+            WRAPPED.merge("uses", 1L, Long::sum);
+            METER.mark();
+            return ByteBuffer.allocate(16);
+        }
+    }
+
+    private static final class Locking extends Freezing {
+        static final Holder USES = new Holder();
+
+        @Override
+        ByteBuffer scratch() {
+            synchronized (USES) {
+                USES.value++;
+            }
+            return ByteBuffer.allocate(16);
+        }
+    }
+
+    @Test
+    void aThreadSafeObjectThatAFrozenViewSharesIsOnlyAWarning() {
+        assertThat(warningsOf(kit(Metered::new))).hasSize(4);
+    }
+
+    @Test
+    void aLockedFieldThatAFrozenViewSharesIsOnlyAWarning() {
+        assertThat(warningsOf(kit(Locking::new))).hasSize(1);
     }
 
     private static TestKitFailure assertFails(StateMachineTestKit kit, String field) {
