@@ -42,6 +42,9 @@ final class ReplyTargets {
             return named(handler, annotation, candidates);
         }
         List<String> rpcs = impliedRpcs(handler, candidates, mentioned(known, candidates), response);
+        if (rpcs.size() > 1 && Collections.disjoint(rpcs, names(known, rpc -> true))) {
+            rpcs = preferNamesake(rpcs, request);
+        }
         if (rpcs.size() != 1 || !annotation.group().isEmpty()) {
             problems.add("an @OnReply handler is ambiguous: " + Handlers.signature(handler) + ", methods=" + rpcs
                     + "; name the method whose outcomes it handles, as in @OnReply(\"METHOD\")");
@@ -86,6 +89,12 @@ final class ReplyTargets {
                 .filter(rpc -> !isOnlySender(rpc))
                 .toList();
         return prefixes.size() == 1 ? prefixes : possible;
+    }
+
+    /** Chooses among undeclared rpcs by Protobuf's convention, under which {@code Charge} takes a {@code ChargeRequest}. */
+    private static List<String> preferNamesake(List<String> rpcs, Descriptor request) {
+        String namesake = request.getName().replaceFirst("Request$", "");
+        return rpcs.contains(namesake) ? List.of(namesake) : rpcs;
     }
 
     /** Returns the candidates that the code names, or else the rpcs that it names and that no known .proto file declares. */

@@ -10,6 +10,7 @@ import io.dsfm.service.OnReply;
 import io.dsfm.service.Outcome;
 import io.dsfm.service.Service;
 import io.dsfm.service.State;
+import io.dsfm.service.runtime.probe.Alarm;
 import io.dsfm.service.runtime.probe.Note;
 import io.dsfm.service.runtime.probe.ProbeProto;
 import java.io.IOException;
@@ -75,6 +76,13 @@ final class ReplyBindingTest {
         assertHandled(NamedAfterSender.class, NamedAfterSender::send);
         assertHandled(NotImported.class, NotImported::send);
         assertHandled(OtherLiteral.class, OtherLiteral::send);
+    }
+
+    @Test
+    void aHandlerServesTheUndeclaredMethodThatItsRequestIsNamedAfter() {
+        assertHandled(TwoNotImported.class, TwoNotImported::send);
+        assertThat(group(TwoNotImported.class).command(context -> context.send("b", "Ring", note(""))).failure)
+                .hasMessageContaining("handles=Note, method=Ring");
     }
 
     @Test
@@ -160,6 +168,23 @@ final class ReplyBindingTest {
 
         static void send(Context context) {
             context.send("b", "Charge", note("sent"));
+        }
+
+        @OnReply
+        public void refund(Note request, Outcome<Note> outcome) {
+            diary.put(diary.size(), request);
+        }
+    }
+
+    @Service(application = "teller", proto = ProbeProto.class, name = "Probe")
+    static final class TwoNotImported extends Teller {
+        TwoNotImported(State state) {
+            super(state);
+        }
+
+        static void send(Context context) {
+            context.send("b", "Note", note("Paid"));
+            context.send("b", "Ring", Alarm.getDefaultInstance());
         }
 
         @OnReply
