@@ -122,11 +122,6 @@ final class Database {
         return !query("SELECT to_regclass(?)", qualify(table)).get(0).get(0).isEmpty();
     }
 
-    boolean isUnlogged(String table) throws SinkException {
-        return !query("SELECT FROM pg_class WHERE oid = to_regclass(?) AND relpersistence = 'u'", qualify(table))
-                .isEmpty();
-    }
-
     /** Lets one transaction at a time create or change the tables that shards share. */
     void lockSchema() throws SinkException {
         execute("SELECT pg_advisory_xact_lock(hashtext('dsfm_mirror'), hashtext(current_schema()))");

@@ -2,7 +2,6 @@ package io.dsfm.export.mirror;
 
 import io.dsfm.export.SinkException;
 import io.dsfm.export.SinkException.Kind;
-import io.dsfm.export.jdbc.SqlErrors;
 import io.dsfm.export.mirror.GroupViews.View;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -111,9 +110,6 @@ final class MirrorRow {
                     + " tables text[], updated_at timestamptz, group_id text, state_digest bigint, layout bigint,"
                     + " shard text, deployment text, aliases text)");
         }
-        if (database.isUnlogged(TABLE)) {
-            throw SqlErrors.unlogged(table());
-        }
         database.terminateLockHolder(table(), name);
         migrate();
         // A shard that is down gets its row too, so that readers see that it is missing.
@@ -183,11 +179,6 @@ final class MirrorRow {
     /** Makes the next transaction copy all rows. */
     void requireCopy() throws SinkException {
         database.execute("UPDATE " + table() + " SET layout = NULL WHERE name = ?", name);
-    }
-
-    /** Makes every shard copy all rows. The caller must not have locked its row, or two shards could deadlock. */
-    void requireCopyOfAll() throws SinkException {
-        database.execute("UPDATE " + table() + " SET layout = NULL" + OF_MIRROR, mirror);
     }
 
     /** Shows readers that a new table lacks the shards' rows. A shard whose row is locked is about to copy them. */

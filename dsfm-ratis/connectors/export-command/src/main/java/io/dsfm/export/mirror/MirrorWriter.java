@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import io.dsfm.export.SinkException;
-import io.dsfm.export.jdbc.SqlErrors;
 import io.dsfm.export.mirror.GroupViews.View;
 import io.dsfm.export.mirror.MirrorRow.Position;
 import io.dsfm.export.mirror.TableMapping.Column;
@@ -98,6 +97,9 @@ final class MirrorWriter {
             return;
         }
         String reason = reasonToCopy(stored, view, tables, absent);
+        if (reason == null && !tryRefill(view, tables)) {
+            reason = "an UNLOGGED table is empty, as after a crash of PostgreSQL";
+        }
         if (reason != null) {
             LOG.info(
                     "{}copying all rows, because {}: sequence={}",
@@ -117,14 +119,6 @@ final class MirrorWriter {
 
     /** Checks what a user may have changed about a table. */
     private void check(SqlTable table) throws SinkException {
-        if (database.isUnlogged(table.mapping.sqlName())) {
-            // It may have lost its rows by the time that it is logged again.
-            database.rollback();
-            database.begin();
-            row.requireCopyOfAll();
-            database.commit();
-            throw SqlErrors.unlogged(database.qualify(table.mapping.sqlName()));
-        }
         if (source.sharesTables()) {
             for (String index : table.indexesAcrossShards()) {
                 progress.warnOnce(
@@ -146,9 +140,17 @@ final class MirrorWriter {
         database.commit();
     }
 
-    /** Includes a shared table's incarnation, because only the shard that creates a table or column sees that it was missing. */
+    /**
+     * Includes a shared table's incarnation, because only the shard that creates a table or column sees that it was missing.
+     * Also includes which tables are unlogged, because one may lose its rows, and be logged again before the mirror notices.
+     */
     private long fingerprint(View view, List<SqlTable> tables) {
         long layout = view.layout().fingerprint();
+        for (int i = 0; i < tables.size(); i++) {
+            if (tables.get(i).isUnlogged()) {
+                layout = Digest64.append(layout, i);
+            }
+        }
         if (!source.sharesTables()) {
             return layout;
         }
@@ -178,6 +180,24 @@ final class MirrorWriter {
             return "the group has another id, as after a restore";
         }
         return stored.layout() == fingerprint(view, tables) ? null : "the tables or their fields have changed";
+    }
+
+    /**
+     * Fills the empty unlogged tables, which may have lost their rows. That spares a table that is often empty, such as a queue,
+     * a copy of all tables. Returns false if the rows exceed a page.
+     */
+    private boolean tryRefill(View view, List<SqlTable> tables) throws SinkException {
+        for (SqlTable table : tables) {
+            if (table.isUnlogged() && table.isEmpty()) {
+                TablePage page = read(view, TableRequest.newBuilder().setTable(table.mapping.name));
+                if (!page.getNext().isEmpty()) {
+                    return false;
+                }
+                table.insert(page.getRowsList());
+                progress.onRows(page.getRowsCount());
+            }
+        }
+        return true;
     }
 
     /** Returns false if the changes are lost. The row is then locked in a new transaction. */

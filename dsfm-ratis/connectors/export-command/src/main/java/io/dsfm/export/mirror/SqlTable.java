@@ -35,6 +35,7 @@ final class SqlTable {
 
     private String primaryKey = "";
     private String incarnation = "";
+    private boolean isUnlogged;
 
     /** The quoted names of the other columns that are set aside. */
     private String asideColumns = "";
@@ -52,7 +53,7 @@ final class SqlTable {
     List<Column> missingColumns() throws SinkException {
         // The cache of to_regclass could miss a table that another shard has just created.
         List<List<String>> found = database.query(
-                "SELECT attname, format_type(atttypid, atttypmod), conname, attnum = ANY (conkey), attnum"
+                "SELECT attname, format_type(atttypid, atttypmod), conname, attnum = ANY (conkey), attnum, relpersistence"
                         + " FROM pg_class c LEFT JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped"
                         + " LEFT JOIN pg_constraint ON conrelid = c.oid AND contype = 'p'"
                         + " JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = current_schema() AND relname = ?::name"
@@ -62,6 +63,7 @@ final class SqlTable {
             return null;
         }
         primaryKey = found.get(0).get(2);
+        isUnlogged = found.get(0).get(5).equals("u");
         if (!primaryKey.startsWith(mark)) {
             throw refusal(
                     "the table exists, but this mirror did not create it",
@@ -103,6 +105,22 @@ final class SqlTable {
         return incarnation;
     }
 
+    /** Whether a crash or a failover of PostgreSQL empties the table. Call {@link #missingColumns} first. */
+    boolean isUnlogged() {
+        return isUnlogged;
+    }
+
+    /** Whether the table has no row of the group. The order lets the query use the primary key. */
+    boolean isEmpty() throws SinkException {
+        String sql = "SELECT FROM " + table + " WHERE " + ofShard() + " ORDER BY " + keyNames() + " LIMIT 1";
+        return database.query(sql, mapping.shard).isEmpty();
+    }
+
+    /** Returns the condition for the group's rows. Its parameter is the shard. */
+    private String ofShard() {
+        return (mapping.shard.isEmpty() ? "''" : TableMapping.SHARD) + " = ?";
+    }
+
     /** Returns the unique indexes and exclusion constraints that compare the rows of different shards. */
     List<String> indexesAcrossShards() throws SinkException {
         String sql =
@@ -141,12 +159,11 @@ final class SqlTable {
     /** Deletes all rows of the group. {@code TRUNCATE} would block readers, and show an empty table to an older snapshot. */
     void clear() throws SinkException {
         requireNoCascade("a new copy");
-        String shard = mapping.shard.isEmpty() ? "''" : TableMapping.SHARD;
         String size = "SELECT pg_relation_size(to_regclass(?)) / current_setting('block_size')::int";
         long blocks = Long.parseLong(database.query(size, table).get(0).get(0));
         for (long from = 0; from < blocks; from += DELETE_BLOCKS) {
             database.execute(
-                    "DELETE FROM " + table + " WHERE ctid >= ?::tid AND ctid < ?::tid AND " + shard + " = ?",
+                    "DELETE FROM " + table + " WHERE ctid >= ?::tid AND ctid < ?::tid AND " + ofShard(),
                     "(" + from + ",0)",
                     "(" + (from + DELETE_BLOCKS) + ",0)",
                     mapping.shard);

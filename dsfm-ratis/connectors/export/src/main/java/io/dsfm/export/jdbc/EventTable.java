@@ -64,6 +64,10 @@ final class EventTable implements Contents {
                         + " NOT NULL, {type} " + dialect.nameType + " NOT NULL, {event} " + dialect.jsonType
                         + " NOT NULL, PRIMARY KEY ({sequence}, {ordinal})",
                 COLUMNS);
+        List<String> unlogged = events.unloggedParts();
+        if (!unlogged.isEmpty() && !events.isUnlogged()) { // verify() would miss a gap before the newest row
+            throw SqlErrors.unlogged(unlogged.get(0), "the other partitions");
+        }
         // Finds a missing privilege now, rather than at the first event.
         events.execute(INSERT + "SELECT {sequence}, {ordinal}, {time}, {type}, {event} FROM {table} WHERE 1 = 0");
         isJsonb = "jsonb".equals(columns.get("event"));

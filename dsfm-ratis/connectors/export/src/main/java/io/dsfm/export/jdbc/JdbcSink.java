@@ -151,8 +151,9 @@ public final class JdbcSink implements Sink {
 
     private Tables tablesOn(Connection open) throws SQLException {
         Session session = new Session(open, timeout);
-        return new Tables(
-                session, new PositionTable(new Table(session, table + POSITION_SUFFIX), name), contents.get());
+        PositionTable position =
+                new PositionTable(new Table(session, table + POSITION_SUFFIX), name, new Table(session, table));
+        return new Tables(session, position, contents.get());
     }
 
     @Override
@@ -217,7 +218,8 @@ public final class JdbcSink implements Sink {
         /**
          * Builds a sink that calls the writer for each batch, with its position in {@code model_position}.
          *
-         * @param model the name of the read model, such as that of its main table
+         * @param model the name of the read model, such as that of its main table. The position may be
+         *     {@code UNLOGGED} only if a table of this name is too
          */
         public JdbcSink readModel(String model, Writer writer) {
             return new JdbcSink(this, model, () -> (open, results, lastEvent) -> writer.write(open, results));

@@ -27,6 +27,12 @@ final class PositionTable {
     private final Table table;
     private final Session session;
     private final String name;
+    /** The table of events, or the main table of a read model, which need not exist. */
+    private final Table target;
+
+    /** Whether a crash of the database would lose the position, but not the effects of the results before it. */
+    private boolean isLessDurable;
+
     private boolean exists;
     private long epoch;
 
@@ -40,7 +46,8 @@ final class PositionTable {
         static final Row NONE = new Row(Checkpoint.NONE, 0);
     }
 
-    PositionTable(Table table, String name) {
+    PositionTable(Table table, String name, Table target) {
+        this.target = target;
         this.table = table;
         this.session = table.session;
         this.name = name;
@@ -98,6 +105,7 @@ final class PositionTable {
                         + " {revision} BIGINT NOT NULL, {group_id} VARCHAR(16), {sequence} BIGINT NOT NULL,"
                         + " {chain_digest} VARCHAR(16), {last_event} BIGINT NOT NULL",
                 COLUMNS);
+        isLessDurable = !table.unloggedParts().isEmpty() && !target.isUnlogged();
         if (!session.transact(this::hasRow)) {
             try {
                 session.transact(() -> table.run(INSERT, name));
@@ -182,6 +190,9 @@ final class PositionTable {
     /** Stores the row in the current transaction, unless another exporter has started an epoch. */
     void update(Row row) throws SQLException, SinkException {
         Position position = row.checkpoint().position();
+        if (position != null && isLessDurable) { // a mere lease may be lost
+            throw SqlErrors.unlogged(table.name, target.name);
+        }
         try (PreparedStatement update = table.prepare(
                 "UPDATE {table} SET {owner} = ?, {revision} = ?, {group_id} = ?, {sequence} = ?, {chain_digest} = ?,"
                         + " {last_event} = ? WHERE {name} = ? AND {epoch} = ?")) {

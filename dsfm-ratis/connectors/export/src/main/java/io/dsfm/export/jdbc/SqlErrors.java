@@ -42,12 +42,12 @@ public final class SqlErrors {
 
     private SqlErrors() {}
 
-    /** Returns the refusal of an unlogged table. */
-    public static SinkException unlogged(String table) {
+    /** Returns the refusal of an unlogged table whose rows must match those of another table. */
+    static SinkException unlogged(String table, String other) {
         return new SinkException(
                 Kind.PERMANENT,
-                "the table is UNLOGGED, so a crash or a failover of PostgreSQL empties it: table=" + table
-                        + "; run ALTER TABLE " + table + " SET LOGGED");
+                "the table is UNLOGGED, so a crash or a failover of PostgreSQL would empty it, but not " + other
+                        + ": table=" + table + "; run ALTER TABLE " + table + " SET LOGGED");
     }
 
     /** Whether this SQLSTATE reports a violated constraint or unique index. */

@@ -9,6 +9,7 @@ import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -117,7 +118,7 @@ final class Table {
         }
     }
 
-    /** Creates the table if it is missing, checks that it is durable and has these columns, and returns its {@link #columns}. */
+    /** Creates the table if it is missing, checks that it has these columns, and returns its {@link #columns}. */
     Map<String, String> require(String definition, List<String> names) throws SQLException, SinkException {
         Map<String, String> found = columns();
         if (found == null) {
@@ -130,24 +131,36 @@ final class Table {
             }
             found = columns();
         }
-        if (session.dialect == Dialect.POSTGRESQL) {
-            String unlogged = session.transact(this::findUnlogged);
-            if (!unlogged.isEmpty()) {
-                throw SqlErrors.unlogged(unlogged);
-            }
-        }
         return requireColumns(found == null ? Map.of() : found, names);
     }
 
-    /** Returns the name of the table, or of one of its partitions, if that is unlogged; otherwise an empty string. */
-    private String findUnlogged() throws SQLException {
+    /** Returns the names of the table or its partitions, as far as a crash of PostgreSQL empties them. */
+    List<String> unloggedParts() throws SQLException, SinkException {
+        return parts("u");
+    }
+
+    /** Whether the table exists, and a crash of PostgreSQL empties all of it. */
+    boolean isUnlogged() throws SQLException, SinkException {
+        return !unloggedParts().isEmpty() && parts("p").isEmpty();
+    }
+
+    private List<String> parts(String persistence) throws SQLException, SinkException {
+        if (session.dialect != Dialect.POSTGRESQL) {
+            return List.of();
+        }
         String query = "WITH RECURSIVE parts (id) AS (SELECT to_regclass(?)::oid"
                 + " UNION SELECT inhrelid FROM pg_inherits JOIN parts ON inhparent = id)"
-                + " SELECT id::regclass::text FROM parts JOIN pg_class c ON c.oid = id WHERE relpersistence = 'u' AND relkind = 'r'";
-        try (PreparedStatement select = prepare(query, sql("{table}"));
-                ResultSet row = select.executeQuery()) {
-            return row.next() ? row.getString(1) : "";
-        }
+                + " SELECT id::regclass::text FROM parts JOIN pg_class c ON c.oid = id WHERE relpersistence::text = ? AND relkind = 'r'";
+        return session.transact(() -> {
+            List<String> names = new ArrayList<>();
+            try (PreparedStatement select = prepare(query, sql("{table}"), persistence);
+                    ResultSet row = select.executeQuery()) {
+                while (row.next()) {
+                    names.add(row.getString(1));
+                }
+            }
+            return names;
+        });
     }
 
     Map<String, String> requireColumns(Map<String, String> found, List<String> names) throws SinkException {

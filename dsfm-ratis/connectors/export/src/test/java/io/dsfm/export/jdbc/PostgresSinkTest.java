@@ -121,16 +121,37 @@ final class PostgresSinkTest extends JdbcSinkContract {
     }
 
     @Test
-    void refusesAnUnloggedPartitionOrPosition() throws Exception {
+    void exportsToAnUnloggedTableUntilItLosesItsRows() throws Exception {
+        fenced();
+        execute("ALTER TABLE " + table + " SET UNLOGGED");
+        write(fenced(), 1, "1");
+        assertThat(events()).containsExactly("1");
+
+        postgres.kill();
+        postgres.start();
+        assertFails(Kind.PERMANENT, "it is empty", this::fenced);
+    }
+
+    @Test
+    void acceptsAnUnloggedPositionOnlyWithAnUnloggedTable() throws Exception {
+        fenced();
+        execute("ALTER TABLE " + table + "_position SET UNLOGGED");
+        assertFails(Kind.PERMANENT, "_position SET LOGGED", () -> write(fenced(), 1, "1"));
+
+        execute("ALTER TABLE " + table + " SET UNLOGGED");
+        write(fenced(), 1, "1");
+        assertThat(events()).containsExactly("1");
+    }
+
+    @Test
+    void refusesAnUnloggedPartitionBesideALoggedOne() throws Exception {
         execute("CREATE TABLE " + table
                 + " (sequence bigint, ordinal int, time timestamp, type text, event json) PARTITION BY RANGE (sequence);"
                 + " CREATE UNLOGGED TABLE part PARTITION OF " + table + " DEFAULT");
-        assertFails(Kind.PERMANENT, "ALTER TABLE part SET LOGGED", this::fenced);
+        write(fenced(), 1, "1");
 
-        execute("ALTER TABLE part SET LOGGED");
-        fenced();
-        execute("ALTER TABLE " + table + "_position SET UNLOGGED");
-        assertFails(Kind.PERMANENT, "_position SET LOGGED", this::fenced);
+        execute("CREATE TABLE logged_part PARTITION OF " + table + " FOR VALUES FROM (10) TO (20)");
+        assertFails(Kind.PERMANENT, "ALTER TABLE part SET LOGGED", this::fenced);
     }
 
     private static boolean tryFence(JdbcSink sink) {

@@ -67,19 +67,9 @@ final class MirrorRowIT {
     }
 
     @Test
-    void sparesAnotherShardThatRequestsACopyOfAll() throws SinkException {
-        Database sibling = begin(ownTransactions);
-        row(sibling, "b").requireCopyOfAll();
-
-        prepare("a");
-
-        assertThatCode(sibling::commit).doesNotThrowAnyException();
-    }
-
-    @Test
     void terminatesTheSessionOfAnotherExporter() throws SinkException {
         Database frozen = begin(new HashSet<>());
-        row(frozen, "b").requireCopyOfAll();
+        row(frozen, "b").clearSequences();
 
         prepare("a");
 

@@ -302,7 +302,7 @@ final class MirrorIT {
     }
 
     @Test
-    void swapsValuesOfAUniqueIndexButRefusesAnUnloggedTable() throws Exception {
+    void swapsValuesOfAUniqueIndex() throws Exception {
         // As version 1.0 created it.
         mirror.execute("CREATE TABLE dsfm_mirror (name text PRIMARY KEY, sequence bigint, tables text[],"
                 + " updated_at timestamptz, group_id text, state_digest bigint, layout bigint)");
@@ -327,12 +327,39 @@ final class MirrorIT {
                 .containsExactly("1|of 1|4", "2|of 2|2", "4|new|6");
         assertThat(mirror.rows(ids)).isEqualTo(idsBefore);
         assertThat(lines(exporter, "copied all rows")).isEqualTo(1);
+    }
 
+    @Test
+    void refillsUnloggedTablesThatHaveLostTheirRows() throws Exception {
+        String count = "SELECT count(*) FROM counts";
+        mirror.fill(0, 10, 1);
+        Child exporter = mirror.export("--tables=counts");
+        mirror.assertCountsEqual(exporter);
         mirror.execute("ALTER TABLE counts SET UNLOGGED");
-        assertThat(failure(exporter, 1)).contains("is UNLOGGED", "SET LOGGED");
-        assertThat(mirror.rows("SELECT layout FROM dsfm_mirror"))
-                .as("the next start copies again")
-                .containsExactly("null");
+        mirror.fill(10, 20, 1);
+        mirror.assertCountsEqual(exporter);
+        mirror.restartPostgres();
+        mirror.awaitRows(exporter, count, "20");
+
+        // More than one page.
+        for (int from = 0; from < 3_000; from += 1_000) {
+            mirror.fill(from, from + 1_000, 2);
+        }
+        mirror.assertCountsEqual(exporter);
+        mirror.execute("BEGIN; SELECT FROM dsfm_mirror FOR UPDATE; TRUNCATE counts; COMMIT");
+        mirror.awaitRows(exporter, count, "3000");
+
+        // The table is logged again before the mirror sees the loss.
+        mirror.execute(
+                "BEGIN; SELECT FROM dsfm_mirror FOR UPDATE; TRUNCATE counts; ALTER TABLE counts SET LOGGED; COMMIT");
+        mirror.awaitRows(exporter, count, "3000");
+
+        for (String table : List.of("counts", "dsfm_mirror", "dsfm_lease_position")) {
+            mirror.execute("ALTER TABLE " + table + " SET UNLOGGED");
+        }
+        mirror.restartPostgres();
+        mirror.awaitRows(exporter, count, "3000");
+        mirror.assertCountsEqual(exporter);
     }
 
     @Test
