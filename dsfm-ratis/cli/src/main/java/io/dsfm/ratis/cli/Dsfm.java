@@ -87,8 +87,10 @@ public final class Dsfm implements Runnable {
         System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
         System.setProperty(JvmFlags.OWN_LOG, Boolean.toString(true));
         JulBridge.install();
-        // Netty's events would load the flight recorder, and picocli would search every jar for Groovy.
-        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        // Netty's events would load the flight recorder. The JDK sets this property if that is already running.
+        boolean isRecording = System.getProperty("jdk.jfr.repository") != null;
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", Boolean.toString(isRecording));
+        // Picocli would search every jar for Groovy.
         System.getProperties().putIfAbsent("picocli.disable.closures", "true");
         System.exit(exitCodeOf(arguments));
     }

@@ -25,6 +25,7 @@ import javax.management.ObjectName;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -102,6 +103,26 @@ final class NodeProcessIT {
         } finally {
             machine.detach();
         }
+    }
+
+    @Test
+    @Tag("extended")
+    void aFlightRecordingCanHaveNettysEvents() throws Exception {
+        String event = "io.netty.AllocateBuffer";
+        Path recording = folder.resolve("node.jfr");
+        processes = new DsfmProcesses(
+                folder, "-XX:StartFlightRecording:filename=" + recording + ",+" + event + "#enabled=true");
+        Process node = startNode();
+        assertThat(submitFromThisJvm("hello", "60s").exitCode()).isZero();
+        Process dump = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/jcmd", Long.toString(node.pid()), "JFR.stop", "name=1")
+                .start();
+        assertThat(dump.waitFor()).isZero();
+
+        assertThat(RecordingFile.readAllEvents(recording).stream()
+                        .map(each -> each.getEventType().getName())
+                        .distinct())
+                .contains(event);
     }
 
     @Test
