@@ -17,15 +17,12 @@ import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.FileTree;
-import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
-import java.io.ByteArrayOutputStream;
 import java.io.IOError;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -74,6 +71,7 @@ final class LocalSnapshotsTest {
     private final AtomicInteger viewsWritten = new AtomicInteger();
     private volatile boolean areRowsDamaged;
     private volatile boolean isDiskFull;
+    private volatile boolean isService;
 
     @AfterEach
     void stop() {
@@ -98,7 +96,18 @@ final class LocalSnapshotsTest {
     }
 
     @Test
-    void severalInstancesContinueOnTheirOwnKeys() throws Exception {
+    void severalLowLevelInstancesAreNotFrozenTogether() throws Exception {
+        start("n1+second");
+        submit(BEFORE_PORTABLE);
+
+        snapshot("n1", false);
+
+        assertThat(viewsWritten).as("only for the portable snapshot").hasValue(1);
+    }
+
+    @Test
+    void severalInstancesOfAServiceContinueOnTheirOwnKeys() throws Exception {
+        isService = true;
         start("n1+second");
         submit(BEFORE_PORTABLE);
         snapshot("n1", false);
@@ -497,12 +506,12 @@ final class LocalSnapshotsTest {
     }
 
     /** On n3, the input {@code throw} throws. */
-    private final class Freezing extends ForwardingMachine implements Freezable {
+    private final class Freezing extends CopyingMachine {
 
         private final String node;
 
         Freezing(String node) {
-            super(LedgerMachine.provider(node.equals("n3") ? "broken" : "plain").create());
+            super(LedgerMachine.provider(node.equals("n3") ? "broken" : "plain").create(), isService);
             this.node = node;
         }
 
@@ -514,12 +523,7 @@ final class LocalSnapshotsTest {
 
         @Override
         public View freeze() {
-            ByteArrayOutputStream state = new ByteArrayOutputStream();
-            try {
-                writeSnapshot(state);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            View state = super.freeze();
             return out -> {
                 if (isDiskFull) {
                     throw new IOException("No space left on device");
@@ -527,7 +531,7 @@ final class LocalSnapshotsTest {
                 if (areRowsDamaged) {
                     throw new IOError(new IOException("digest mismatch"));
                 }
-                state.writeTo(out);
+                state.writeSnapshot(out);
                 viewsWritten.incrementAndGet();
             };
         }

@@ -34,8 +34,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Local snapshots of two variants that can neither freeze nor roll back, on nodes without a portable snapshot. */
+/** Optional local snapshots of two variants that cannot roll back, on nodes without a portable snapshot. */
 @Timeout(120)
 @Tag("slow")
 final class ShortReplayTest {
@@ -55,7 +57,13 @@ final class ShortReplayTest {
     /** Who has restored whose state since the last restart. */
     private final Set<String> restored = ConcurrentHashMap.newKeySet();
 
-    private volatile int paddingBytes;
+    private enum Kind {
+        SERVICE,
+        FREEZABLE,
+        PAUSING
+    }
+
+    private volatile Kind secondKind = Kind.SERVICE;
     // Faults of the second variant.
     private volatile boolean failsToWrite;
     private volatile boolean restoresNothing;
@@ -174,18 +182,32 @@ final class ShortReplayTest {
         assertThat(executed).hasValue(2 * sequence);
     }
 
-    @Test
-    void aLeaderDoesNotCopyALargeState() throws Exception {
-        start(BOTH);
-        submit(1);
-        paddingBytes = 3 << 20;
+    @ParameterizedTest
+    @CsvSource({
+        // variants, the kind of "other", every-entries, every-bytes in MiB
+        "other,       PAUSING,       200000,      64",
+        "other,       FREEZABLE,     200000,      64",
+        "plain+other, FREEZABLE,     200000,      64",
+        "other,       SERVICE,   1000000000,      64",
+        "other,       SERVICE,       200000, 1048576"
+    })
+    void aLowLevelMachineOrARaisedIntervalMeansThatNoneIsRestoredOrTaken(
+            String variants, Kind kind, long everyEntries, long everyMebibytes) throws Exception {
+        start(variants);
+        submit(3);
+        takeLocal();
+        group.stop("n1");
+        secondKind = kind;
+        group.with(new NodeConfig.Snapshots(everyEntries, everyMebibytes << 20, 2, 8 << 20));
+
+        startAgain(group.config("n1"));
         written.set(0);
+        snapshots().shortenReplay();
+        snapshots().awaitJob();
+        group.stop("n1");
 
-        eventually("a second attempt has begun", () -> {
-            snapshots().shortenReplay();
-            return written.get() > 2;
-        });
-
+        assertThat(restored).doesNotContain("other from other");
+        assertThat(written).hasValue(0);
         assertThat(published()).isEmpty();
     }
 
@@ -301,7 +323,9 @@ final class ShortReplayTest {
         return new ForwardingProvider(LedgerMachine.provider(variant)) {
             @Override
             public StateMachine create() {
-                return new Signing(variant);
+                Kind kind = variant.equals("other") ? secondKind : Kind.SERVICE;
+                StateMachine machine = new Signing(variant);
+                return kind == Kind.PAUSING ? machine : new CopyingMachine(machine, kind == Kind.SERVICE);
             }
         };
     }
@@ -331,7 +355,6 @@ final class ShortReplayTest {
             }
             new DataOutputStream(out).writeUTF(signature);
             super.writeSnapshot(out);
-            out.write(new byte[paddingBytes]);
         }
 
         @Override

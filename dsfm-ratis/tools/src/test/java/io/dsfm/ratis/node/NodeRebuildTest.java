@@ -238,6 +238,7 @@ final class NodeRebuildTest extends ReplayedGroup {
     @Test
     void aRevokedStateDoesNotSurviveInALocalSnapshot() throws Exception {
         prepare("deviant+deviant");
+        group.with(new StateMachineCatalog(List.of(CopyingMachine.asService(LedgerMachine.provider("deviant")))));
         group.start();
         submit(List.of("before", "differ"));
         Path local = store("n1").directory().localSnapshots();

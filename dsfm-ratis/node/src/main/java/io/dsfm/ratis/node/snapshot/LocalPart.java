@@ -43,22 +43,25 @@ record LocalPart(
         return files.isPresent() || replica.keyUsage().bytes() >= portableBytes / 2;
     }
 
+    /** Whether this is a service in the node's JVM. Its freeze and digest run no application code, and take constant time. */
+    static boolean isService(StateMachine machine) {
+        return machine instanceof Freezable && keptFiles(machine).isPresent();
+    }
+
     private static Optional<KeptFiles> keptFiles(StateMachine machine) {
         return MachineInternals.of(machine).internalCapability(KeptFiles.class);
     }
 
-    /** Freezes what it can, and copies the rest to the heap. Returns null if a copy would exceed {@code copyBytesMax}. */
-    static @Nullable LocalPart tryFreeze(Instance instance, Replica replica, Origin origin, int copyBytesMax)
-            throws IOException {
+    /** Freezes a replica whose machine is {@link Freezable}. Returns null if its sessions and timers are too large to copy. */
+    static @Nullable LocalPart tryFreeze(Instance instance, Replica replica, Origin origin) throws IOException {
         KeptFiles.View files =
                 keptFiles(replica.machine()).flatMap(KeptFiles::freeze).orElse(null);
-        Freezable.View bytes = files == null ? FrozenReplica.freezeOrCopy(replica.machine(), copyBytesMax) : null;
-        if (files == null && bytes == null) {
-            return null;
-        }
+        Freezable.View bytes = files == null
+                ? Objects.requireNonNull(((Freezable) replica.machine()).freeze(), "freeze() returned null")
+                : null;
         LocalSnapshot state = null;
         try {
-            state = LocalSnapshot.tryFreeze(replica, copyBytesMax);
+            state = LocalSnapshot.tryFreeze(replica, JobSteps.COPY_BYTES_MAX);
             return state == null ? null : new LocalPart(instance, origin, state, files, bytes, Thread.currentThread());
         } finally {
             if (state == null && files != null) {

@@ -1,7 +1,6 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.core.base.log.Decisions;
-import io.dsfm.ratis.core.base.replica.FrozenReplica;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
@@ -10,6 +9,7 @@ import io.dsfm.ratis.node.snapshot.JobSteps.Origin;
 import io.dsfm.ratis.node.snapshot.JobSteps.Standing;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotStore;
+import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,10 +48,10 @@ final class LocalSnapshotJob {
      * What to take.
      *
      * @param portableIndex the last entry of the portable snapshot that it follows, or 0
-     * @param copyBytesMax limits what an instance copies, and so its pause
+     * @param mayFreeze must accept every instance's machine, and only {@code Freezable} ones
      * @param isDurable whether it must survive a power failure
      */
-    record Plan(long portableIndex, long portableBytes, int copyBytesMax, boolean isDurable) {}
+    record Plan(long portableIndex, Predicate<StateMachine> mayFreeze, boolean isDurable) {}
 
     /** {@code writtenBytes} excludes the files that the snapshot shares, and those of the state machines. */
     record Published(LocalSnapshotDirectory directory, long sequence, long writtenBytes) {}
@@ -157,10 +158,10 @@ final class LocalSnapshotJob {
     }
 
     private boolean isSuitable(Replica replica) {
-        boolean isTooLarge = !FrozenReplica.isSupported(replica)
-                && plan.portableBytes() - replica.keyUsage().bytes() > plan.copyBytesMax();
         // After a version change, only a portable snapshot frees the node from the old version.
-        return !isTooLarge && !replica.isDigestSlow() && !replica.hasActivatedAfter(plan.portableIndex());
+        return plan.mayFreeze().test(replica.machine())
+                && !replica.isDigestSlow()
+                && !replica.hasActivatedAfter(plan.portableIndex());
     }
 
     /** Runs on the thread of the most advanced instance, which is the most likely to pass the log's last entry otherwise. */
@@ -181,8 +182,7 @@ final class LocalSnapshotJob {
             if (!isSuitable(replica)) {
                 return Optional.empty();
             }
-            LocalPart part =
-                    LocalPart.tryFreeze(instance, replica, steps.origin(instance, replica), plan.copyBytesMax());
+            LocalPart part = LocalPart.tryFreeze(instance, replica, steps.origin(instance, replica));
             if (part == null) {
                 hasExceededCopy = true;
             }

@@ -4,7 +4,6 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.replica.LocalSnapshot;
 import io.dsfm.ratis.core.base.replica.Replica;
-import io.dsfm.ratis.core.race.ReleasePolicy;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.LocalRestore;
@@ -15,12 +14,15 @@ import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
+import io.dsfm.statemachine.Freezable;
+import io.dsfm.statemachine.StateMachine;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,9 +32,12 @@ import org.slf4j.event.Level;
  * Decides whether a node takes local snapshots, and whether it may restart from one.
  *
  * <p>Each instance writes and restores its own part, so no state passes from one to another. Only a restart uses it.
- * Every node takes one when {@link ReplayCost} justifies it. If most of an instance's state is in files that can be shared, the
- * snapshots are <em>incremental</em>. They then also spare restoring a large state, so they are durable, and one goes with
- * every portable snapshot.
+ * If most of an instance's state is in files that can be shared, the snapshots are <em>incremental</em>. They spare restoring a
+ * large state, so they are durable, and follow the configured intervals.
+ *
+ * <p>An <em>optional</em> snapshot is taken when {@link ReplayCost} justifies it, but only of services. An application's own
+ * {@code writeSnapshot}, {@code freeze} and {@code digest} can take any time, whatever they took before, and cannot be interrupted.
+ * Followers are no exception, because the next failover would wait for them.
  *
  * <p>A local snapshot that is older than the newest portable one is deleted. That puts it under the {@link Eraser}'s schedule.
  *
@@ -47,8 +52,6 @@ public final class LocalSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(LocalSnapshots.class);
     /** A smaller portable snapshot is written and restored about as quickly as a local one. */
     private static final long PORTABLE_BYTES_MIN = 1 << 20;
-    /** Replaces {@link JobSteps#COPY_BYTES_MAX} where no result waits for the copy. A failover still might. */
-    private static final int FOLLOWER_COPY_BYTES_MAX = 16 << 20;
     /** The disk space that is left to the log, besides room for the next snapshots. */
     private static final long FREE_BYTES_MIN = 64 << 20;
 
@@ -75,17 +78,16 @@ public final class LocalSnapshots {
      *
      * @param storesResults whether the result stream is on disk. Otherwise, only a replay fills it after a restart
      * @param erasesResults whether all stored results may have expired
-     * @param awaitsFollowers whether a result waits until followers have executed it
+     * @param allowsOptional false if a snapshot interval is above its default, which is how an operator turns snapshots off
      */
-    public record Conditions(boolean storesResults, boolean erasesResults, boolean awaitsFollowers) {
-        public static final Conditions DEFAULT = new Conditions(true, false, false);
+    public record Conditions(boolean storesResults, boolean erasesResults, boolean allowsOptional) {
+        public static final Conditions DEFAULT = new Conditions(true, false, true);
 
         public static Conditions of(NodeConfig config) {
-            boolean needsMajority = ReleasePolicy.parse(config.arbiter().policy()) instanceof ReleasePolicy.Majority;
-            return new Conditions(
-                    config.stream().diskBytes() > 0,
-                    config.snapshots().erasure() != null,
-                    needsMajority || config.release() == NodeConfig.Release.COVERED);
+            NodeConfig.Snapshots policy = config.snapshots();
+            boolean allowsOptional = policy.everyEntries() <= NodeConfig.Snapshots.DEFAULT.everyEntries()
+                    && policy.everyBytes() <= NodeConfig.Snapshots.DEFAULT.everyBytes();
+            return new Conditions(config.stream().diskBytes() > 0, policy.erasure() != null, allowsOptional);
         }
     }
 
@@ -130,19 +132,16 @@ public final class LocalSnapshots {
 
     /** Whether a replay would cost clearly more than a snapshot, as of the last {@link #check}. */
     boolean isWorthTaking() {
-        return replay.justifies(expectedBytes())
-                && (conditions.storesResults() || isIncremental())
-                && !risksLongDelay()
-                && !isInDoubt();
+        return replay.justifies(expectedBytes()) && (conditions.storesResults() || isIncremental()) && !isInDoubt();
     }
 
-    /** A host process cannot be stopped while it sends a state, so results must not wait for one of unknown size. */
-    private boolean risksLongDelay() {
-        boolean isSizeKnown = exists() || portable.latest() != null;
-        return !isSizeKnown
-                && doResultsWait()
-                && execution.instances().stream()
-                        .anyMatch(each -> each.profile().process() != null);
+    private boolean mayTakeOptional(StateMachine machine) {
+        return conditions.allowsOptional() && LocalPart.isService(machine);
+    }
+
+    /** Several instances would all run the application's {@code freeze} at once, and save no portable snapshot by it. */
+    private boolean mayTakeIncremental(StateMachine machine) {
+        return LocalPart.isService(machine) || (machine instanceof Freezable && mayDeferCompaction());
     }
 
     private long expectedBytes() {
@@ -188,7 +187,7 @@ public final class LocalSnapshots {
             throws JobSteps.ObsoleteException {
         Snapshots.Taken taken = attempt(steps, () -> {
             incrementalParts = isSuitable(portableBytes) ? countIncremental(steps, portableBytes) : 0;
-            return incrementalParts > 0 ? take(steps, portableIndex, portableBytes) : null;
+            return incrementalParts > 0 ? take(steps, portableIndex, this::mayTakeIncremental) : null;
         });
         refusedIndex = taken == null ? portableIndex : Snapshots.NONE;
         return taken;
@@ -202,27 +201,27 @@ public final class LocalSnapshots {
         return count;
     }
 
-    /** Takes a snapshot of any state, unless the disk is nearly full. Otherwise like {@link #tryTakeIncremental}. */
+    /** Takes an optional snapshot, unless the disk is nearly full. Otherwise like {@link #tryTakeIncremental}. */
     Snapshots.@Nullable Taken tryTake(JobSteps steps) throws JobSteps.ObsoleteException {
         replay.onAttempt(System.nanoTime(), 0, 0);
         long neededBytes = FREE_BYTES_MIN + 2 * (expectedBytes() + portable.latestBytes());
         if (isInDoubt() || portable.directory().path().toFile().getUsableSpace() < neededBytes) {
             return null;
         }
-        Snapshots.Taken taken = attempt(steps, () -> take(steps, portable.latestIndex(), portable.latestBytes()));
+        Snapshots.Taken taken = attempt(steps, () -> take(steps, portable.latestIndex(), this::mayTakeOptional));
         if (taken == null) {
             replay.onNotTaken();
         } else {
-            replay.onTaken(doResultsWait());
+            replay.onTaken();
         }
         return taken;
     }
 
-    private LocalSnapshotJob.@Nullable Published take(JobSteps steps, long portableIndex, long portableBytes)
-            throws IOException {
+    private LocalSnapshotJob.@Nullable Published take(
+            JobSteps steps, long portableIndex, Predicate<StateMachine> mayFreeze) throws IOException {
         // With erasure, a restore could not tell lost results from expired ones.
         boolean isDurable = incrementalParts > 0 || conditions.erasesResults();
-        var plan = new LocalSnapshotJob.Plan(Math.max(0, portableIndex), portableBytes, copyBytesMax(), isDurable);
+        var plan = new LocalSnapshotJob.Plan(Math.max(0, portableIndex), mayFreeze, isDurable);
         LocalSnapshotJob job = new LocalSnapshotJob(steps, execution, store, plan);
         try {
             return job.run(buildOfVersion);
@@ -232,18 +231,6 @@ public final class LocalSnapshots {
                 replay.onTooLarge();
             }
         }
-    }
-
-    private boolean doResultsWait() {
-        return execution.release().isLeader() || conditions.awaitsFollowers();
-    }
-
-    private int copyBytesMax() {
-        if (doResultsWait() || incrementalParts > 0) {
-            return JobSteps.COPY_BYTES_MAX;
-        }
-        int roomBytes = SnapshotJob.copyBytesInTurn() / execution.instances().size();
-        return Math.max(JobSteps.COPY_BYTES_MAX, Math.min(FOLLOWER_COPY_BYTES_MAX, roomBytes));
     }
 
     private interface Attempt {
@@ -384,12 +371,21 @@ public final class LocalSnapshots {
             if (version != portableVersion) {
                 throw new IOException("the node stopped before it had a portable snapshot of the new version");
             }
-            store.onRestored(LocalSnapshot.restore(
-                    replica, version, new DataInputStream(in), directory, LocalPart::restoreMachine));
+            store.onRestored(
+                    LocalSnapshot.restore(replica, version, new DataInputStream(in), directory, this::restoreMachine));
         });
         if (!directory.entry().equals(new EntryId(replica.lastTerm(), replica.lastIndex()))) {
             throw new IOException("it has the content of another snapshot: index=" + replica.lastIndex());
         }
+    }
+
+    /** Version 1.1 took local snapshots of every machine, even of one that relies on the log and whose snapshots are empty. */
+    private void restoreMachine(StateMachine machine, DataInputStream in) throws IOException {
+        boolean mayBeIncremental = portable.latestBytes() >= PORTABLE_BYTES_MIN && mayTakeIncremental(machine);
+        if (!mayBeIncremental && !mayTakeOptional(machine)) {
+            throw new IOException("local snapshots are disabled for this state machine or these snapshot intervals");
+        }
+        LocalPart.restoreMachine(machine, in);
     }
 
     /** Only a replay can bring back the results that the stream has lost. */

@@ -34,9 +34,6 @@ final class ReplayCost {
     /** Bounds the work that is not measured, such as the comparison with other nodes. */
     private static final long INTERVAL_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
 
-    /** No restart is worth delaying results by more than this regularly. */
-    private static final long DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
-
     private static final long BACKOFF_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
     /** A node that has just started needs its CPU to catch up. */
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -105,9 +102,8 @@ final class ReplayCost {
         }
     }
 
-    /** {@code doResultsWait} says whether a pause of this node's instances delays results. */
-    synchronized void onTaken(boolean doResultsWait) {
-        backoffNanos = doResultsWait && pause.nanos > DELAY_NANOS_MAX ? BACKOFF_NANOS_MAX : INTERVAL_NANOS_MIN;
+    synchronized void onTaken() {
+        backoffNanos = INTERVAL_NANOS_MIN;
     }
 
     /** Attempts become rarer while they fail, or find the state unsuitable. */
@@ -115,7 +111,7 @@ final class ReplayCost {
         backoffNanos = Math.min(BACKOFF_NANOS_MAX, 2 * backoffNanos);
     }
 
-    /** Finding that out has cost a pause, and a state rarely shrinks. */
+    /** The sessions and timers were copied in vain, and they rarely shrink. */
     synchronized void onTooLarge() {
         backoffNanos = BACKOFF_NANOS_MAX;
     }

@@ -127,7 +127,7 @@ final class SnapshotJob {
         }
     }
 
-    static int copyBytesInTurn() {
+    private static int copyBytesInTurn() {
         Runtime jvm = Runtime.getRuntime();
         return copyBytesInTurn(jvm.maxMemory(), jvm.totalMemory() - jvm.freeMemory());
     }

@@ -196,7 +196,7 @@ public final class Snapshots {
         followsReplayCost = isOn;
     }
 
-    /** Starts a local snapshot of any state, unless another job is running. */
+    /** Attempts an optional local snapshot, unless another job is running. */
     public synchronized void shortenReplay() {
         if (job == null && !isRestoring()) {
             startLocal(true);
@@ -337,7 +337,9 @@ public final class Snapshots {
         job = new SnapshotJob(execution, store, steps, false);
         isJobLocal = true;
         isJobOptional = isOptional;
-        schedule.onLocal();
+        if (!isOptional) {
+            schedule.onLocal();
+        }
     }
 
     private void startThread(Runnable task) {
@@ -352,6 +354,9 @@ public final class Snapshots {
             Taken taken = isOptional
                     ? local.tryTake(steps)
                     : local.tryTakeIncremental(steps, store.latestIndex(), store.latestBytes());
+            if (isOptional && taken != null) { // a refusal must not postpone the next incremental snapshot
+                schedule.onLocal();
+            }
             long index = taken == null || isOptional ? NONE : taken.stored().index();
             end(false, need -> need.mayBeLocal() && indexOf(need) <= index)
                     .forEach(need -> need.taken().complete(taken));

@@ -49,16 +49,6 @@ final class ReplayCostTest {
         assertThat(secondsUntilDue(10_000, 10_000, false, 0)).isEqualTo(4);
     }
 
-    @ParameterizedTest
-    @CsvSource({"false, 50", "true, 600"})
-    void aLongPauseIsRareIfResultsWaitForIt(boolean doResultsWait, int seconds) {
-        cost.onAttempt(0, 100 * MILLI, 0);
-        cost.onAttempt(0, 100 * MILLI, 0);
-        cost.onTaken(doResultsWait);
-
-        assertThat(secondsUntilDue(10_000, 10_000, false, 0)).isEqualTo(seconds);
-    }
-
     @Test
     void neitherAStallNorTheInputsBeforeASnapshotCount() {
         secondsUntilDue(10, 100_000, true, 0);

@@ -2,7 +2,6 @@ package io.dsfm.ratis.core.base.replica;
 
 import io.dsfm.ratis.core.base.key.KeyTable;
 import io.dsfm.statemachine.Freezable;
-import io.dsfm.statemachine.StateMachine;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -55,22 +54,6 @@ public final class FrozenReplica {
         }
         Freezable.View view = Objects.requireNonNull(machine.view(), "freeze() returned null");
         return new FrozenReplica(preamble, replica.keys().freeze(), view);
-    }
-
-    /** Freezes a state machine, or else copies its snapshot. Returns null if the copy would exceed the limit. */
-    public static Freezable.@Nullable View freezeOrCopy(StateMachine machine, int copyBytesMax) throws IOException {
-        if (machine instanceof Freezable freezable) {
-            return Objects.requireNonNull(freezable.freeze(), "freeze() returned null");
-        }
-        Copy copy = new Copy(copyBytesMax);
-        try {
-            machine.writeSnapshot(copy);
-        } catch (IOException | RuntimeException e) {
-            if (copy.left >= 0) { // otherwise it is the stream's exception, which the machine may have wrapped
-                throw e;
-            }
-        }
-        return copy.left < 0 ? null : copy.bytes::writeTo;
     }
 
     /** Returns null if the copy would exceed the limit. */
