@@ -274,6 +274,7 @@ final class StaticStateTest {
     @Test
     void aThreadSafeObjectThatAFrozenViewSharesIsOnlyAWarning() {
         assertThat(warningsOf(kit(Metered::new))).hasSize(4);
+        assertThat(Metered.METER.uses).isPositive();
     }
 
     @Test
