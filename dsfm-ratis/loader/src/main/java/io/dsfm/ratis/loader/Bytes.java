@@ -22,6 +22,19 @@ record Bytes(@Nullable Form chosen, Origin origin, Notations notations) {
 
     private static final Pattern PYTHON_TEXT = Pattern.compile("b(['\"])[ -~]*\\1");
 
+    /** Base64 has only hexadecimal digits by chance if it is short, or encodes zeros. */
+    private static final Pattern HEX_BY_CHANCE = Pattern.compile("\\p{XDigit}{1,16}|AAAA\\p{XDigit}*+");
+
+    /** Words and identifiers, which Base64 rarely resembles. */
+    private static final Pattern WORD = Pattern.compile("[A-Z]?[^A-Z]*+");
+
+    private static final Pattern UPPER_CASE = Pattern.compile("[^a-z]*+");
+
+    private enum Reading {
+        /** {@code abcd} is not hexadecimal. */
+        DIGITS_ARE_BASE64
+    }
+
     enum Form {
         BASE64,
         /** Also PostgreSQL's {@code \x0061}, {@code 0x0061} and UUIDs. */
@@ -72,18 +85,42 @@ record Bytes(@Nullable Form chosen, Origin origin, Notations notations) {
                     ? Form.HEX
                     : use(cell, Form.HEX, asText == null || origin == Origin.POSTGRES);
         }
+        boolean isBase64 = Form.BASE64.read(text) != null;
         if (asHex != null && !text.contains("\\")) {
-            throw readings(cell);
+            if (!isBase64 || !HEX_BY_CHANCE.matcher(text).matches()) {
+                throw readings(cell);
+            }
+            notations.of(Reading.DIGITS_ARE_BASE64, cell.column()).doubt(() -> readings(cell));
+            return use(cell, Form.BASE64, /* isCertain= */ false);
         }
-        if (Form.BASE64.read(text) != null) {
-            return use(cell, Form.BASE64, text.strip().endsWith("="));
+        if (isBase64) {
+            return useBase64(cell);
         }
         boolean isOnlyText = text.contains("\\") && (asHex == null || Arrays.equals(asHex, asText));
         return asText == null ? Form.TEXT : use(cell, Form.TEXT, isOnlyText);
     }
 
+    private Form useBase64(Cell cell) {
+        String text = cell.text().strip();
+        notations.of(Reading.DIGITS_ARE_BASE64, cell.column()).hint();
+        boolean isPadded = text.endsWith("=");
+        // Protobuf's JSON mapping prescribes Base64, so it takes less to believe it there.
+        boolean looksLikeText = WORD.matcher(text).matches()
+                || (origin != Origin.JSON && UPPER_CASE.matcher(text).matches());
+        if (isPadded || looksLikeText) {
+            return use(cell, Form.BASE64, isPadded);
+        }
+        notations.useOnly(Form.BASE64, cell, () -> readings(cell)).hint();
+        return Form.BASE64;
+    }
+
     private Form use(Cell cell, Form form, boolean isCertain) {
-        notations.record(cell.column(), cell, form, isCertain, () -> readings(cell));
+        Evidence evidence = notations.useOnly(form, cell, () -> readings(cell));
+        if (isCertain) {
+            evidence.confirm();
+        } else {
+            evidence.doubt(() -> readings(cell));
+        }
         return form;
     }
 

@@ -14,6 +14,10 @@ record Cell(long line, String column, String text) {
         private Refusal(String message) {
             super(message);
         }
+
+        Refusal since(Cell contradiction) {
+            return new Refusal(getMessage() + ", since " + contradiction.describe());
+        }
     }
 
     Cell withText(String other) {

@@ -32,6 +32,8 @@ public final class CsvFile implements RowFile {
     /** Whether DSFM wrote the file. A spreadsheet's first column may be named "key" too, but is then loaded. */
     private final boolean isOwn;
 
+    private final Notations notations = new Notations();
+    private final CsvText texts;
     private final Values values;
     private final CellReader records;
     private long total;
@@ -41,7 +43,10 @@ public final class CsvFile implements RowFile {
         layout = CsvLayout.of(head, options.columns.size());
         Dialect likely = Objects.requireNonNullElse(options.dialect, layout.isAligned() ? Dialect.PSQL : Dialect.CSV);
         try (CellReader start = new CellReader(options.open(), layout, likely)) {
-            header = new CsvHeader(layout.hasHeader() ? start.readHeader() : options.columns, type, options);
+            List<@Nullable String> names = layout.hasHeader() ? start.readHeader() : options.columns;
+            header = new CsvHeader(names, type, options);
+            texts = new CsvText(layout, header, notations);
+            texts.observeHeader(names);
         }
         isOwn = layout.isOwn() && header.field(0) == null;
         boolean isDialectKnown = options.dialect != null
@@ -49,27 +54,19 @@ public final class CsvFile implements RowFile {
                 || layout.isAligned()
                 || layout.quotesAll()
                 || layout.hasSeparatorLine();
-        Notations notations = new Notations();
-        DialectDetector detector = new DialectDetector(layout, header, notations);
+        DialectDetector detector = new DialectDetector(head, layout, header, notations);
         dialect = isDialectKnown ? likely : detector.detect(options);
         values = new Values(options, origin(), notations);
-        try (CellReader all = new CellReader(options.open(), layout, dialect)) {
-            all.readHeader();
-            for (Row row = all.next(); row != null; row = all.next(), total++) {
-                if (!isDialectKnown && dialect == Dialect.CSV) {
-                    detector.requireOneReading(row);
-                }
-                if (header.misfit(row) == null) {
-                    header.requireNames(row, total, layout.quotesAll());
-                    // Also in a row that will be rejected, because the file of rejected rows has only one reading.
-                    for (int i = 0; i < row.cells().size(); i++) {
-                        requireOneText(row, i);
-                    }
-                    requireOneReading(row);
-                }
-            }
+        for (int i = trailingSeparators(); i > 0; i--) {
+            header.addEmptyColumn();
+            notations.onLooseRow();
+            notices.accept("column " + header.names().size() + " has no header and is always empty, so it is left out");
         }
-        notations.requireConfirmed();
+        checkRows(isDialectKnown || isFromDatabase() ? row -> {} : detector::observe);
+        detector.onEnd();
+        texts.onEnd();
+        values.onEnd();
+        notations.requireSettled(notices);
         if (header.names().get(0).isEmpty() && !header.isLeftOut("")) {
             notices.accept("the first column has no name, so it is left out");
         }
@@ -78,6 +75,47 @@ public final class CsvFile implements RowFile {
         }
         records = new CellReader(options.open(), layout, dialect);
         records.readHeader();
+    }
+
+    /**
+     * Returns how many empty cells every row has beyond the header. If only some rows have one, a stray separator may have moved
+     * their cells. That may also be why rows were rejected before.
+     */
+    private int trailingSeparators() throws IOException {
+        if (isFromDatabase() || NOTES.contains(header.names().get(0))) {
+            return 0;
+        }
+        int width = header.names().size();
+        int fewest = Integer.MAX_VALUE;
+        long rows = 0;
+        try (CellReader all = new CellReader(options.open(), layout, dialect)) {
+            all.readHeader();
+            for (Row row = all.next(); row != null; row = all.next(), rows++) {
+                fewest = Math.min(fewest, row.cells().size() - width);
+                if (fewest <= 0 || row.cells().stream().skip(width).anyMatch(cell -> cell != null && !cell.isBlank())) {
+                    return 0;
+                }
+            }
+        }
+        return rows > 1 ? fewest : 0;
+    }
+
+    /** Counts the rows, and gathers their evidence. */
+    private void checkRows(Consumer<Row> dialectCheck) throws IOException {
+        try (CellReader all = new CellReader(options.open(), layout, dialect)) {
+            all.readHeader();
+            for (Row row = all.next(); row != null; row = all.next(), total++) {
+                dialectCheck.accept(row);
+                if (header.misfit(row) == null) {
+                    header.requireNames(row, total, layout.quotesAll());
+                    // Also in a row that will be rejected, because the file of rejected rows has only one reading.
+                    for (int i = 0; i < row.cells().size(); i++) {
+                        checkText(row, i);
+                    }
+                    requireOneReading(row);
+                }
+            }
+        }
     }
 
     private Origin origin() {
@@ -107,6 +145,11 @@ public final class CsvFile implements RowFile {
     @Override
     public boolean hasUsualDialect() {
         return dialect == Dialect.CSV;
+    }
+
+    @Override
+    public boolean hasLooseRows() {
+        return notations.hasLooseRows();
     }
 
     @Override
@@ -150,36 +193,23 @@ public final class CsvFile implements RowFile {
         parent.set(path.get(path.size() - 1).getName(), value);
     }
 
-    /** Refuses the file if a word, spaces or an apostrophe may or may not be part of a value, and no option says which. */
-    private void requireOneText(Row row, int index) {
+    /** Looks for a word, spaces or an apostrophe that may or may not be part of a value, if no option says which. */
+    private void checkText(Row row, int index) {
         FieldDescriptor field = header.field(index);
         if (field == null || isOwn || dialect == Dialect.COPY) {
             return;
         }
         Cell written = header.cell(row, index);
-        String text = Objects.requireNonNullElse(cell(row, index), "");
         boolean isQuoted = row.quoted().get(index);
-        boolean isText = Values.isText(field) || Values.isFreeForm(field);
-        if (options.nullMarker == null && dialect != Dialect.PSQL && !field.isRepeated()) {
-            if (!isQuoted && Values.isNullWord(text) && Values.mayBeValue(field, text)) {
-                throw Values.nullOrValue(written.withText(text));
-            }
-            if (isQuoted && text.isEmpty() && layout.quotesAll() && isText && field.hasPresence()) {
-                throw written.ambiguity(
-                        "a missing value (--null '')", "empty text (--null with another marker, such as NA)");
-            }
+        String text = isQuoted ? written.text() : withoutPadding(written.text());
+        if (options.nullMarker == null && dialect != Dialect.PSQL) {
+            texts.observeMarker(field, written.withText(text), isQuoted);
         }
-        if (isText && layout.isPadded() && !isQuoted && options.spaces == null) {
-            // psql does not pad the end of a line.
-            boolean isEndPadded = layout.isAligned() && index < row.cells().size() - 1;
-            String padded = isEndPadded ? written.text().stripTrailing() : written.text();
-            boolean isAfterSeparator = index > 0 || layout.isAligned();
-            if (!padded.equals(padded.strip()) && !(isAfterSeparator && padded.equals(" " + padded.strip()))) {
-                String howToKeep = layout.isAligned() ? "export with psql --csv" : "--spaces keep";
-                throw written.ambiguity("padded (--spaces remove)", "text with these spaces (" + howToKeep + ")");
-            }
+        if (layout.isPadded() && !isQuoted && options.spaces == null) {
+            texts.observeSpaces(row, index);
         }
-        if (isText && options.apostrophes == null && !text(text).equals(text)) {
+        boolean isUndecided = options.apostrophes == null && !layout.isOwn();
+        if (isUndecided && Values.mayBeText(field) && !text(text).equals(text)) {
             throw written.ambiguity(
                     "protected from spreadsheets (--apostrophes remove)",
                     "text with an apostrophe (--apostrophes keep)");
@@ -204,12 +234,24 @@ public final class CsvFile implements RowFile {
             boolean isEmptyMissing = layout.quotesAll() && (options.nullMarker == null || options.nullMarker.isEmpty());
             return isEmptyMissing && "".equals(cell) ? null : cell;
         }
+        String text = withoutPadding(cell);
+        boolean isMissing = text.isEmpty() ? dialect != Dialect.COPY : isNullMarker(text, index);
+        return isMissing ? null : text;
+    }
+
+    private String withoutPadding(String unquoted) {
         boolean isPadded = options.spaces == null
                 ? layout.isPadded() && dialect != Dialect.COPY
                 : options.spaces == InputFile.Treatment.REMOVE;
-        String text = isPadded && !isOwn ? cell.strip() : cell;
-        boolean isMissing = text.isEmpty() ? dialect != Dialect.COPY : text.equals(options.nullMarker);
-        return isMissing ? null : text;
+        return isPadded && !isOwn ? unquoted.strip() : unquoted;
+    }
+
+    /** A writer that quotes its header also quotes its text, so an unquoted {@code NA} is none. */
+    private boolean isNullMarker(String unquoted, int index) {
+        if (options.nullMarker != null) {
+            return unquoted.equals(options.nullMarker);
+        }
+        return layout.quotesAll() && !isFromDatabase() && CsvText.isAmbiguousWord(header.field(index), unquoted);
     }
 
     /** Removes the apostrophes that protect text from spreadsheets. No spreadsheet writes the other dialects. */

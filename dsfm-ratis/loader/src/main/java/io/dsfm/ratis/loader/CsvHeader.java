@@ -47,6 +47,12 @@ final class CsvHeader {
         return path;
     }
 
+    /** Adds a last column without a name, whose cells must be empty. */
+    void addEmptyColumn() {
+        names.add("");
+        paths.add(List.of());
+    }
+
     List<String> names() {
         return names;
     }

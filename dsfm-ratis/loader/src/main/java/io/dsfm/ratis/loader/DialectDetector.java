@@ -3,6 +3,7 @@ package io.dsfm.ratis.loader;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.dsfm.ratis.loader.RowFile.Row;
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
@@ -11,38 +12,70 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognises PostgreSQL's formats by their signatures, and takes any other file for CSV. A cell that the signature would give
- * another value stops the load if the signature is missing, so damage to one row cannot change the values of the others.
+ * Recognises PostgreSQL's formats and unquoted text by their signatures, and takes any other file for CSV. If a signature would give
+ * a cell another value, other cells must confirm CSV. So damage to one row cannot change the values of the others.
  */
 final class DialectDetector {
     private static final Pattern COPY_SIGNATURE = Pattern.compile("\\\\N|\\\\\\\\x(?:[0-9a-f]{2})*+");
     private static final Pattern COPY_TEXT = Pattern.compile("(?:[^\\\\]++|\\\\[\\\\bfnrtv])*+");
     /** {@code COPY} would have doubled the backslashes of {@code C:\temp}. */
     private static final Pattern WINDOWS_PATH = Pattern.compile("[A-Z]:(?:\\\\[a-z]{2}[\\w .-]*+)++");
+    /** As an escape, {@code CORP\bob} would have a control character that text rarely has. */
+    private static final Pattern UNLIKELY_ESCAPE = Pattern.compile("\\w\\\\[bfv]\\w");
+    /** A backslash as {@code COPY} writes it. The start of {@code \\server} does not count. */
+    private static final Pattern DOUBLED_BACKSLASH = Pattern.compile("[\\w:]\\\\\\\\");
     /** A quoted cell of CSV, or its first part. */
     private static final Pattern QUOTED = Pattern.compile("\"(?:[^\"]++|\"\")*+\"?");
     /** Excel also quotes commas between tabs, and DuckDB quotes a number sign. */
-    private static final Pattern NEEDS_QUOTES = Pattern.compile("^$|[\"\r\n,#]");
+    private static final Pattern NEEDS_QUOTES = Pattern.compile("^$|[,#]");
+
+    private static final String UNQUOTED =
+            "text with a quotation mark (--dialect plain, or copy for PostgreSQL's text format)";
+
+    private enum Reading {
+        /** Backslashes are text, and an empty cell is a missing value. */
+        NOT_COPY,
+        /** Quotation marks around a cell are not part of its text. */
+        QUOTING,
+        /** A quoted cell whose lines look like rows is one cell. */
+        MULTILINE_CELL
+    }
 
     private final CsvLayout layout;
     private final CsvHeader header;
-    private final Notations notations;
+    /** Spreadsheets write a header and CRLF. By default, {@code COPY} writes neither. */
+    private final boolean isLikeSpreadsheet;
+
+    private final Evidence notCopy;
+    private final Evidence quoting;
+    private final Evidence multilineCell;
+    private final BitSet quotedColumns = new BitSet();
+    private final BitSet unquotedColumns = new BitSet();
+    private long rows;
     private @Nullable Cell copySignature;
 
-    DialectDetector(CsvLayout layout, CsvHeader header, Notations notations) {
+    DialectDetector(FileHead head, CsvLayout layout, CsvHeader header, Notations notations) {
         this.layout = layout;
         this.header = header;
-        this.notations = notations;
+        isLikeSpreadsheet = layout.hasHeader() && head.hasCarriageReturns();
+        notCopy = notations.of(Reading.NOT_COPY);
+        quoting = notations.of(Reading.QUOTING);
+        multilineCell = notations.of(Reading.MULTILINE_CELL);
     }
 
     Dialect detect(InputFile file) throws IOException {
         String lastLine = "";
         Cell unlikeCopy = null;
+        boolean hasQuotedCell = false;
+        boolean hasLiteralQuotes = false;
         try (Lines lines = new Lines(file.open(), Dialect.COPY)) {
             for (String line = lines.next(); line != null; line = lines.next()) {
                 lastLine = line;
                 List<String> cells = line.contains("\\") || line.contains("\"") ? layout.split(line) : List.of();
                 for (String text : cells) {
+                    boolean isQuoted = QUOTED.matcher(text.strip()).matches();
+                    hasQuotedCell |= isQuoted;
+                    hasLiteralQuotes |= !isQuoted && text.startsWith("\"") && isRow(cells);
                     if (COPY_SIGNATURE.matcher(text).matches()) {
                         copySignature = isRow(cells) ? new Cell(lines.number(), "", text) : copySignature;
                     } else if (unlikeCopy == null
@@ -59,7 +92,10 @@ final class DialectDetector {
             return Dialect.PSQL;
         }
         if (copySignature == null || (layout.separator() != '\t' && !layout.isSingleColumn())) {
-            return Dialect.CSV;
+            // A cell such as "Weird Al" Yankovic is not CSV. Without a quoted cell, the other rows read the same either
+            // way.
+            boolean isPlain = isOftenUnquoted() && hasLiteralQuotes && !hasQuotedCell;
+            return isPlain && file.apostrophes == null ? Dialect.PLAIN : Dialect.CSV;
         }
         if (unlikeCopy != null) {
             throw unlikeCopy.ambiguity(
@@ -69,8 +105,9 @@ final class DialectDetector {
         return Dialect.COPY;
     }
 
-    /** Refuses the file if a row that was read as CSV has other values in another dialect. */
-    void requireOneReading(Row row) {
+    /** Gathers the evidence of a row that was read without escapes. */
+    void observe(Row row) {
+        rows++;
         boolean fitsHeader = header.misfit(row) == null;
         for (int i = 0; i < Math.min(row.cells().size(), header.names().size()); i++) {
             Cell cell = header.cell(row, i);
@@ -81,8 +118,20 @@ final class DialectDetector {
                 checkUnquoted(cell, field);
             }
             if (fitsHeader && isOnlyCsv(row, i)) {
-                notations.record("", cell, Dialect.CSV, /* isCertain= */ true, () -> textOrEscapes(cell));
+                notCopy.confirm();
             }
+            if (row.quoted().get(i)) {
+                quotedColumns.set(i);
+            } else if (!cell.text().isEmpty() && !Values.isNullWord(cell.text())) {
+                unquotedColumns.set(i);
+            }
+        }
+    }
+
+    /** Adds the evidence that only the whole file gives: some programs quote every cell of a text column. */
+    void onEnd() {
+        if (rows > 1 && quotedColumns.stream().anyMatch(column -> !unquotedColumns.get(column))) {
+            quoting.confirm();
         }
     }
 
@@ -91,40 +140,63 @@ final class DialectDetector {
         Cell cell = header.cell(row, index);
         String text = cell.text();
         if (row.quoted().get(index)) {
-            return text.indexOf(layout.separator()) >= 0 || text.contains("\n");
+            return text.indexOf(layout.separator()) >= 0 || text.contains("\n") || text.contains("\"");
         }
         FieldDescriptor field = header.field(index);
         return cell.column().isEmpty()
                 || (text.isEmpty() && field != null && !Values.isText(field))
-                || (text.contains("\\") && !COPY_TEXT.matcher(text).matches());
+                || (text.contains("\\") && !text.equals("\\N") && !COPY_TEXT.matcher(text).matches());
     }
 
     private void checkQuoted(Row row, Cell cell, boolean isText) {
         String text = cell.text();
-        String plain = "text with a quotation mark (--dialect plain, or copy for PostgreSQL's text format)";
-        if ((text.contains("\n") || text.contains("\r")) && holdsRows(row)) {
-            throw cell.withText('"' + text).ambiguity("a quoted cell that holds whole rows (--dialect csv)", plain);
-        }
-        if (isText
-                && mayBeUnquoted()
-                && text.indexOf(layout.separator()) < 0
-                && !NEEDS_QUOTES.matcher(text).find()) {
-            throw cell.withText('"' + text + '"').ambiguity("a quoted cell (--dialect csv)", plain);
+        boolean hasLineBreak = text.contains("\n") || text.contains("\r");
+        if (hasLineBreak && holdsRows(row)) {
+            Cell.Refusal readings = cell.withText('"' + text)
+                    .ambiguity("a quoted cell that holds whole rows (--dialect csv)", UNQUOTED);
+            if (hasNumericColumn()) { // the lines have numbers in the right places, which is hardly chance
+                throw readings;
+            }
+            multilineCell.doubt(() -> readings);
+        } else if (hasLineBreak || text.indexOf(layout.separator()) >= 0 || text.contains("\"")) {
+            if (header.misfit(row) == null) {
+                quoting.confirm();
+                multilineCell.confirm();
+            }
+        } else if (NEEDS_QUOTES.matcher(text).find()) {
+            if (isLikeSpreadsheet || !text.contains(",")) {
+                quoting.hint();
+            }
+        } else if (isText && mayBeUnquoted()) {
+            quoting.doubt(() -> cell.withText('"' + text + '"').ambiguity("a quoted cell (--dialect csv)", UNQUOTED));
         }
     }
 
     private void checkUnquoted(Cell cell, FieldDescriptor field) {
         String text = cell.text();
-        if (text.isEmpty() && mayBeUnquoted() && field.hasPresence() && Values.isText(field)) {
-            throw cell.ambiguity("a missing value (--dialect csv)", "empty text (--dialect copy)");
+        boolean mayBeEmptyText = text.isEmpty() && field.hasPresence() && Values.isText(field);
+        boolean mayBeCopy = copySignature != null || (isOftenUnquoted() && !isLikeSpreadsheet);
+        if (mayBeEmptyText && mayBeCopy) {
+            notCopy.doubt(() -> cell.ambiguity("a missing value (--dialect csv)", "empty text (--dialect copy)"));
         }
         if (text.contains("\\") && COPY_TEXT.matcher(text).matches()) {
-            if (mayBeUnquoted() || layout.isSingleColumn()) {
-                throw textOrEscapes(cell);
-            }
-            if (!WINDOWS_PATH.matcher(text).matches()) {
-                notations.record("", cell, Dialect.CSV, /* isCertain= */ false, () -> textOrEscapes(cell));
-            }
+            checkEscapes(cell);
+        }
+    }
+
+    /** Observes a cell whose backslashes could all be escapes. */
+    private void checkEscapes(Cell cell) {
+        String text = cell.text();
+        boolean hasCopyLayout = layout.separator() == '\t' || layout.isSingleColumn() || copySignature != null;
+        if (hasCopyLayout || DOUBLED_BACKSLASH.matcher(text).find()) {
+            notCopy.doubt(() -> textOrEscapes(cell));
+        } else if (WINDOWS_PATH.matcher(text).matches()
+                || UNLIKELY_ESCAPE.matcher(text).find()) {
+            notCopy.hint();
+        } else if (isOftenUnquoted()) {
+            notCopy.doubt(() -> textOrEscapes(cell));
+        } else {
+            notCopy.warnUnlessConfirmed(() -> textOrEscapes(cell));
         }
     }
 
@@ -134,7 +206,16 @@ final class DialectDetector {
 
     /** Whether the separator or a cell suggests a format that has no quoting. */
     private boolean mayBeUnquoted() {
-        return layout.separator() == '\t' || layout.separator() == '|' || copySignature != null;
+        return isOftenUnquoted() || copySignature != null;
+    }
+
+    private boolean isOftenUnquoted() {
+        return layout.separator() == '\t' || layout.separator() == '|';
+    }
+
+    private boolean hasNumericColumn() {
+        return IntStream.range(0, header.names().size())
+                .anyMatch(i -> header.field(i) != null && Values.isNumeric(header.field(i)));
     }
 
     /** Whether a record of several lines would be several rows without its quoting. */
@@ -144,7 +225,11 @@ final class DialectDetector {
         List<List<String>> lines = record.toString().lines().map(layout::split).toList();
         int width = header.names().size();
         // If the first line is no whole row, the last one may have the record's other cells.
-        int end = lines.get(0).size() >= width ? lines.size() : lines.size() - 1;
+        List<String> first = lines.get(0);
+        int surplus = first.size() - width;
+        boolean isFirstWhole =
+                surplus >= 0 && (isRow(first.subList(0, width)) || isRow(first.subList(surplus, first.size())));
+        int end = isFirstWhole ? lines.size() : lines.size() - 1;
         return width > 1 && lines.stream().limit(end).skip(1).anyMatch(this::isRow);
     }
 

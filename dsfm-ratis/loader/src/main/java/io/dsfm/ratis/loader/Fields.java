@@ -8,11 +8,13 @@ import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Descriptors.GenericDescriptor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the fields that a file's columns name, and tells the well-known types apart. */
 final class Fields {
     private static final String WELL_KNOWN = "google.protobuf.";
+    private static final Pattern SIGNED_NAME = Pattern.compile("(?i)(MINUS|PLUS|NEG|NEGATIVE|UTC|GMT|_M)_?\\d");
 
     private Fields() {}
 
@@ -42,6 +44,22 @@ final class Fields {
         String name = found.getName();
         boolean hasSameWords = name.equalsIgnoreCase(text.replaceAll("\\h|-(?=\\pL)", "_"));
         return hasSameWords || name.replaceAll("(?<!\\d)_|_(?!\\d)", "").equalsIgnoreCase(text) ? found : null;
+    }
+
+    /** Finds an enum value whose words are divided differently, as in {@code e-mail} or {@code tier-1}, unless a hyphen may be a sign. */
+    static @Nullable EnumValueDescriptor looseConstant(EnumDescriptor type, String text) {
+        EnumValueDescriptor found = find(type.getValues(), text);
+        if (found == null || !joinWords(found.getName()).equalsIgnoreCase(joinWords(text))) {
+            return null;
+        }
+        boolean hasSignedValues = type.getValues().stream()
+                .anyMatch(value -> SIGNED_NAME.matcher(value.getName()).find());
+        return hasSignedValues && text.matches(".*-\\d.*") ? null : found;
+    }
+
+    /** Removes each single separator between words. Two numbers stay apart. */
+    private static String joinWords(String name) {
+        return name.replaceAll("(?<=\\p{Alnum})[-\\h](?=\\p{Alnum})", "_").replaceAll("(?<!\\d)_|_(?!\\d)", "");
     }
 
     /** Returns the fields from the request to a column such as {@code transfer.cents}. */

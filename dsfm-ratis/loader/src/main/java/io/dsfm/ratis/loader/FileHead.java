@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param lines the first lines that are not empty rows; the last one may be cut short
  */
-record FileHead(List<String> lines, boolean hasByteOrderMark) {
+record FileHead(List<String> lines, boolean hasByteOrderMark, boolean hasCarriageReturns) {
     private static final int CHARS_MAX = 1 << 16;
     /** A header, psql's rule, and a row. */
     private static final int LINES_MAX = 3;
@@ -25,7 +25,7 @@ record FileHead(List<String> lines, boolean hasByteOrderMark) {
         }
         String text = head.flip().toString();
         var lines = text.lines().filter(line -> !line.matches("[\\s,;\"]*")).limit(LINES_MAX);
-        return new FileHead(lines.toList(), source.hasByteOrderMark());
+        return new FileHead(lines.toList(), source.hasByteOrderMark(), text.contains("\r\n"));
     }
 
     String first() {

@@ -159,17 +159,29 @@ public final class InputFile {
                     in.lines().takeWhile(text -> !text.contains("\ufffd")).count();
             String problem = "line " + (validLines + 1) + " is not " + charset();
             require(
-                    encoding == null && western.lines().allMatch(InputFile::isSurelyWestern),
+                    encoding == null && isSurelyWestern(western),
                     problem + "; save the file as UTF-8, or name its encoding, as in --encoding windows-1252");
             notices.accept(problem + ", so the file is read as " + WESTERN);
         }
         encoding = WESTERN;
     }
 
-    /** A line that is also UTF-8 beyond ASCII may belong to a UTF-8 file with one damaged row. */
-    private static boolean isSurelyWestern(String line) {
-        String asUtf8 = new String(line.getBytes(WESTERN), UTF_8);
-        return SURELY_WESTERN.matcher(line).matches() && (asUtf8.equals(line) || asUtf8.contains("\ufffd"));
+    /** A UTF-8 file may have a damaged row, so most of the lines beyond ASCII must rule out UTF-8. */
+    private static boolean isSurelyWestern(BufferedReader western) throws IOException {
+        long onlyWestern = 0;
+        long alsoUtf8 = 0;
+        for (String line = western.readLine(); line != null; line = western.readLine()) {
+            if (!SURELY_WESTERN.matcher(line).matches()) {
+                return false;
+            }
+            String asUtf8 = new String(line.getBytes(WESTERN), UTF_8);
+            if (asUtf8.contains("\ufffd")) {
+                onlyWestern++;
+            } else if (!asUtf8.equals(line)) {
+                alsoUtf8++;
+            }
+        }
+        return onlyWestern > alsoUtf8;
     }
 
     /** Returns the text after any byte order mark. */

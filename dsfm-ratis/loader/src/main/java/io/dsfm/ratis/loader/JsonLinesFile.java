@@ -12,7 +12,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A file with one request per line, in Protobuf's JSON mapping or with the spellings that CSV cells may have. */
@@ -20,6 +22,9 @@ final class JsonLinesFile implements RowFile {
     private static final String ROW = "row";
     /** The member that holds a line which is not a JSON object. */
     private static final String TEXT = "#text";
+
+    /** Signs of {@code COPY}: a line without spaces, as from {@code row_to_json}, or a path with four backslashes in a row. */
+    private static final Pattern LIKE_COPY = Pattern.compile("^\\{\"[^\"]*\":\\S|[\\w:]\\\\{4}");
 
     /** Whether the {@code row} of a table dump's line is the whole request, or the request's field of that name. */
     private enum RowMember {
@@ -42,7 +47,7 @@ final class JsonLinesFile implements RowFile {
     private final Lines lines;
     private long total;
 
-    JsonLinesFile(InputFile options, boolean hasTitle, Descriptor type) throws IOException {
+    JsonLinesFile(InputFile options, boolean hasTitle, Descriptor type, Consumer<String> notices) throws IOException {
         this.hasTitle = hasTitle;
         this.type = type;
         this.options = options;
@@ -61,7 +66,7 @@ final class JsonLinesFile implements RowFile {
                 requireOneReading(row);
             }
         }
-        notations.requireConfirmed();
+        notations.requireSettled(notices);
         lines = open();
     }
 
@@ -86,10 +91,17 @@ final class JsonLinesFile implements RowFile {
         boolean fitsCopy = line.startsWith("{")
                 && !line.replace("\\\\", "").contains("\\")
                 && JsonTree.tryParse(line.replace("\\\\", "\\")) != null;
-        if (JsonTree.tryParse(line) != null) {
-            notations.record("", cell, Dialect.PLAIN, !fitsCopy, readings);
-        } else if (fitsCopy) {
-            throw readings.get();
+        Evidence isPlain = notations.of(Dialect.PLAIN);
+        if (JsonTree.tryParse(line) == null) {
+            if (fitsCopy) {
+                throw readings.get();
+            }
+        } else if (!fitsCopy) {
+            isPlain.confirm();
+        } else if (LIKE_COPY.matcher(line).find()) {
+            isPlain.doubt(readings);
+        } else {
+            isPlain.warnUnlessConfirmed(readings);
         }
     }
 
@@ -108,11 +120,9 @@ final class JsonLinesFile implements RowFile {
         boolean isWhole = fits(members, type) && (!fitsField || ignoredInDump.contains(CsvDump.OTHER_KEY));
         if (isWhole || fitsField) {
             Cell cell = new Cell(row.line(), ROW, members.toString());
-            notations.record(
-                    ROW,
-                    cell,
+            notations.useOnly(
                     isWhole ? RowMember.REQUEST : RowMember.FIELD,
-                    /* isCertain= */ true,
+                    cell,
                     () -> cell.refusal("this may be the request or its field 'row'; load a CSV dump instead"));
         }
         return isWhole;
@@ -152,6 +162,11 @@ final class JsonLinesFile implements RowFile {
     @Override
     public boolean hasUsualDialect() {
         return !hasTitle && dialect == Dialect.PLAIN;
+    }
+
+    @Override
+    public boolean hasLooseRows() {
+        return notations.hasLooseRows();
     }
 
     @Override

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,17 +31,32 @@ final class Literals {
     /** An element of a Python set, whose apostrophes would be text in PostgreSQL's array. */
     private static final Pattern PYTHON_ELEMENT = Pattern.compile("\\(?b?'[^']*+'");
 
+    /** All that Python writes without quotes. */
+    private static final Pattern PYTHON_BARE =
+            Pattern.compile("None|True|False|NaT|<NA>|-?(nan|inf|[\\d.]+(e[-+]\\d+)?)");
+
+    /** Text that DuckDB would not have quoted. */
+    private static final Pattern SIMPLE_TEXT = Pattern.compile("(?i)(?!null$)[\\pL\\d]([\\pL\\w .@/-]*[\\pL\\d])?");
+
+    /** The program that a value's spelling points to. */
+    enum Style {
+        PYTHON,
+        DUCKDB
+    }
+
     private final String text;
+    private final Consumer<Style> styles;
 
     private int next;
 
-    private Literals(String text) {
+    private Literals(String text, Consumer<Style> styles) {
+        this.styles = styles;
         this.text = text;
     }
 
     /** Parses a literal. {@code isList} tells PostgreSQL's array from an object, since both have braces. */
-    static JsonNode parse(String text, boolean isList) {
-        Literals in = new Literals(text.strip());
+    static JsonNode parse(String text, boolean isList, Consumer<Style> styles) {
+        Literals in = new Literals(text.strip(), styles);
         JsonNode value = isList && in.skip('{') ? in.postgresArray() : in.value(0);
         require(in.next == in.text.length() && value.isContainerNode(), "not a list or an object");
         return value;
@@ -96,9 +112,16 @@ final class Literals {
             return object;
         }
         if (isAtQuote()) {
-            return NODES.textNode(quoted());
+            String value = quoted();
+            if (SIMPLE_TEXT.matcher(value).matches()) {
+                styles.accept(Style.PYTHON);
+            }
+            return NODES.textNode(value);
         }
         String bare = take(BARE_VALUE).strip();
+        if (!PYTHON_BARE.matcher(bare).matches()) {
+            styles.accept(Style.DUCKDB);
+        }
         return switch (bare) {
             case "NULL", "null" -> NODES.nullNode();
             case "None", "nan", "NaT", "<NA>" -> NODES.pojoNode(bare);

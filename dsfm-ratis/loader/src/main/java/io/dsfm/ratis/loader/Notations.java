@@ -2,56 +2,52 @@ package io.dsfm.ratis.loader;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that each column keeps to one notation, such as a decimal mark. It never chooses a reading: a value follows from its
- * own cell, and the other rows can only stop the load.
+ * Collects the {@link Evidence} of a whole file. It never chooses a reading: a value follows from its own cell, the file's format
+ * and the options. The other rows can only confirm that reading, or stop the load.
  */
 final class Notations {
-    private record Key(String column, Class<?> kind) {}
+    private record Key(Enum<?> reading, String scope) {}
 
-    private static final class Usage {
-        private final Enum<?> notation;
-        private final Cell.Refusal firstReadings;
-        private Cell.@Nullable Refusal firstDoubt;
-        private long certainMinusDoubtful;
+    private final Map<Key, Evidence> readings = new LinkedHashMap<>();
+    private boolean hasLooseRows;
 
-        Usage(Enum<?> notation, Cell.Refusal firstReadings) {
-            this.notation = notation;
-            this.firstReadings = firstReadings;
-        }
+    /** Returns the evidence for a reading that applies to the whole file. */
+    Evidence of(Enum<?> reading) {
+        return of(reading, "");
     }
 
-    private final Map<Key, Usage> columns = new LinkedHashMap<>();
-
-    /**
-     * Records the notation in which a cell was read, and refuses the file if its column has another.
-     *
-     * @param isCertain whether the cell fits no other notation
-     * @param readings explains the cell's readings, and the option that decides
-     */
-    void record(String column, Cell cell, Enum<?> notation, boolean isCertain, Supplier<Cell.Refusal> readings) {
-        Usage usage = columns.computeIfAbsent(
-                new Key(column, notation.getDeclaringClass()), key -> new Usage(notation, readings.get()));
-        if (!usage.notation.equals(notation)) {
-            throw cell.refusal("its notation differs from an earlier one; " + usage.firstReadings.getMessage());
-        }
-        usage.certainMinusDoubtful += isCertain ? 1 : -1;
-        if (!isCertain && usage.firstDoubt == null) {
-            usage.firstDoubt = readings.get();
-        }
+    /** Returns the evidence for a reading that applies to one column or one word. */
+    Evidence of(Enum<?> reading, String scope) {
+        return readings.computeIfAbsent(new Key(reading, scope), key -> new Evidence());
     }
 
-    /** Refuses the file unless at least half of the recorded cells of each column were certain. */
-    void requireConfirmed() {
-        for (Usage usage : columns.values()) {
-            // A typo such as 10,00 looks certain, so a decimal mark needs more than half, and thus two cells.
-            int margin = usage.notation instanceof Numbers.Decimal ? 1 : 0;
-            if (usage.certainMinusDoubtful < margin) {
-                throw usage.firstDoubt;
+    /** Records that a cell was read in one of an enum's notations, which its column must not mix. */
+    Evidence useOnly(Enum<?> notation, Cell cell, Supplier<Cell.Refusal> ambiguity) {
+        Evidence used = of(notation, cell.column());
+        used.assume(ambiguity);
+        for (Enum<?> other : notation.getDeclaringClass().getEnumConstants()) {
+            if (!other.equals(notation)) {
+                of(other, cell.column()).contradict(cell);
             }
         }
+        return used;
+    }
+
+    /** See {@link RowFile#hasLooseRows}. */
+    void onLooseRow() {
+        hasLooseRows = true;
+    }
+
+    boolean hasLooseRows() {
+        return hasLooseRows;
+    }
+
+    /** Call this after the last row. It refuses the file if a reading is contradicted, or lacks its confirmation. */
+    void requireSettled(Consumer<String> notices) {
+        readings.values().forEach(evidence -> evidence.requireSettled(notices));
     }
 }

@@ -1,26 +1,50 @@
 package io.dsfm.ratis.loader;
 
 import java.math.BigDecimal;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the numbers in CSV cells, of which one such as {@code 1.500} has two readings. */
+/**
+ * Reads the numbers in CSV cells. One such as {@code 1.500} has two readings, and gets the usual decimal mark: a comma between
+ * semicolons, and otherwise a point. Its column must confirm that mark.
+ */
 final class Numbers {
     /** From here on, a double cannot hold every integer. */
     private static final BigDecimal INEXACT = BigDecimal.valueOf(1L << 53);
+
+    /** Thousands with a digit too few or too many would look like this. */
+    private static final Pattern NEARLY_THOUSANDS = Pattern.compile("[-+]?[1-9]\\d{0,2}[.,](\\d{2}|\\d{4})");
+
+    /** The usual readings of an ambiguous cell. They differ in which typos could pass for their confirmation. */
+    private enum Reading {
+        /** {@code 1.799} is a fraction. Any cell with a decimal point confirms it. */
+        FRACTION,
+        /** So is {@code 1.500}. Its writer keeps trailing zeros, so {@code 10.00} may lack a digit. */
+        PADDED_FRACTION,
+        /** {@code 5.000} is the integer 5. */
+        INTEGER,
+        /** {@code 1,799} is 1799. Beside it, {@code 1.75} may have the wrong mark, but {@code 1,234.5} cannot. */
+        THOUSANDS,
+        /** {@code 1.500} is a fraction because of the file's format, unless some column has a decimal comma. */
+        IMPLIED_POINT
+    }
 
     enum Decimal {
         POINT('.', ','),
         COMMA(',', '.');
 
         private final char mark;
+        private final char thousands;
         private final Pattern number;
 
         Decimal(char mark, char thousands) {
             this.mark = mark;
+            this.thousands = thousands;
             // A sign, digits that may be grouped in threes, a fraction, and an exponent.
             number = Pattern.compile("[-+]?(?=.?\\d)(\\d{0,400}|[1-9]\\d{0,2}(?<group>[" + thousands
                     + "'’\\h])\\d{3}(\\k<group>\\d{3}){0,8})([" + mark + "]\\d{1,400})?([eE][-+]?\\d{1,3})?");
@@ -53,6 +77,8 @@ final class Numbers {
     private final Decimal usual;
     private final boolean impliesPoint;
     private final Notations notations;
+    private final Set<String> columnsWithImpliedPoint = new HashSet<>();
+    private boolean hasUnusualMark;
 
     Numbers(@Nullable Decimal chosen, Origin origin, Notations notations) {
         this.chosen = chosen;
@@ -83,23 +109,80 @@ final class Numbers {
         Supplier<Cell.Refusal> readings = () -> cell.ambiguity(
                 Objects.toString(point, "a typo") + " (--decimal point)",
                 Objects.toString(comma, "a typo") + " (--decimal comma)");
-        boolean hasTwoReadings = point != null && comma != null;
-        if (hasTwoReadings && (isInteger || text.indexOf(usual.mark) < 0)) {
-            throw readings.get();
+        if (point != null && comma != null) {
+            observeAmbiguous(cell, isInteger, readings);
+            return usual == Decimal.POINT ? point : comma;
         }
         if (isInteger && usual == Decimal.POINT && point == null && text.contains(",")) { // "10,00" may lack a digit
             throw cell.rejection("accepted: an integer; a decimal comma needs --decimal comma");
         }
-        Decimal onlyMark = point == null ? Decimal.COMMA : Decimal.POINT;
-        Decimal mark = hasTwoReadings ? usual : onlyMark;
+        Decimal mark = point == null ? Decimal.COMMA : Decimal.POINT;
         String number = mark == Decimal.POINT ? point : comma;
         boolean willBeRejected =
                 isInteger && new BigDecimal(number).stripTrailingZeros().scale() > 0;
         if (!willBeRejected) {
-            // An implied point is a claim about the whole file, so a decimal comma in any column contradicts it.
-            notations.record(impliesPoint ? "" : cell.column(), cell, mark, impliesPoint || !hasTwoReadings, readings);
+            observeMark(cell, mark, readings);
         }
         return number;
+    }
+
+    private void observeAmbiguous(Cell cell, boolean isInteger, Supplier<Cell.Refusal> readings) {
+        Reading reading;
+        if (cell.text().indexOf(usual.thousands) >= 0) {
+            reading = Reading.THOUSANDS;
+        } else if (isInteger) {
+            reading = Reading.INTEGER;
+        } else if (impliesPoint) {
+            reading = Reading.IMPLIED_POINT;
+            columnsWithImpliedPoint.add(cell.column());
+        } else {
+            reading = cell.text().endsWith("0") ? Reading.PADDED_FRACTION : Reading.FRACTION;
+        }
+        notations.of(usual, cell.column()).assume(readings);
+        Evidence evidence = notations.of(reading, cell.column());
+        if (reading == Reading.PADDED_FRACTION && cell.text().endsWith("000")) {
+            evidence.doubtStrongly(readings);
+        } else {
+            evidence.doubt(readings);
+        }
+    }
+
+    /** Observes a cell that is a number with only one of the marks. */
+    private void observeMark(Cell cell, Decimal mark, Supplier<Cell.Refusal> readings) {
+        String column = cell.column();
+        notations
+                .of(mark == Decimal.POINT ? Decimal.COMMA : Decimal.POINT, column)
+                .contradict(cell);
+        boolean hasThousands = cell.text().indexOf(mark.thousands) >= 0;
+        if (hasThousands) { // beside 1,234.5, the cell 10,00 is more likely a typo than 10
+            notations.of(mark, column).assume(readings);
+        }
+        if (mark != usual) {
+            hasUnusualMark = true;
+            return;
+        }
+        notations
+                .of(impliesPoint ? Reading.IMPLIED_POINT : Reading.FRACTION, column)
+                .confirm();
+        if (hasThousands) {
+            notations.of(Reading.THOUSANDS, column).confirm();
+        } else {
+            notations.of(Reading.THOUSANDS, column).hint();
+        }
+        if (NEARLY_THOUSANDS.matcher(cell.text()).matches()) {
+            notations.of(Reading.PADDED_FRACTION, column).hint();
+        } else {
+            notations.of(Reading.PADDED_FRACTION, column).confirm();
+            notations.of(Reading.INTEGER, column).confirm();
+        }
+    }
+
+    /** Adds the evidence that only the whole file gives. */
+    void onEnd() {
+        if (!hasUnusualMark) {
+            columnsWithImpliedPoint.forEach(
+                    column -> notations.of(Reading.IMPLIED_POINT, column).confirm());
+        }
     }
 
     /** Returns a number in JSON's syntax as the digits of an integer. The encoder checks the field's range. */

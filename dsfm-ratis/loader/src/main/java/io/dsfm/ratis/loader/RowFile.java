@@ -35,13 +35,19 @@ public interface RowFile extends Closeable {
     /** Whether the file is CSV or JSON Lines by their standards. */
     boolean hasUsualDialect();
 
+    /**
+     * Whether a row has a spelling that version 1.1 rejected as malformed: a trailing separator, an enum value such as
+     * {@code tier-1}, or a date with an offset. That version numbered the requests of such a file differently.
+     */
+    boolean hasLooseRows();
+
     /** Returns the next row that is not empty, or null at the end. */
     @Nullable
     Row next() throws IOException;
 
     ObjectNode request(Row row);
 
-    /** Refuses the file if the row is ambiguous. */
+    /** Gathers the row's {@link Evidence}, and refuses the file at an ambiguity that no other row can settle. */
     default void requireOneReading(Row row) {
         try {
             request(row);
@@ -69,7 +75,7 @@ public interface RowFile extends Closeable {
                 && head.firstBelowHeader().strip().startsWith("{");
         boolean isJsonLines = first.isEmpty() || hasTitle || (hasHeader && first.startsWith("{"));
         if (isJsonLines) {
-            return new JsonLinesFile(options, hasTitle, type);
+            return new JsonLinesFile(options, hasTitle, type, notices);
         }
         return new CsvFile(options, head, type, notices);
     }

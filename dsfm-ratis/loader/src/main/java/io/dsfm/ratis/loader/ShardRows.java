@@ -76,6 +76,11 @@ public final class ShardRows implements RowFile {
     }
 
     @Override
+    public boolean hasLooseRows() {
+        return all.hasLooseRows();
+    }
+
+    @Override
     public @Nullable Row next() throws IOException {
         Row row = all.next();
         while (row != null && owners.readUnsignedShort() != shard) {

@@ -106,7 +106,8 @@ public final class TimeText {
     private static ZoneId zone(Matcher parts, @Nullable ZoneId defaultZone) {
         String offset = parts.group("offset");
         if (offset != null) {
-            if (parts.group("hour") == null) {
+            // A hyphen may join a date and a clock time.
+            if (parts.group("hour") == null && !offset.matches("\\+\\d\\d(:?\\d\\d)?")) {
                 throw new DateTimeException(
                         "'" + offset + "' may be a clock time or an offset, so write YYYY-MM-DD hh:mm:ss");
             }

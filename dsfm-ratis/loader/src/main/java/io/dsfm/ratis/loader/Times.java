@@ -20,6 +20,7 @@ final class Times {
     private static final Instant FIRST = Instant.parse("0001-01-01T00:00:00Z");
     private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
     private static final Pattern SECONDS = Pattern.compile("[-+]?[\\d.]+s");
+    private static final Pattern DATE_WITH_OFFSET = Pattern.compile("[-/\\d]++\\h*+\\+");
 
     /** A date and a clock without separators, as in 202607011200. */
     private static final Pattern COMPACT =
@@ -78,6 +79,9 @@ final class Times {
         if (time.isBefore(FIRST) || time.isAfter(LAST)) {
             throw cell.rejection("accepted: a time in the years 1 to 9999");
         }
+        if (DATE_WITH_OFFSET.matcher(cell.text()).lookingAt()) {
+            notations.onLooseRow();
+        }
         return time.toString();
     }
 
@@ -107,7 +111,7 @@ final class Times {
         double size = Math.abs(Double.parseDouble(cell.text()));
         boolean isCertain = size >= MILLIS_MIN && !COMPACT.matcher(cell.text()).matches();
         boolean mayBeSeconds = size >= SECONDS_MIN && size < SECONDS_END;
-        boolean mayBeNear1970 = !mayBeSeconds && size % 1000 == 0;
+        boolean mayBeNear1970 = (!mayBeSeconds && size % 1000 == 0) || (size >= SECONDS_END && size < MILLIS_MIN);
         if (isDuration || size >= MILLIS_END || !(isCertain || mayBeNear1970)) {
             throw readings.get();
         }
@@ -115,7 +119,12 @@ final class Times {
             throw cell.refusal("a number counts from 1970 in UTC, so --time-zone does not apply; export local"
                     + " times as text, as with pandas' date_format='iso', or confirm UTC with --time-unit millis");
         }
-        notations.record(cell.column(), cell, Unit.MILLIS, isCertain, readings);
+        Evidence isMillis = notations.of(Unit.MILLIS, cell.column());
+        if (isCertain) {
+            isMillis.confirm();
+        } else {
+            isMillis.doubt(readings);
+        }
         return Unit.MILLIS;
     }
 

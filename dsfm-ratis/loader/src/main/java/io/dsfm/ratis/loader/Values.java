@@ -22,21 +22,27 @@ final class Values {
     /** The exponent is bounded, because converting 1e999999999 to an integer takes minutes. */
     private static final Pattern JSON_NUMBER = Pattern.compile("-?\\d{1,400}(\\.\\d{1,400})?([eE][-+]?\\d{1,3})?");
 
-    private static final Set<String> NULL_WORDS =
-            Set.of("\\N", "NULL", "null", "None", "NA", "<NA>", "NaN", "nan", "NaT");
+    static final Set<String> NULL_WORDS = Set.of("\\N", "NULL", "null", "None", "NA", "<NA>", "NaN", "nan", "NaT");
 
     private final Origin origin;
     private final @Nullable String nullMarker;
     private final Numbers numbers;
     private final Times times;
     private final Bytes bytes;
+    private final Notations notations;
 
     Values(InputFile options, Origin origin, Notations notations) {
         this.origin = origin;
+        this.notations = notations;
         nullMarker = options.nullMarker;
         numbers = new Numbers(options.decimal, origin, notations);
         times = new Times(options.zone, options.timeUnit, notations);
         bytes = new Bytes(options.bytes, origin, notations);
+    }
+
+    /** Adds the evidence that only a whole CSV file gives. */
+    void onEnd() {
+        numbers.onEnd();
     }
 
     /** Whether some program writes this word for a missing value. */
@@ -60,10 +66,22 @@ final class Values {
         return is(field, "Value");
     }
 
+    static boolean mayBeText(FieldDescriptor field) {
+        return isText(field) || isFreeForm(field);
+    }
+
+    static boolean isNumeric(FieldDescriptor field) {
+        return !field.isRepeated() && (isInteger(field) || isReal(field));
+    }
+
+    /** Whether the word names a value of the field's type, such as NaN. */
+    static boolean isConstant(FieldDescriptor field, String word) {
+        return !field.isRepeated() && named(Fields.unwrapped(field), word) != null;
+    }
+
     /** Whether the text could be a cell of the field, judging only by numbers. */
     static boolean admits(FieldDescriptor field, String text) {
-        boolean isNumeric = !field.isRepeated() && (isInteger(field) || isReal(field));
-        return !isNumeric || text.isBlank() || isNullWord(text) || Numbers.isNumber(text.strip());
+        return !isNumeric(field) || text.isBlank() || isNullWord(text) || Numbers.isNumber(text.strip());
     }
 
     /** Reads a CSV cell. Returns null if it leaves the field unset. */
@@ -86,7 +104,7 @@ final class Values {
     }
 
     /** Parses the cell of a list, a map or a message: as JSON if possible, and otherwise as a {@linkplain Literals literal}. */
-    private static JsonNode structure(FieldDescriptor field, Cell cell) {
+    private JsonNode structure(FieldDescriptor field, Cell cell) {
         String text = cell.text();
         boolean isList = field.isRepeated() && !field.isMapField();
         boolean isPostgresArray = isList && text.startsWith("{");
@@ -105,9 +123,18 @@ final class Values {
             throw cell.rejection("not JSON"); // no field tells the types of a literal's scalars
         }
         try {
-            return Literals.parse(text, isList);
+            return Literals.parse(text, isList, style -> observe(style, cell));
         } catch (IllegalArgumentException e) {
             throw cell.rejection(e.getMessage() + ", accepted: JSON, such as " + (isList ? "[1, 2]" : "{\"id\": 1}"));
+        }
+    }
+
+    private void observe(Literals.Style style, Cell cell) {
+        Evidence isPython = notations.of(Literals.Style.PYTHON);
+        if (style == Literals.Style.PYTHON) {
+            isPython.confirm();
+        } else {
+            isPython.contradict(cell);
         }
     }
 
@@ -172,9 +199,9 @@ final class Values {
         String text = json.asText();
         if (json.isPojo() && mayBeValue(target, text)) {
             if (nullMarker == null && origin != Origin.PANDAS) {
-                throw nullOrValue(place.withText(text));
+                notations.of(Literals.Style.PYTHON).doubt(() -> nullOrValue(place.withText(text)));
             }
-            if (origin == Origin.PANDAS || text.equals(nullMarker)) {
+            if (nullMarker == null || origin == Origin.PANDAS || text.equals(nullMarker)) {
                 return null;
             }
         }
@@ -213,12 +240,24 @@ final class Values {
         if (named != null || isNullWord(cell.text())) {
             return named;
         }
+        if (target.getJavaType() == JavaType.ENUM) {
+            return looseConstant(target, cell.text());
+        }
         if (isTime(target)) {
             boolean isDuration = Fields.wellKnown(target).equals("Duration");
 
             return isDuration ? times.readDuration(cell) : times.readTime(cell);
         }
         return isInteger(target) || isReal(target) ? number(target, cell, isWholeCell) : cell.text();
+    }
+
+    private String looseConstant(FieldDescriptor target, String text) {
+        var constant = Fields.looseConstant(target.getEnumType(), text);
+        if (constant == null) {
+            return text;
+        }
+        notations.onLooseRow();
+        return constant.getName();
     }
 
     /** Returns the JSON mapping's name for a boolean, an enum value, NaN or infinity, and otherwise null. */

@@ -24,8 +24,8 @@ final class DamagedRowTest {
 
     /** A field, and the spellings of its cells. */
     private static final List<String> COLUMNS = List.of(
-            "price~1.799~1,799~2.5~2,5~10,00~1.250.000~7~NA~\\N~",
-            "limit~1,000~1.000~10,00~5.0~7~None~\\N~",
+            "price~1.799~1,799~2.5~2,5~10,00~1.250.000~1,250,000~7~NA~\\N~",
+            "limit~1,000~1.000~10,00~5.0~1,250,000~7~None~\\N~",
             "note~a~NA~NULL~\\N~C:\\new~C:\\data~a\\\\b~\"a\"~\"a~12\"~'007~",
             "code~AGE=~abcd~test~hello~\\x0012~\\xff~\\x00a~\\\\x00",
             "next~{'note': None}~{'note': a}~{'note': 'a'}",

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LiteralsTest {
 
     private static String json(String text, boolean isList) {
-        return Literals.parse(text, isList).toString();
+        return Literals.parse(text, isList, style -> {}).toString();
     }
 
     @Test

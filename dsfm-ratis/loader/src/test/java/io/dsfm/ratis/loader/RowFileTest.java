@@ -219,7 +219,7 @@ final class RowFileTest {
         assertLoads("id,note\n1,NULL\n2,\"NULL\"\n", List.of("--null=NULL"), "{\"id\":1}", note(2, "NULL"));
         assertLoads("id,note\n1,NULL\n", List.of("--null="), note(1, "NULL"));
         assertLoads("\ufeff\"#line\",id,\"note\"\n2,1,\"\"\n", List.of(), note(1, ""));
-        assertRefused("id,price,note\n1,,NULL\n", "--null");
+        assertLoads("id,price,note\n1,,NULL\n", List.of(), note(1, "NULL"));
     }
 
     @Test
@@ -230,7 +230,7 @@ final class RowFileTest {
         assertLoads(text, List.of("--dialect=copy"), note(1, "C:\\new"));
         assertRefused(text + "2\t\"Issue #5\"\n", "line 2", "--dialect copy");
         assertRefused("id\tprice\tnote\n1\t\"123\"\ta\\nb\n", "line 2", "--dialect copy");
-        assertRefused(text.replace('\t', '|'), "line 2", "--dialect copy");
+        assertLoads(text.replace('\t', '|'), List.of(), note(1, "C:\\\\new"));
         assertRefused("id\tnote\n1\ta\\nb\n2\t\\N\n3\tC:\\data\n", "line 4", "--dialect copy");
         assertLoads(text.replace('\t', ','), List.of(), note(1, "C:\\\\new"));
         assertLoads(text + "2\tC:\\data\n", List.of("--dialect=csv"), note(1, "C:\\\\new"), note(2, "C:\\\\data"));
@@ -239,7 +239,7 @@ final class RowFileTest {
     @Test
     void asksAboutCopyWithTheSeparatorsOfCsv() throws Exception {
         for (String separator : List.of(",", ";")) {
-            for (String row : List.of("1,a\\nb", "1,C:\\\\data", "\\N,", "\\N,\"Heroes\"")) {
+            for (String row : List.of("\\N,a\\nb", "1,C:\\\\data", "\\N,", "\\N,\"Heroes\"")) {
                 assertRefused(("id,note\n" + row).replace(",", separator), "line 2", "--dialect csv", "copy");
             }
         }

@@ -84,7 +84,6 @@ final class ValuesTest {
             tags | [2147483648] | to 2147483647
             kind | PLAIN- | PLAIN-
             kind | -plain | -plain
-            kind | PL-AIN | PL-AIN
             names | {'red', 'blue'} | apostrophes
             names | {'red'} | apostrophes
             at | 2026-07-01-10:30:00 | clock time or an offset
@@ -97,7 +96,7 @@ final class ValuesTest {
     }
 
     private ReadFile read(String field, String cell, String... options) throws IOException {
-        String text = field + ",sold\n" + (cell.contains(",") ? '"' + cell + '"' : cell) + ",\n";
+        String text = field + ",sold\n" + (cell.contains(",") ? '"' + cell + '"' : cell) + ",false\n";
         return ReadFile.of(folder, SeatRecorder.SCHEMA.method("AddSeat"), SeatRecorder.TEXT, text, options);
     }
 }

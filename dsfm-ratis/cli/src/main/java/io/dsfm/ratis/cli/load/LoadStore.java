@@ -22,9 +22,12 @@ final class LoadStore {
 
     /**
      * All formats have the same fields. The writers of format 1 rejected rows that now get a request number, and knew one dialect.
-     * Those of format 2 gave a request number to rows that are now malformed.
+     * Those of format 2 gave a request number to rows that are now malformed, and those of format 3 gave none to
+     * {@linkplain RowFile#hasLooseRows loose rows}.
      */
-    static final int FORMAT = 3;
+    static final int FORMAT = 4;
+
+    private static final int FORMAT_WITHOUT_LOOSE_ROWS = 3;
 
     public int format = FORMAT;
     public Map<String, String> identity = Map.of();
@@ -63,7 +66,8 @@ final class LoadStore {
             saved.identity = identity;
         }
         // This version may have asked for an option that the older one lacks.
-        saved.requireSameReading(Objects.equals(identity.get("options"), saved.identity.get("options")));
+        saved.requireSameReading(saved.format == FORMAT_WITHOUT_LOOSE_ROWS
+                || Objects.equals(identity.get("options"), saved.identity.get("options")));
         for (String key : identity.keySet()) {
             require(
                     identity.get(key).equals(saved.identity.get(key)),
@@ -80,9 +84,15 @@ final class LoadStore {
                 "an older dsfm started this load, and may have read its rows differently; finish it with that version");
     }
 
-    /** Whether a row that is well-formed now was so for the writer too. Format 2 did not apply --null inside a list. */
-    boolean knewWellFormedRows() {
-        return format > 1 && !identity.get("options").contains(", null=");
+    /** Refuses to continue the load of an older version, unless that surely found the same rows malformed. */
+    void requireSameMalformedRows(RowFile rows, boolean hasMalformedRows) {
+        if (format == FORMAT_WITHOUT_LOOSE_ROWS) {
+            requireSameReading(!rows.hasLooseRows());
+        } else {
+            // Format 2 did not apply --null inside a list.
+            requireSameReading(
+                    !hasMalformedRows && format > 1 && !identity.get("options").contains(", null="));
+        }
     }
 
     /** With nothing in flight, a new client id lets any caller resume, and without the result stream. */

@@ -166,7 +166,7 @@ final class RowSender {
         while (at.requestNumber < result.number()) {
             Call call = next();
             requireHistory(call != null);
-            at.requireSameReading(call.input != null && at.knewWellFormedRows());
+            at.requireSameMalformedRows(rows, call.input == null);
             if (call.input == null) {
                 record(call, call.problem);
                 continue;

@@ -77,8 +77,9 @@ final class ShardedLoad {
                 source.reportAlreadyLoaded(whole, command);
             } else {
                 var owners = ShardRows.Owners.write(ownersFile, rows, encoder, shards.size(), map::ownerOf);
-                // An older version may have given a row that is now malformed to another shard.
-                whole.requireSameReading(!owners.hasMalformedRows() && whole.knewWellFormedRows());
+                // A malformed row belongs to the first shard, so an older version may have assigned the rows
+                // differently.
+                whole.requireSameMalformedRows(rows, owners.hasMalformedRows());
                 load(whole, parts, owners, encoder);
             }
         } finally {

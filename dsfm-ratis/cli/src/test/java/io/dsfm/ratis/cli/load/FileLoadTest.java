@@ -184,11 +184,12 @@ class FileLoadTest {
                 "windows-1252");
         assertThat(load(2, "--encoding=UTF-8").err()).contains("line 3", "--encoding");
         assertThat(load(2).err()).contains("line 2", "'x'", "--ignore ''");
-        assertThat(load(2, "--ignore", "").err()).contains("line 2", "'1.000'", "--decimal");
-        assertThat(load(2, "--ignore", "", "--decimal=comma").err()).contains("line 3", "--apostrophes");
-        assertThat(load(2, "--ignore", "", "--decimal=comma", "--apostrophes=remove")
-                        .err())
+        assertThat(load(2, "--ignore", "").err()).contains("line 3", "--apostrophes");
+        assertThat(load(2, "--ignore", "", "--apostrophes=remove").err())
                 .contains("line 4", "'2026-07-01 12:00'", "--time-zone");
+        assertThat(load(2, "--ignore", "", "--apostrophes=remove", "--time-zone=Europe/Berlin")
+                        .err())
+                .contains("line 3", "'1.234'", "--decimal");
         assertThat(EXECUTED).isEmpty();
 
         load(9, "--ignore", "", "--decimal=comma", "--apostrophes=remove", "--time-zone=Europe/Berlin");
@@ -218,20 +219,21 @@ class FileLoadTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void recoversTheRowsOfFormat2UnlessOneIsNowMalformed(boolean isMalformed) throws Exception {
-        write("kind,note\n" + (isMalformed ? "PLAIN-" : "PLAIN") + ",a\n,b\n", "UTF-8");
-        load(isMalformed ? 9 : 0);
+    @CsvSource({"2, PLAIN, 0, 0", "2, PLAIN-, 9, 2", "2, PL-AIN, 0, 0", "3, PLAIN-, 9, 9", "3, PL-AIN, 0, 2"})
+    void recoversTheRowsOfAnOlderFormatUnlessItNumberedThemDifferently(
+            int format, String kind, int exitCode, int resumedExitCode) throws Exception {
+        write("kind,note\n" + kind + ",a\n,b\n", "UTF-8");
+        load(exitCode);
         // As if the process had crashed before it recorded a result.
         ObjectNode crashed = (ObjectNode) checkpoint();
         crashed.put("sequence", crashed.get("sequence").asLong() - EXECUTED.size());
         List.of("accepted", "rejected", "rejectedBytes", "requestNumber").forEach(name -> crashed.put(name, 0));
         Files.writeString(
                 state("checkpoint.json"),
-                crashed.put("format", 2).put("inFlight", true).toString());
+                crashed.put("format", format).put("inFlight", true).toString());
         EXECUTED.clear();
 
-        assertThat(load(isMalformed ? 2 : 0).err()).contains(isMalformed ? "an older dsfm" : "2 of 2 rows");
+        assertThat(load(resumedExitCode).err()).contains(resumedExitCode == 2 ? "an older dsfm" : "2 of 2 rows");
         assertThat(EXECUTED).isEmpty();
     }
 

@@ -1,0 +1,134 @@
+package io.dsfm.ratis.loader;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import io.dsfm.ratis.loader.RowFile.Row;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Gathers the evidence on whether a word such as {@code NA}, empty quotes or spaces are part of a value in a CSV file. */
+final class CsvText {
+    private enum Reading {
+        /** Below an unquoted header, {@code NA} is a value. */
+        WORD_IS_VALUE,
+        /** Below a quoted header, an unquoted {@code NA} is a missing value, as in R. */
+        WORD_IS_MISSING,
+        /** Below a quoted header, {@code ""} is a missing value. */
+        EMPTY_QUOTES_ARE_MISSING,
+        /** Below a header with spaces, those around text are not part of it. */
+        SPACES_ARE_PADDING
+    }
+
+    private final CsvLayout layout;
+    private final CsvHeader header;
+    private final Notations notations;
+    private boolean hasUnquotedCell;
+    private boolean marksMissingAsEmpty;
+
+    CsvText(CsvLayout layout, CsvHeader header, Notations notations) {
+        this.layout = layout;
+        this.header = header;
+        this.notations = notations;
+    }
+
+    /** Observes how a cell of a field stands for a missing value, or may do so. {@code cell} has no padding. */
+    void observeMarker(FieldDescriptor field, Cell cell, boolean isQuoted) {
+        if (layout.quotesAll()) {
+            observeBelowQuotedHeader(field, cell, isQuoted);
+        } else if (cell.text().isEmpty()) {
+            marksMissingAsEmpty |= !Values.mayBeText(field);
+        } else if (!isQuoted && Values.isNullWord(cell.text())) {
+            observeWord(field, cell);
+        }
+    }
+
+    private void observeWord(FieldDescriptor field, Cell word) {
+        Evidence isValue = notations.of(Reading.WORD_IS_VALUE, word.text());
+        if (!isAmbiguousWord(field, word.text())) {
+            if (!Values.isConstant(field, word.text())) {
+                isValue.contradict(word);
+            }
+        } else if (word.text().equals("\\N")) {
+            throw Values.nullOrValue(word);
+        } else if (field.getJavaType() == JavaType.ENUM) { // the schema confirms it
+            isValue.assume(() -> Values.nullOrValue(word));
+        } else {
+            isValue.doubt(() -> Values.nullOrValue(word));
+        }
+    }
+
+    private void observeBelowQuotedHeader(FieldDescriptor field, Cell cell, boolean isQuoted) {
+        Evidence wordIsMissing = notations.of(Reading.WORD_IS_MISSING);
+        Evidence emptyIsMissing = notations.of(Reading.EMPTY_QUOTES_ARE_MISSING);
+        String text = cell.text();
+        boolean isText = Values.mayBeText(field);
+        hasUnquotedCell |= !isQuoted;
+        if (!isQuoted && (text.isEmpty() || Values.isNullWord(text))) {
+            emptyIsMissing.contradict(cell);
+            if (isAmbiguousWord(field, text)) {
+                wordIsMissing.doubt(() -> Values.nullOrValue(cell));
+            }
+        } else if (!isQuoted) {
+            if (isText || field.getJavaType() == JavaType.ENUM) {
+                wordIsMissing.contradict(cell);
+            }
+        } else if (isText) {
+            wordIsMissing.confirm();
+            if (text.isEmpty() && field.hasPresence()) {
+                emptyIsMissing.doubt(() -> cell.ambiguity(
+                        "a missing value (--null '')", "empty text (--null with another marker, such as NA)"));
+            }
+        } else if (text.isEmpty()) {
+            emptyIsMissing.confirm();
+        }
+    }
+
+    /** Whether an unquoted cell may be a missing value or that word. */
+    static boolean isAmbiguousWord(@Nullable FieldDescriptor field, String text) {
+        return field != null && !field.isRepeated() && Values.isNullWord(text) && Values.mayBeValue(field, text);
+    }
+
+    /** Names that are padded to the width of their columns show that text is padded too. */
+    void observeHeader(List<@Nullable String> names) {
+        boolean isPadded =
+                IntStream.range(0, names.size()).anyMatch(i -> names.get(i) != null && hasExtraSpaces(names.get(i), i));
+        if (isPadded && !layout.isAligned()) {
+            notations.of(Reading.SPACES_ARE_PADDING).confirm();
+        }
+    }
+
+    /** Observes the spaces around an unquoted cell of a field, below a header with spaces. */
+    void observeSpaces(Row row, int index) {
+        Cell cell = header.cell(row, index);
+        // psql does not pad the end of a line.
+        boolean isEndPadded = layout.isAligned() && index < row.cells().size() - 1;
+        if (!hasExtraSpaces(isEndPadded ? cell.text().stripTrailing() : cell.text(), index)) {
+            return;
+        }
+        Evidence arePadding = notations.of(Reading.SPACES_ARE_PADDING);
+        if (Values.mayBeText(header.field(index))) {
+            String howToKeep = layout.isAligned() ? "export with psql --csv" : "--spaces keep";
+            arePadding.doubt(
+                    () -> cell.ambiguity("padded (--spaces remove)", "text with these spaces (" + howToKeep + ")"));
+        } else if (!layout.isAligned()) {
+            arePadding.confirm();
+        }
+    }
+
+    private boolean hasExtraSpaces(String text, int index) {
+        boolean isAfterSeparator = index > 0 || layout.isAligned();
+        return !text.equals(text.strip()) && !(isAfterSeparator && text.equals(" " + text.strip()));
+    }
+
+    /** Adds the evidence that only the whole file gives. */
+    void onEnd() {
+        if (marksMissingAsEmpty) {
+            Values.NULL_WORDS.forEach(
+                    word -> notations.of(Reading.WORD_IS_VALUE, word).confirm());
+        }
+        if (!hasUnquotedCell) { // such a writer has no other way to mark a missing value
+            notations.of(Reading.EMPTY_QUOTES_ARE_MISSING).confirm();
+        }
+    }
+}

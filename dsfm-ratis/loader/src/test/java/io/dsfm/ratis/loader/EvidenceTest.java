@@ -1,0 +1,191 @@
+package io.dsfm.ratis.loader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** Other cells confirm the usual reading of a file's format, but never choose another. In the tables, a tilde ends a line. */
+final class EvidenceTest {
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            id~"2,500"~"31,250"~"7,654,321" => "id":2500
+            id~300.000~40.000~2500.000 => "id":300
+            id;sold~2.500;~31.250;~7.654.321; => "id":2500
+            price~"2,500"~"3,500"~"1,234.5" => "price":2500
+            price~"2,500"~12.5 => "price":2500
+            id\tprice~\t1.125~\t1.250~\t0.875 => "price":1.125
+            id\tprice~\t1.125~\t1.375~\t1.25 => "price":1.125
+            id;price~;1,899~;1,759~;1,8 => "price":1.899
+            id;price~;1,500~;2,25 => "price":1.5
+            price~"2,5"~3.5 => "price":2.5
+            price,next.price~1.125,~2.5,"2,5" => "price":1.125
+            id,note~,HQ\\ben => "note":"HQ\\\\ben"
+            id;note~1;\\\\nas\\team => "id":1,"note":"\\\\\\\\nas\\\\team"
+            id|note~1|HQ\\ben => "id":1,"note":"HQ\\\\ben"
+            id\tnote~1\tHQ\\tom~2\tHQ\\ron~3\tHQ\\eve => "id":1,"note":"HQ\\\\tom"
+            note~HQ\\tom~HQ\\eve => "note":"HQ\\\\tom"
+            {"note":"a\\\\t"}~{"note":"a\\\\n"}~{"note":"a\\\\e"} => "note":"a\\\\t"
+            id\tnote~1\t"a"~2\t"b" => "id":1,"note":"a"
+            id\tnote~1\t"a"~2\tb~3\t"c\td" => "id":1,"note":"a"
+            id\tnote~1\t"Big" Joe~2\tb => "id":1,"note":"\\"Big\\" Joe"
+            price\tnote\tid~\t\t1 => "id":1
+            owner_name,note~a,"b~c, d"~e,"f, g" => "owner_name":"a","note":"b\\nc, d"
+            owner_name,note,id~a,"b, c~d, e",1 => "owner_name":"a","note":"b, c\\nd, e","id":1
+            note,price~NA,1~DE, => "note":"NA","price":1
+            "id","note"~1,NA~2,"a" => "id":1
+            "id","note"~"1",""~"2","a" => "id":1
+            next~{'note': None}~{'note': 'a'} => "next":{}
+            note , id~a    , 1 => "note":"a","id":1
+            note, id~a   ,  1 => "note":"a","id":1
+            id,note~1,a,~2,b, => "id":1,"note":"a"
+            code~q83vEjRW => "code":"q83vEjRW"
+            code~AAAA~AQID~AGE= => "code":"AAAA"
+            {"code":"AQID"} => "code":"AQID"
+            code~\\x0012~\\x0013~\\xff00 => "code":"ABI="
+            at~0~86400000~1782900000000 => "at":"1970-01-01T00:00:00Z"
+            at~2026-07-01+02:00 => "at":"2026-06-30T22:00:00Z"
+            """)
+    void loadsAPlainFileWithoutOptions(String lines, String firstRequest) throws IOException {
+        assertFirstRequest(lines, firstRequest);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            id;price~;1.125~;0.875~;2.5 => --decimal
+            id\tprice~\t1,125~\t0,875~\t2,5 => --decimal
+            id;price~;1.125~;1.375~;1,5 => --decimal
+            id;sold~1,000;~10,00; => --decimal
+            price~"2,500"~"7,654,321"~"2,5" => since line 4
+            price~"1,234.5"~"10,00" => since line 3
+            id|note~1|one\\ntwo => --dialect
+            id,note~1,C:\\\\data => --dialect
+            {"note": "C:\\\\\\\\data"} => --dialect
+            id,note~1,"a~2,b"~3,"c,d" => whole rows
+            note,price~NA,~a,NA => since line 3
+            note,price~\\N, => --null
+            "id","note"~1,NA~2,"a"~3,b => since line 4
+            "id","price","note"~1,"",""~2,3,NA => since line 3
+            next~{'note': None}~{'note': 'a'}~{'note': b} => since line 4
+            code~cafe~beef~AGE= => --bytes
+            code~AGE=~00112233445566778899aabbccddeeff => --bytes
+            code~AGE=~\\x00a => since line 3
+            code~USER0001~USER0002 => --bytes
+            at~1782900000000~1782900000 => --time-unit
+            """)
+    void refusesAFileThatMayNeedAnotherReading(String lines, String advice) {
+        assertThatThrownBy(() -> read(lines)).hasMessageContaining(advice);
+    }
+
+    @Test
+    void theLastRowOfALongFileConfirmsOrContradicts() throws IOException {
+        String doubtful = "price~" + "\"2,500\"~".repeat(10_000);
+
+        assertFirstRequest(doubtful + "\"7,654,321\"", "\"price\":2500");
+        assertThatThrownBy(() -> read(doubtful + "\"7,654,321\"~\"2,5\"")).hasMessageContaining("since line 10003");
+    }
+
+    @Test
+    void theEmptyCellOfASpreadsheetIsAMissingValue() throws IOException {
+        assertFirstRequest("id\tnote\r~1\t\r", "\"id\":1");
+    }
+
+    @Test
+    void aDumpLosesItsApostrophesAlsoIfItsKeyIsLoaded() throws IOException {
+        assertThat(firstRequest("\ufeffkey\n'007\n")).isEqualTo("{\"key\":\"007\"}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"plan,tier-1,TIER_1", "plan,e-mail,EMAIL", "plan,None,NONE", "plan,v1-2,v1-2", "step,by-1,by-1"})
+    void findsAnEnumValueUnlessAHyphenHasAMeaning(String field, String cell, String name) throws IOException {
+        assertThat(firstRequest(field + "\n" + cell)).isEqualTo("{\"" + field + "\":\"" + name + "\"}");
+    }
+
+    @Test
+    void rowsWithAStraySeparatorStayRejectedAmongTheRejectedRows() throws IOException {
+        ReadFile file = read("id,price,note~1,1,500,~2,2,500,~3,7,");
+        List<String> rejected = file.asRejected().lines().limit(3).toList();
+
+        assertThat(file.reasons()).hasSize(2);
+        assertThat(read(String.join("~", rejected)).reasons()).hasSize(2);
+    }
+
+    @Test
+    void warnsOfBackslashesThatOnlyTheFormatSettles() throws IOException {
+        assertThat(notices("id,note\n1,HQ\\tom\n")).singleElement().asString().contains("line 2", "--dialect copy");
+        assertThat(notices("{\"note\": \"HQ\\\\tom\"}"))
+                .singleElement()
+                .asString()
+                .contains("--dialect copy");
+        assertThat(notices("id,note\n1,HQ\\tom\n2,HQ\\eve\n")).isEmpty();
+    }
+
+    @Test
+    void otherLinesConfirmTheEncodingOfOneThatIsAlsoUtf8() throws IOException {
+        assertThat(notices("note\nJOSÉ’S\nMüller\nKöln\n"))
+                .singleElement()
+                .asString()
+                .contains("windows-1252");
+    }
+
+    private List<String> notices(String text) throws IOException {
+        List<String> notices = new ArrayList<>();
+        input(text, "windows-1252")
+                .rows(SeatRecorder.SCHEMA.method("AddSeat").getInputType(), notices::add)
+                .close();
+        return notices;
+    }
+
+    private String firstRequest(String text) throws IOException {
+        var schema = SeatRecorder.parse("""
+                name: 'plans.proto' syntax: 'proto3'
+                enum_type {
+                  name: 'Plan'
+                  value { name: 'EMAIL' number: 0 } value { name: 'TIER_1' number: 1 }
+                  value { name: 'NONE' number: 2 } value { name: 'V12' number: 3 }
+                }
+                enum_type { name: 'Step' value { name: 'BY_1' number: 0 } value { name: 'BY_MINUS_1' number: 1 } }
+                message_type {
+                  name: 'Row'
+                  field { name: 'key' number: 1 type: TYPE_STRING }
+                  field { name: 'plan' number: 2 type_name: 'Plan' }
+                  field { name: 'step' number: 3 type_name: 'Step' }
+                }
+                service { name: 'Plans' method { name: 'Put' input_type: 'Row' output_type: 'Row' } }
+                """);
+        try (RowFile rows = input(text, "UTF-8").rows(schema.method("Put").getInputType(), notice -> {})) {
+            return rows.request(rows.next()).toString();
+        }
+    }
+
+    private InputFile input(String text, String encoding) throws IOException {
+        Path file = Files.writeString(folder.resolve("rows"), text, Charset.forName(encoding));
+        return CommandLine.populateCommand(new InputFile(), "--file=" + file);
+    }
+
+    private void assertFirstRequest(String lines, String members) throws IOException {
+        ReadFile file = read(lines);
+        assertThat(file.reasons()).isEmpty();
+        assertThat(SeatRecorder.TEXT.formatInput(ByteBuffer.wrap(file.inputs().get(0))))
+                .isEqualTo(SeatRecorder.request("{" + members + "}"));
+    }
+
+    private ReadFile read(String lines) throws IOException {
+        String text = lines.replace('~', '\n') + "\n";
+        return ReadFile.of(folder, SeatRecorder.SCHEMA.method("AddSeat"), SeatRecorder.TEXT, text);
+    }
+}
