@@ -1,6 +1,7 @@
 package io.dsfm.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -78,6 +79,21 @@ class DemoIT {
         assertThat(report.path("wins").path("tree").asLong()).isPositive();
         assertThat(report.path("wins").path("ladder").asLong()).isPositive();
         assertThat(Files.readString(html)).contains("SIGKILL", "single order");
+    }
+
+    @Test
+    void passesThroughAKillOnAnHourOfRealOrders() throws IOException {
+        Path flow = SharedData.lobster().resolve("AAPL_2012-06-21_34200000_37800000_message_50.csv");
+        assumeTrue(Files.exists(flow), "no real order flow: " + flow + " is missing");
+        Path json = directory.resolve("report.json");
+
+        int exitCode = new CommandLine(new DemoCommand()).execute("--flow=" + flow, "--rate=0", "--report=" + json);
+
+        assertThat(exitCode).isZero();
+        JsonNode report = new ObjectMapper().readTree(json.toFile());
+        assertThat(report.get("acknowledged").asLong()).isEqualTo(89_714);
+        assertThat(report.get("digestsEqual").asBoolean()).isTrue();
+        assertThat(report.get("takeoverMillis")).hasSize(1);
     }
 
     @Test
