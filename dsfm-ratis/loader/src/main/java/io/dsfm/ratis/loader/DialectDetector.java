@@ -145,7 +145,9 @@ final class DialectDetector {
         FieldDescriptor field = header.field(index);
         return cell.column().isEmpty()
                 || (text.isEmpty() && field != null && !Values.isText(field))
-                || (text.contains("\\") && !text.equals("\\N") && !COPY_TEXT.matcher(text).matches());
+                || (text.contains("\\")
+                        && !text.equals("\\N")
+                        && !COPY_TEXT.matcher(text).matches());
     }
 
     private void checkQuoted(Row row, Cell cell, boolean isText) {
