@@ -146,6 +146,20 @@ final class StaticInitializersTest extends VersionedGroup {
     }
 
     @Test
+    void aBuildThatCannotBeInitializedTwiceCanStillBeConverted() throws Exception {
+        failFromSecond("initialize 1");
+        try (TestGroup group = group(COUNTING).start();
+                GroupClient client = group.client()) {
+            submit(client);
+
+            deployAfterTrial(group, jar(2, 2));
+            submit(client);
+            activate(group, 1);
+            submit(client);
+        }
+    }
+
+    @Test
     void aThreadThatHangsKeepsItsClassesToItself() throws Exception {
         CompletableFuture<Void> end = new CompletableFuture<>();
         reaction = event -> {

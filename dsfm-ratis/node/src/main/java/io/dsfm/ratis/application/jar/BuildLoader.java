@@ -49,6 +49,12 @@ abstract class BuildLoader extends URLClassLoader implements Registries.Owner {
     private static final Pattern SERVICE_RUNTIME =
             Pattern.compile("io\\.dsfm\\.service\\..*|com\\.google\\.protobuf\\.(util\\.)?(?!.*Kt)[^.]*");
 
+    /**
+     * The JDK caches certificates along with their keys for the whole JVM, so one copy of Bouncy Castle would get another's objects.
+     * It is thread-safe. This also matches a relocated one. Its mail packages are left out, because they expose another library.
+     */
+    private static final Pattern BOUNCY_CASTLE = Pattern.compile("(.*\\.)?org\\.bouncycastle\\.(?!mail\\.).*");
+
     /** Joined at run time, because a constant would be relocated. */
     private static final String PROTOBUF_CLASS = String.join("/", "com", "google", "protobuf", "Descriptors.class");
 
@@ -128,6 +134,10 @@ abstract class BuildLoader extends URLClassLoader implements Registries.Owner {
 
     /** Whether all instances of this build use one copy of a class that the build contains. */
     private boolean isSharedByInstances(String name) {
+        return isOwnRuntime(name) || BOUNCY_CASTLE.matcher(name).matches();
+    }
+
+    private boolean isOwnRuntime(String name) {
         return ROCKS_DB.matcher(name).matches()
                 || (sharesServiceRuntime && SERVICE_RUNTIME.matcher(name).matches());
     }
@@ -209,7 +219,7 @@ abstract class BuildLoader extends URLClassLoader implements Registries.Owner {
                     bytes = transformer.transform(bytes);
                 }
             }
-            return isSharedByInstances(name) ? bytes : RedirectedCalls.redirect(bytes);
+            return isOwnRuntime(name) ? bytes : RedirectedCalls.redirect(bytes);
         } catch (RuntimeException e) {
             throw new LinkageError("cannot transform a class: class=" + name + ", url=" + url + ", " + e, e);
         }

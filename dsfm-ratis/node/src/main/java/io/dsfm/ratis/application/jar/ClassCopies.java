@@ -64,12 +64,18 @@ final class ClassCopies {
         hasInstances = true;
     }
 
-    /** Returns the copy for the text format, which a node calls while instances run, and which may use their static codecs. */
+    /**
+     * Returns the copy for the text format, which a node calls while its instances run. Beside a single instance, that must be the
+     * original, because a second initializer could take a lock or a port away from it.
+     */
     synchronized ClassCopy forText() {
-        if (hasInstances && forText == null) {
+        if (!hasInstances || all.stream().filter(ClassCopy::isInUse).count() <= 1) {
+            return original;
+        }
+        if (forText == null) {
             forText = newCopy();
         }
-        return forText == null ? original : forText;
+        return forText;
     }
 
     private ClassCopy newCopy() {

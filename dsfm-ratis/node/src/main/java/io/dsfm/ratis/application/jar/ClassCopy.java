@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Queue;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -22,6 +23,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: thread-safe.
  */
 final class ClassCopy {
+
+    /** How a singleton that is created on first use fails if another copy has created its own. */
+    private static final Set<String> CLASHES = Set.of(
+            "java.net.BindException",
+            "java.nio.channels.OverlappingFileLockException",
+            "javax.management.InstanceAlreadyExistsException");
+
+    private static final int CAUSES_MAX = 64;
 
     private final ContextLoader context;
     private final Registries registries;
@@ -90,6 +99,10 @@ final class ClassCopy {
         return isTaken;
     }
 
+    boolean isInUse() {
+        return uses.get() > 0;
+    }
+
     void retain() {
         uses.incrementAndGet();
     }
@@ -113,20 +126,24 @@ final class ClassCopy {
         }
     }
 
-    /** Adds the likely cause and the remedy to a static initializer's failure, if the build has other copies. */
-    Error explain(Error failure) {
+    /** Throws an {@link IsolationError}, which has the remedy, if another copy is the likely cause of a failure. */
+    void throwIfClash(Throwable failure) {
         if (!siblings.areSeveral() || failure instanceof IsolationError || failure instanceof VirtualMachineError) {
-            return failure;
+            return;
         }
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+            if (CLASHES.contains(cause.getClass().getName())) {
+                throw new IsolationError("it needs something that is already taken: " + cause, failure);
+            }
             for (StackTraceElement frame : cause.getStackTrace()) {
-                if (frame.getMethodName().equals("<clinit>")) {
-                    return new IsolationError(
+                if (failure instanceof Error && frame.getMethodName().equals("<clinit>")) {
+                    throw new IsolationError(
                             "the static initializer of " + frame.getClassName() + " threw " + cause, failure);
                 }
             }
+            cause = cause.getCause();
         }
-        return failure;
     }
 
     /**

@@ -81,8 +81,9 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
         ClassLoader before = contextLoader.enter(); // a lambda would be allocated for every input
         try {
             machine.execute(context, input, outputs);
-        } catch (Error e) {
-            throw classes.explain(e);
+        } catch (RuntimeException | Error e) {
+            classes.throwIfClash(e);
+            throw e;
         } finally {
             contextLoader.leave(before);
             classes.requireIsolated();
@@ -93,8 +94,9 @@ public class JarMachine implements StateMachine, MachineInternals, AutoCloseable
     private <T> T compute(ContextLoader.Call<T, RuntimeException> call) {
         try {
             return contextLoader.call(call);
-        } catch (Error e) {
-            throw classes.explain(e);
+        } catch (RuntimeException | Error e) {
+            classes.throwIfClash(e);
+            throw e;
         } finally {
             classes.requireIsolated();
         }

@@ -229,15 +229,8 @@ public final class VariantJar implements StateMachineProvider {
         classes.requireIsolated();
         try {
             return classes.context().call(() -> JarMachine.of(factory.apply(providerIn(classes)), classes));
-        } catch (Error e) {
-            throw classes.explain(e);
-        } catch (RuntimeException e) {
-            // A singleton may also be created on first use. Invalid settings and a service's engine have their own
-            // messages.
-            boolean isCopy = !classes.equals(loader.copies().original());
-            if (isCopy && !isFromSource && !(e instanceof IllegalArgumentException)) {
-                throw new IsolationError("create() threw " + e, e);
-            }
+        } catch (RuntimeException | Error e) {
+            classes.throwIfClash(e);
             throw e;
         }
     }

@@ -5,6 +5,7 @@ import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.jar.JarMachine;
 import io.dsfm.ratis.application.jar.Machines;
 import io.dsfm.ratis.application.jar.Variants;
+import io.dsfm.ratis.application.jar.jvm.IsolationError;
 import io.dsfm.ratis.application.version.Handover;
 import io.dsfm.ratis.application.version.TrialFile;
 import io.dsfm.ratis.core.base.log.DeployedJars;
@@ -47,7 +48,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Otherwise, a copy is converted, to test and time the conversion.
  * </ul>
  *
- * <p>A copy is rebuilt from the newest snapshot and the committed log.
+ * <p>A copy is rebuilt from the newest snapshot and the committed log. It runs beside the instance, and so needs its own
+ * classes. If those cannot be initialized twice, the instance pauses to write its state instead, which is then converted.
  *
  * <p>Threading: a dedicated thread. The copy and the prepared machine change hands under {@code executing}.
  */
@@ -212,6 +214,43 @@ public final class VersionTrial {
     }
 
     private Result tryOut() throws IOException {
+        try {
+            return tryBesideInstance();
+        } catch (IOException | RuntimeException | IsolationError e) {
+            if (!IsolationError.isCauseOf(e) || Builds.executes(target.provider(), from)) {
+                throw e;
+            }
+            LOG.warn(
+                    "cannot run a copy of version {}, so the instance pauses to write its state: {}",
+                    from,
+                    e.toString());
+            copies.closeLatest();
+            return convertLiveState();
+        }
+    }
+
+    private Result convertLiveState() throws IOException {
+        phase = "writing the state";
+        try (TrialFile file = new TrialFile(request.scratch(), this::onStep)) {
+            CompletableFuture<?> written = instance.execute(replica -> {
+                if (!instance.isTrusted() || replica.version() != from) {
+                    throw new IOException("the instance is quarantined, or has changed its version; try again");
+                }
+                file.write(replica.machine(), from);
+                return true;
+            });
+            while (!written.isDone()) {
+                if (isEnded) {
+                    throw new IOException("the trial was cancelled");
+                }
+                LockSupport.parkNanos(this, POLL_NANOS);
+            }
+            written.join();
+            return convert(file);
+        }
+    }
+
+    private Result tryBesideInstance() throws IOException {
         boolean mayHandOver = live.of(from).isTransferable()
                 && target.profile().process() == null
                 && !Builds.executes(target.provider(), from);

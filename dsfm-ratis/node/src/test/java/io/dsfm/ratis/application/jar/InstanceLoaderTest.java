@@ -161,14 +161,13 @@ final class InstanceLoaderTest {
     }
 
     @Test
-    void aNodeKeepsTheTextFormatAwayFromItsInstancesButACommandDoesNot() throws IOException {
-        StateMachineProvider onNode = open(false);
-        assertThat(askOnce(instanceOf(onNode), "count")).isEqualTo(1);
-        assertThat(onNode.textFormat().formatReply(ByteBuffer.allocate(0))).isEqualTo("1");
+    void theTextFormatGetsItsOwnClassesOnlyBesideSeveralInstances() throws IOException {
+        StateMachineProvider provider = open(false);
+        assertThat(askOnce(instanceOf(provider), "count")).isEqualTo(1);
+        assertThat(provider.textFormat().formatReply(ByteBuffer.allocate(0))).isEqualTo("2");
 
-        StateMachineProvider inCommand = VariantJar.open(jar(), "calls", "plain");
-        assertThat(ask(inCommand.create(), "count")).isEqualTo(1);
-        assertThat(inCommand.textFormat().formatReply(ByteBuffer.allocate(0))).isEqualTo("2");
+        assertThat(askOnce(instanceOf(provider), "count")).isEqualTo(1);
+        assertThat(provider.textFormat().formatReply(ByteBuffer.allocate(0))).isEqualTo("1");
     }
 
     @Test

@@ -51,6 +51,7 @@ final class JvmRegistriesTest {
             import java.security.*;
             public class Crypto extends Provider {
                 public Crypto() { super("Own", "1", ""); put("MessageDigest.MD2", Hash.class.getName()); }
+                static Provider find() { return Security.getProvider("Own"); }
                 public static class Hash extends MessageDigest {
                     public Hash() { super("MD2"); }
                     protected void engineUpdate(byte input) {}
@@ -80,6 +81,8 @@ final class JvmRegistriesTest {
             }
             """;
 
+    private static final String LIBRARY = "package org.bouncycastle; public class Library { public static int calls; }";
+
     private static final String MACHINE = """
             package registering;
             import io.dsfm.statemachine.*;
@@ -99,6 +102,7 @@ final class JvmRegistriesTest {
 
                 public byte[] query(ByteBuffer query) {
                     try { return String.valueOf(run(new String(query.array()))).getBytes(); }
+                    catch (UncheckedIOException e) { throw e; }
                     catch (Exception e) { return e.getClass().getSimpleName().getBytes(); }
                 }
 
@@ -112,6 +116,11 @@ final class JvmRegistriesTest {
                         case "insert" -> Security.insertProviderAt(new Crypto(), 1) == 1;
                         case "remove" -> { Security.removeProvider("Own"); yield Security.getProvider("Own") == null; }
                         case "by name" -> MessageDigest.getInstance("MD2", "Own") instanceof Crypto.Hash;
+                        case "by object" -> MessageDigest.getInstance("MD2", Crypto.find()) instanceof Crypto.Hash;
+                        case "query" -> MBeanServerFactory.findMBeanServer(null).get(0)
+                                .queryNames(new ObjectName("registering:*"), null).size() == 1;
+                        case "count in library" -> ++org.bouncycastle.Library.calls;
+                        case "bind" -> throw new UncheckedIOException(new java.net.BindException("address already in use"));
                         case "by priority" -> MessageDigest.getInstance("MD2") instanceof Crypto.Hash;
                         case "listed first" -> Security.getProviders("MessageDigest.MD2")[0] instanceof Crypto;
                         case "on another thread" -> {
@@ -143,7 +152,8 @@ final class JvmRegistriesTest {
     @BeforeEach
     void makeJar(@TempDir Path directory) throws IOException {
         String providers = "registering.Plain\nregistering.Plain$Other";
-        jar = Releases.compile(directory.resolve("registering.jar"), providers, PROVIDER, CRYPTO, DRIVER, MACHINE);
+        jar = Releases.compile(
+                directory.resolve("registering.jar"), providers, PROVIDER, CRYPTO, DRIVER, LIBRARY, MACHINE);
         try (FileSystem zip = FileSystems.newFileSystem(jar)) {
             Files.writeString(zip.getPath("META-INF/services/java.sql.Driver"), "registering.OwnDriver");
         }
@@ -206,7 +216,7 @@ final class JvmRegistriesTest {
     void aVariantCanRelyOnAnotherToRegisterTheProvider() {
         requireTrue(instanceOf(build), "insert");
 
-        requireTrue(instanceOf(build), "by name", "by priority");
+        requireTrue(instanceOf(build), "by object", "by name", "by priority");
     }
 
     @Test
@@ -231,7 +241,8 @@ final class JvmRegistriesTest {
 
         requireTrue(first, "register");
         assertThat(ask(second, "is registered")).isEqualTo("false");
-        requireTrue(second, "register", "is registered", "read");
+        requireTrue(second, "register", "is registered", "read", "query");
+        requireTrue(first, "query");
         assertThat(ask(second, "register")).isEqualTo("InstanceAlreadyExistsException");
         assertThat(SERVER.queryNames(all, null)).hasSize(2).contains(plain);
         requireTrue(second, "unregister");
@@ -258,6 +269,21 @@ final class JvmRegistriesTest {
         assertThatThrownBy(() -> instanceOf(build))
                 .isInstanceOf(IsolationError.class)
                 .hasMessageContainingAll("registering.Machine", "address already in use", "process: {}");
+    }
+
+    @Test
+    void aLazySingletonsClashHasTheRemedyOnlyIfThereIsAnotherInstance() {
+        StateMachine first = instanceOf(build);
+        assertThatThrownBy(() -> ask(first, "bind")).isNotInstanceOf(IsolationError.class);
+
+        assertThatThrownBy(() -> ask(instanceOf(build), "bind"))
+                .hasMessageContainingAll("address already in use", "one instance per node");
+    }
+
+    @Test
+    void aBuildsInstancesShareBouncyCastle() {
+        assertThat(ask(instanceOf(build), "count in library")).isEqualTo("1");
+        assertThat(ask(instanceOf(build), "count in library")).isEqualTo("2");
     }
 
     @Test

@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import javax.management.MBeanServer;
 import javax.management.MalformedObjectNameException;
+import javax.management.ObjectInstance;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Translates one class loader's names for the platform's MBean server. The first loader to register a name gets it. Any other
  * loader's MBean gets the extra key {@value #KEY}, and that loader still finds it under the plain name.
  *
- * <p>Copies of one build do not see each other's MBeans by name. Another build does, so that it can replace its predecessor's.
+ * <p>Copies of one build do not see each other's MBeans. Another build does, so that it can replace its predecessor's.
  *
  * <p>Threading: thread-safe. It holds no lock, because the server calls the application.
  */
@@ -26,6 +28,7 @@ final class MBeanNames implements InvocationHandler {
 
     private static final String KEY = "dsfm-copy";
     private static final Set<String> REGISTERING = Set.of("registerMBean", "createMBean");
+    private static final Set<String> QUERYING = Set.of("queryNames", "queryMBeans");
     private static final String UNREGISTERING = "unregisterMBean";
 
     private static final Map<ObjectName, MBeanNames> OWNERS = new ConcurrentHashMap<>();
@@ -50,21 +53,43 @@ final class MBeanNames implements InvocationHandler {
         if (method.getName().equals("equals")) {
             return proxy == arguments[0];
         }
-        for (int i = 0; i < arguments.length; i++) {
+        boolean isRegistering = REGISTERING.contains(method.getName());
+        ObjectName subject = null; // the first name among the arguments
+        for (int i = 0; i < arguments.length && subject == null; i++) {
             if (arguments[i] instanceof ObjectName name && !name.isPattern()) {
-                arguments[i] = actualName(name, REGISTERING.contains(method.getName()));
-                break; // the first name is the method's subject
+                subject = actualName(name, isRegistering);
+                arguments[i] = subject;
             }
         }
         try {
             Object result = method.invoke(server, arguments);
-            if (method.getName().equals(UNREGISTERING)) {
-                OWNERS.remove((ObjectName) arguments[0]);
+            if (subject != null && method.getName().equals(UNREGISTERING)) {
+                OWNERS.remove(subject);
             }
-            return result;
+            return QUERYING.contains(method.getName()) ? visible((Set<?>) result) : result;
         } catch (InvocationTargetException e) {
+            if (subject != null && isRegistering && !server.isRegistered(subject)) {
+                OWNERS.remove(subject, this);
+            }
             throw e.getCause();
         }
+    }
+
+    /** Filters the names or instances that a query has found. */
+    private Set<?> visible(Set<?> found) {
+        return found.stream()
+                .filter(each -> isVisible(
+                        each instanceof ObjectInstance instance ? instance.getObjectName() : (ObjectName) each))
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isVisible(ObjectName actual) {
+        String copy = actual.getKeyProperty(KEY);
+        if (copy != null) {
+            return copy.equals(Integer.toString(number));
+        }
+        MBeanNames owner = OWNERS.get(actual);
+        return owner == null || owner.number == number || !owner.family.equals(family);
     }
 
     private ObjectName actualName(ObjectName name, boolean isRegistering) throws MalformedObjectNameException {

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings({"serial", "UnsynchronizedOverridesSynchronized"}) // never serialized, and has no services of its own
 final class ProviderRouter extends Provider {
 
+    private static final String DEFAULT_GENERATOR = "SecureRandom.DEFAULT";
+
     private final String providerName;
     private final int position;
     /** The latest to register the provider. It serves callers that have no copy of it, such as the node's TLS. */
@@ -27,6 +29,12 @@ final class ProviderRouter extends Provider {
         this.providerName = provider.getName();
         this.position = position;
         this.latest = owner;
+        // The JDK takes the first generator that was put as the default, and the provider does not reveal its own
+        // order.
+        Object generator = provider.get(DEFAULT_GENERATOR);
+        if (generator != null) {
+            put(DEFAULT_GENERATOR, generator);
+        }
         putAll(provider); // the JDK reads algorithm names, OIDs and attributes from the properties
     }
 
@@ -54,13 +62,18 @@ final class ProviderRouter extends Provider {
         return owner.registered(providerName, position);
     }
 
+    @Nullable
+    Provider latestProvider() {
+        return providerOf(latest);
+    }
+
     @Override
     public @Nullable Service getService(String type, String algorithm) {
         SecurityProviders caller = caller();
         if (caller.hasDecided(providerName)) {
             return serviceOf(providerOf(caller), type, algorithm);
         }
-        Provider foreign = providerOf(latest);
+        Provider foreign = latestProvider();
         boolean isSupplied = serviceOf(foreign, type, algorithm) != null;
         return foreign != null && isSupplied ? serviceOf(caller.copyOf(foreign), type, algorithm) : null;
     }

@@ -39,6 +39,7 @@ public final class RedirectedCalls {
                     RegistryCalls.class),
             new Redirect("javax/crypto/Cipher", "getInstance\\((Ljava/lang/String;){2}\\).*", RegistryCalls.class),
             new Redirect("java/lang/management/ManagementFactory", "getPlatformMBeanServer\\(.*", RegistryCalls.class),
+            new Redirect("javax/management/MBeanServerFactory", "findMBeanServer\\(.*", RegistryCalls.class),
             new Redirect("java/sql/DriverManager", "(getConnection|getDrivers?|drivers)\\(.*", DriverCalls.class));
 
     private static final String PACKAGE_PREFIX = RedirectedCalls.class.getPackageName() + ".";
@@ -75,12 +76,16 @@ public final class RedirectedCalls {
     /** The offset of each constant's tag; 0 for an unused index. */
     private final int[] constants;
 
+    /** Whether the class registers a security provider, so that its lookups probably check whether it must. */
+    private final boolean registersProvider;
+
     private final int poolEnd;
     private final Set<Integer> redirected = new HashSet<>();
     private final ByteArrayOutputStream added = new ByteArrayOutputStream();
     private int nextConstant;
 
-    private RedirectedCalls(byte[] classFile) {
+    private RedirectedCalls(byte[] classFile, boolean registersProvider) {
+        this.registersProvider = registersProvider;
         file = ByteBuffer.wrap(classFile.clone());
         nextConstant = file.getChar(POOL_COUNT_OFFSET);
         constants = new int[nextConstant];
@@ -125,7 +130,8 @@ public final class RedirectedCalls {
     public static byte[] redirect(byte[] classFile) {
         String text = new String(classFile, StandardCharsets.ISO_8859_1);
         boolean mayCall = REDIRECTS.stream().anyMatch(each -> text.contains(each.owner()));
-        return mayCall ? new RedirectedCalls(classFile).rewrite() : classFile;
+        boolean registersProvider = text.contains("addProvider") || text.contains("insertProviderAt");
+        return mayCall ? new RedirectedCalls(classFile, registersProvider).rewrite() : classFile;
     }
 
     private byte[] rewrite() {
@@ -160,8 +166,10 @@ public final class RedirectedCalls {
                 String receiver = owner.equals(RUNTIME) ? "L" + RUNTIME + ";" : "";
                 int type = addText("(" + receiver + text(descriptor).substring(1));
                 int target = addText(each.target().getName().replace('.', '/'));
+                boolean isCheck = registersProvider && text(name).equals("getProvider");
+                int newName = isCheck ? addText("getOwnProvider") : name;
                 file.putChar(constants[method] + 1, (char) add(CLASS, target));
-                file.putChar(constants[method] + 3, (char) add(NAME_AND_TYPE, name, type));
+                file.putChar(constants[method] + 3, (char) add(NAME_AND_TYPE, newName, type));
                 redirected.add(method);
             }
         }

@@ -1,18 +1,21 @@
 package io.dsfm.ratis.application.jar.jvm;
 
+import java.lang.management.ManagementFactory;
 import java.security.NoSuchAlgorithmException;
 import java.security.NoSuchProviderException;
 import java.security.Provider;
 import java.security.Security;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Objects;
 import javax.crypto.Cipher;
 import javax.crypto.NoSuchPaddingException;
 import javax.management.MBeanServer;
+import javax.management.MBeanServerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the methods of the same names in {@link Security}, {@link Cipher} and {@link java.lang.management.ManagementFactory}.
+ * Replaces the methods of the same names in {@link Security}, {@link Cipher}, {@link ManagementFactory} and {@link MBeanServerFactory}.
  * Every loader defines this class again, so that it finds that loader's {@link Registries}. It may use only public members.
  *
  * <p>Threading: thread-safe.
@@ -36,6 +39,11 @@ public final class RegistryCalls {
     }
 
     public static @Nullable Provider getProvider(String name) {
+        return OWN.providers().namedOrCopied(name);
+    }
+
+    /** Replaces {@code getProvider} in a class that registers one, so that each copy runs all of its setup. */
+    public static @Nullable Provider getOwnProvider(String name) {
         return OWN.providers().named(name);
     }
 
@@ -67,5 +75,13 @@ public final class RegistryCalls {
 
     public static MBeanServer getPlatformMBeanServer() {
         return OWN.mbeans();
+    }
+
+    @SuppressWarnings("NonApiType") // the JDK's signature
+    public static ArrayList<MBeanServer> findMBeanServer(@Nullable String agentId) {
+        MBeanServer platform = ManagementFactory.getPlatformMBeanServer();
+        ArrayList<MBeanServer> found = MBeanServerFactory.findMBeanServer(agentId);
+        found.replaceAll(server -> server.equals(platform) ? OWN.mbeans() : server);
+        return found;
     }
 }

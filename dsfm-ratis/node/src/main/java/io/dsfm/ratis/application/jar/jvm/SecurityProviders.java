@@ -68,6 +68,14 @@ public final class SecurityProviders {
         return resolve(Security.getProvider(name));
     }
 
+    /** Like {@link #named}, but also finds a provider that only another loader has registered. */
+    public @Nullable Provider namedOrCopied(String name) {
+        Provider foreign = !hasDecided(name) && Security.getProvider(name) instanceof ProviderRouter router
+                ? router.latestProvider()
+                : null;
+        return foreign == null ? named(name) : copyOf(foreign);
+    }
+
     /** Translates a part of the JVM's list into the providers that this loader sees. */
     public Provider[] visible(Provider[] installed) {
         Map<String, Provider> byName = new LinkedHashMap<>();
