@@ -403,6 +403,21 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<VersionTried> tryVersion(int version, boolean keepStandby) {
+        // Followers check too, because the leader may be the member that is not upgraded.
+        return whyUnsupported(version, upgrade.deployment().jarFor(version, false))
+                .thenCompose(problem -> problem.isEmpty()
+                        ? trySupported(version, keepStandby)
+                        : CompletableFuture.completedFuture(VersionTried.newBuilder()
+                                .setPresentVersion(versions.version())
+                                .setProblem(problem)
+                                .build()));
+    }
+
+    private CompletableFuture<String> whyUnsupported(int version, long jar) {
+        return versions.whyUnsupported(version, jar, requestParts.features().whyNoAudiences());
+    }
+
+    private CompletableFuture<VersionTried> trySupported(int version, boolean keepStandby) {
         boolean isPending = upgrade.deployment().isShadowPending(version);
         return versions.tryOut(
                         version, upgrade.deployment().jarFor(version, keepStandby), keepStandby, upgrade.shadows())
@@ -433,10 +448,15 @@ final class NodeBackend implements NodeService {
                     "a member may run an earlier version of dsfm that cannot deploy: upgrade or remove it first"));
         }
         return log.isLeaderReady()
-                ? group.changes()
-                        .withMembersFixed(
-                                "version " + version, () -> versions.activate(version, jar, requestParts.inputPath()))
+                ? group.changes().withMembersFixed("version " + version, () -> activateIfSupported(version, jar))
                 : CompletableFuture.failedFuture(new RefusedException(refusal()));
+    }
+
+    private CompletableFuture<Activated> activateIfSupported(int version, long jar) {
+        return whyUnsupported(version, jar)
+                .thenCompose(problem -> problem.isEmpty()
+                        ? versions.activate(version, jar, requestParts.inputPath())
+                        : CompletableFuture.failedFuture(new RefusedException(RefusalReason.FAILED, problem)));
     }
 
     @Override

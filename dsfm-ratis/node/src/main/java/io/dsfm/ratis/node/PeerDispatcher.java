@@ -70,7 +70,7 @@ record PeerDispatcher(
             case SNAPSHOT_POLL ->
                 completedFuture(reply.setSnapshotReport(peers.snapshotPolls.onPoll(request.getSnapshotPoll())));
             case SNAPSHOT_READ ->
-                peers.snapshotPolls.onRead(request.getSnapshotRead()).thenApply(reply::setSnapshotChunk);
+                peers.snapshotPolls.onRead(from, request.getSnapshotRead()).thenApply(reply::setSnapshotChunk);
             case SNAPSHOT_SUPPLY ->
                 peers.snapshotPolls.onSupply(from, request.getSnapshotSupply()).thenApply(reply::setSnapshotEntry);
             case FALLBACK_POLL ->

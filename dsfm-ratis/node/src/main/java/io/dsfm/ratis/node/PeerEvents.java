@@ -20,6 +20,7 @@ import io.dsfm.ratis.raft.server.RatisReplica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes ticks, leader changes and events from other nodes to the components of {@link PeerParts}. The order of the
@@ -261,6 +262,11 @@ final class PeerEvents implements PeerListener {
     @Override
     public void onData(String node) {
         join.onData(node);
+    }
+
+    @Override
+    public @Nullable String whyNoSnapshot(String node) {
+        return peers.snapshotPolls.whyNoSnapshot(node);
     }
 
     @Override

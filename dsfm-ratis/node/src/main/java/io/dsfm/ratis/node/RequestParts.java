@@ -41,7 +41,6 @@ final class RequestParts {
 
     private final NodeConfig config;
     private final LogClock clock;
-    private final UsedFeatures usedFeatures;
     private final GroupFeatures features;
     private final InputPath inputPath;
     private final LogCompatibility compatibility;
@@ -67,7 +66,7 @@ final class RequestParts {
                 surroundings.epochNanos(),
                 System::nanoTime,
                 () -> view.progress().timestampNanos());
-        usedFeatures = new UsedFeatures(
+        UsedFeatures usedFeatures = new UsedFeatures(
                 log::term,
                 group.calls().skips()::stored,
                 () -> view.progress().keys(),
@@ -92,6 +91,7 @@ final class RequestParts {
         inputPath.pauseTimersWhile(() -> group.peers().heapNotices.mustTimersWait()
                 || execution.release().problem() != null
                 || execution.release().checkpoints().awaitsChosenState());
+        inputPath.inlineCheckpointsWhile(features::supportsInlineCheckpoints);
         group.disputes().connect(this::decide);
         group.calls().connect(features::whyNoDecisions);
         compatibility = new LogCompatibility(
@@ -141,7 +141,7 @@ final class RequestParts {
 
     /** The feature level that this node's data requires of its peers. Takes no lock. */
     FeatureRequirement requirement() {
-        return usedFeatures.requirement();
+        return features.requirement(compatibility.others());
     }
 
     /** A key may be repeated until its retention ends, and that response must then last as long as a session. */

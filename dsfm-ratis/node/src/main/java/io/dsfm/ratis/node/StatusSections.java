@@ -13,6 +13,7 @@ import io.dsfm.ratis.tls.NodeTls;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Adds a node's health, clients, data and view of its group to its status. */
@@ -45,12 +46,25 @@ record StatusSections(
                 .addAllWarnings(tls == null ? List.of() : tls.warnings())
                 .addAllWarnings(access.tokens().warnings())
                 .addAllWarnings(group.peers().rivals.warnings())
-                .addAllWarnings(group.changes().featureWarnings())
+                .addAllWarnings(featureWarnings())
                 .addAllWarnings(group.peers().heaps.warnings());
         HeapProtocol.Shortage shortage = group.peers().heapNotices.shortage();
         if (shortage != null && storage.log().isLeader()) {
             status.addWarnings(shortage.describe());
         }
+    }
+
+    /** Names the nodes that are refused, and the members that only vote and store the log until they are upgraded. */
+    private List<String> featureWarnings() {
+        if (!group.leadership().execution().isFit()) {
+            return group.changes().featureWarnings(); // its own events may be the ones that the group has rejected
+        }
+        Stream<String> outdated = group.members().others(config.node()).stream()
+                .map(group.peers().snapshotPolls::whyNoSnapshot)
+                .filter(Objects::nonNull);
+        return Stream.concat(group.changes().featureWarnings().stream(), outdated)
+                .distinct()
+                .toList();
     }
 
     private void describeClients(Status.Builder status) {

@@ -2,6 +2,7 @@ package io.dsfm.ratis.raft;
 
 import io.dsfm.ratis.peer.PeerMessage;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receives the peer events that concern DSFM rather than Raft.
@@ -29,6 +30,11 @@ public interface PeerListener {
 
     /** A node has data for a group of the same name, whether or not its handshake succeeds. */
     default void onData(String node) {}
+
+    /** Returns why the node must not be sent a snapshot, or null. Any thread may ask. */
+    default @Nullable String whyNoSnapshot(String node) {
+        return null;
+    }
 
     void onLinkUp(String node);
 

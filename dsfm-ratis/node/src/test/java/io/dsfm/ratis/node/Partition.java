@@ -2,6 +2,7 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.network.message.PeerRequests;
 import io.dsfm.ratis.peer.FeatureLevel;
+import io.dsfm.ratis.peer.FeatureRequirement;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
@@ -52,6 +53,10 @@ final class Partition {
     /** The nodes that declare the last feature level whose log has only the hashes of keys. */
     final Set<String> withoutKeyText = ConcurrentHashMap.newKeySet();
 
+    /** The nodes that declare the feature level of version 1.0. They are cut off from a node that requires more. */
+    final Set<String> withoutAudiences = ConcurrentHashMap.newKeySet();
+
+    private final Map<String, Introduction> introductions = new ConcurrentHashMap<>();
     private final AtomicBoolean losesAnswer = new AtomicBoolean();
     private final List<InstallSnapshotResult> installed = new CopyOnWriteArrayList<>();
     private final Set<String> dead = ConcurrentHashMap.newKeySet();
@@ -254,7 +259,19 @@ final class Partition {
     }
 
     private boolean separates(String one, String other) {
-        return cutOff.contains(one) || cutOff.contains(other);
+        return cutOff.contains(one) || cutOff.contains(other) || refuses(one, other) || refuses(other, one);
+    }
+
+    private boolean refuses(String node, String peer) {
+        return withoutAudiences.contains(peer)
+                && !FeatureLevel.CALLS.isAtLeast(requirementOf(node).level());
+    }
+
+    FeatureRequirement requirementOf(String node) {
+        return introductions
+                .getOrDefault(node, Introduction.UNKNOWN)
+                .requirement()
+                .get();
     }
 
     /** The network of {@code self}, as far as it is not cut off. */
@@ -264,6 +281,7 @@ final class Partition {
         return new PeerNetwork() {
             @Override
             public void introduce(Introduction node) {
+                introductions.put(self, node);
                 network.introduce(node);
             }
 
@@ -271,6 +289,9 @@ final class Partition {
             public Optional<FeatureLevel> featureLevel(String node) {
                 if (earlier.contains(node)) {
                     return Optional.of(FeatureLevel.LEGACY);
+                }
+                if (withoutAudiences.contains(node)) {
+                    return network.featureLevel(node).map(level -> FeatureLevel.CALLS);
                 }
                 if (withoutKeyText.contains(node)) {
                     return network.featureLevel(node).map(level -> FeatureLevel.LIMIT_VOTES);

@@ -58,7 +58,17 @@ public final class AppendRule {
 
     /** Gives the entry that is being appended its final checkpoint. */
     public void complete(EntryId id, byte[] entry) {
-        Input.Checkpoint last = next();
+        write(next(), id, entry);
+    }
+
+    /** Like {@link #complete}, but goes no further than {@code limit}, which {@link #next} returned just before the append. */
+    public void completeUpTo(Input.Checkpoint limit, EntryId id, byte[] entry) {
+        boolean isStillDue = id.term() == term && next().sequence() >= limit.sequence();
+        onTerm(id.term());
+        write(isStillDue ? limit : written, id, entry);
+    }
+
+    private void write(Input.Checkpoint last, EntryId id, byte[] entry) {
         InputBatchCodec.replaceCheckpoint(entry, last);
         if (last.sequence() > written.sequence()) {
             written = last;

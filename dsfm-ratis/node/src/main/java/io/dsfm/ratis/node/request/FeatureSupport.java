@@ -88,6 +88,12 @@ final class FeatureSupport {
     /** Returns why the feature must be refused; null if it is supported or only a handshake in progress is missing. */
     @Nullable
     String refusal() {
+        return refusal(feature());
+    }
+
+    /** Like {@link #refusal()}, for another feature of the same feature level. */
+    @Nullable
+    String refusal(String feature) {
         if (isUsed.getAsBoolean()) {
             return null;
         }
@@ -96,12 +102,12 @@ final class FeatureSupport {
                 continue;
             }
             if (declared.apply(node).isPresent()) {
-                return node + " runs an earlier version of dsfm that does not support " + feature()
+                return node + " runs an earlier version of dsfm that does not support " + feature
                         + ": upgrade it first";
             }
             if (!isConnected.test(node)) {
-                return node + " is unreachable and may run an earlier version of dsfm that does not support "
-                        + feature() + ": start it with this version, or remove it first";
+                return node + " is unreachable and may run an earlier version of dsfm that does not support " + feature
+                        + ": start it with this version, or remove it first";
             }
         }
         return null;
@@ -117,7 +123,7 @@ final class FeatureSupport {
         return level.supportsCallers() ? "callers" : "idempotency keys";
     }
 
-    private boolean supports(String node) {
+    boolean supports(String node) {
         return declared.apply(node).map(known -> known.isAtLeast(level)).orElse(remembered.contains(node));
     }
 

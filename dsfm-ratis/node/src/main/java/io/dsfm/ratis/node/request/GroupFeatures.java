@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.request;
 
 import io.dsfm.ratis.peer.FeatureLevel;
+import io.dsfm.ratis.peer.FeatureRequirement;
 import io.dsfm.ratis.peer.PeerNetwork;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupFeatures {
 
+    private static final String UNDECLARED = "a member has not declared its feature level yet";
+
     private final Path directory;
     private final PeerNetwork network;
     private final Supplier<List<String>> others;
@@ -28,6 +31,9 @@ public final class GroupFeatures {
     private final FeatureSupport calls;
     private final FeatureSupport decisions;
     private final UsedFeatures used;
+
+    /** Cached, because the leader asks for each entry. */
+    private volatile boolean supportsInlineCheckpoints;
 
     /**
      * Reads what the members supported when they last connected.
@@ -47,6 +53,7 @@ public final class GroupFeatures {
         keyText = support(FeatureLevel.KEY_TEXT, used::hasKeyText);
         calls = support(FeatureLevel.CALLS, used.calls()::get);
         decisions = support(FeatureLevel.DISPUTES, used.decisions());
+        supportsInlineCheckpoints = decisions.isSupported();
     }
 
     private FeatureSupport support(FeatureLevel level, BooleanSupplier isUsed) {
@@ -98,11 +105,33 @@ public final class GroupFeatures {
         return whyNot(decisions);
     }
 
+    /** Returns why no version that uses audiences may be activated, or null if one may. */
+    public @Nullable String whyNoAudiences() {
+        if (used.audiences().getAsBoolean() || decisions.isSupported()) {
+            return null;
+        }
+        return Objects.requireNonNullElse(decisions.refusal("audiences"), UNDECLARED);
+    }
+
+    /** Whether every member verifies a checkpoint that covers its own entry. Version 1.0 ignores such a checkpoint. */
+    public boolean supportsInlineCheckpoints() {
+        return supportsInlineCheckpoints;
+    }
+
+    /**
+     * Returns the feature level that this node's data requires of its peers. Takes no lock.
+     *
+     * @param members the other members, without one that is being added
+     */
+    public FeatureRequirement requirement(Supplier<List<String>> members) {
+        return used.requirement(() -> members.get().stream().allMatch(decisions::supports));
+    }
+
     private static @Nullable String whyNot(FeatureSupport feature) {
         if (feature.isSupported()) {
             return null;
         }
-        return Objects.requireNonNullElse(feature.refusal(), "a member has not declared its feature level yet");
+        return Objects.requireNonNullElse(feature.refusal(), UNDECLARED);
     }
 
     /** Whether this node knows that the service is founded. */
@@ -131,6 +160,7 @@ public final class GroupFeatures {
         keyText.remember();
         calls.remember();
         decisions.remember();
+        supportsInlineCheckpoints = decisions.isSupported();
         if (expiresReplies) {
             replyExpiry.remember();
         }

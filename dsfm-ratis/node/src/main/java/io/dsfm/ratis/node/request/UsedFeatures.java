@@ -53,12 +53,17 @@ public record UsedFeatures(
         return jarsOrCallers.getAsBoolean();
     }
 
-    /** Returns the requirement with the highest feature level. */
-    public FeatureRequirement requirement() {
+    /**
+     * Returns the requirement with the highest feature level.
+     *
+     * @param membersSupportAudiences the leader cannot hold back an event as it does a log entry, so audiences exclude no node
+     *     until every member supports them. The quorum may depend on the other members
+     */
+    FeatureRequirement requirement(BooleanSupplier membersSupportAudiences) {
         if (decisions.getAsBoolean()) {
             return FeatureRequirement.DECISIONS;
         }
-        if (audiences.getAsBoolean()) {
+        if (audiences.getAsBoolean() && membersSupportAudiences.getAsBoolean()) {
             return FeatureRequirement.AUDIENCES;
         }
         if (calls.get()) {

@@ -6,6 +6,8 @@ import io.dsfm.ratis.node.group.membership.FollowerTracker;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.stream.StateDigests;
 import io.dsfm.ratis.node.snapshot.SnapshotTurns.Phase;
+import io.dsfm.ratis.peer.FeatureLevel;
+import io.dsfm.ratis.peer.FeatureRequirement;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.proto.Peer;
@@ -190,7 +192,20 @@ public final class SnapshotProtocol implements AutoCloseable {
         return executedIndices.getOrDefault(node, 0L);
     }
 
-    public CompletableFuture<Peer.SnapshotChunk> onRead(Peer.SnapshotRead request) {
+    /** Returns why a member gets no snapshot from this node, or null. It would store the snapshot, and then fail to start. */
+    public @Nullable String whyNoSnapshot(String node) {
+        FeatureLevel declared = network.featureLevel(node).orElse(FeatureLevel.LATEST);
+        boolean isUnreadable = !declared.isAtLeast(FeatureRequirement.AUDIENCES.level())
+                && execution.mostAdvanced().progress().hasAudiences();
+        return isUnreadable ? FeatureRequirement.AUDIENCES.refusal(node, declared) : null;
+    }
+
+    public CompletableFuture<Peer.SnapshotChunk> onRead(String from, Peer.SnapshotRead request) {
+        String refusal = whyNoSnapshot(from);
+        if (refusal != null) {
+            return CompletableFuture.completedFuture(
+                    Peer.SnapshotChunk.newBuilder().setError(refusal).build());
+        }
         return server.read(request);
     }
 

@@ -194,7 +194,7 @@ public final class InstalledBuilds {
         return providers(executed, jars());
     }
 
-    private List<StateMachineProvider> providers(int executed, DeployedJars named) {
+    List<StateMachineProvider> providers(int executed, DeployedJars named) {
         return IntStream.range(0, instances())
                 .mapToObj(this::of)
                 .flatMap(List::stream)

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.upgrade;
 
+import io.dsfm.ratis.application.jar.AudienceScan;
 import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
@@ -24,6 +25,7 @@ import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.SchemaChange.Impact;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -122,6 +124,23 @@ public final class VersionChange implements Runnable {
     /** The jars that the log would name after an activation. */
     private DeployedJars jarsAfter(int version, long jar) {
         return builds.jars().after(new Input.Activate(version(), version, jar), 0);
+    }
+
+    /**
+     * Checks that every member's version of DSFM can execute a version. Going back is never refused, since it is the way out.
+     *
+     * @param whyNoAudiences names a member that may lack audiences; null if there is none
+     * @return why the version must wait for that member's upgrade; empty if it need not
+     */
+    public CompletableFuture<String> whyUnsupported(int version, long jar, @Nullable String whyNoAudiences) {
+        if (whyNoAudiences == null || version <= version()) {
+            return CompletableFuture.completedFuture("");
+        }
+        List<StateMachineProvider> next = builds.providers(version, jarsAfter(version, jar));
+        String problem = "version " + version + " has events with an audience, but " + whyNoAudiences;
+        return CompletableFuture.supplyAsync(
+                () -> next.stream().anyMatch(AudienceScan::usesAudiences) ? problem : "",
+                task -> threads.newThread(task).start());
     }
 
     /**

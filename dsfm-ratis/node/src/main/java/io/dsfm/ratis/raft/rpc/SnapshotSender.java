@@ -80,6 +80,12 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
         if (!isReachable(snapshot)) {
             return;
         }
+        String refusal = rpc.wiring().listener().whyNoSnapshot(to);
+        if (refusal != null) {
+            failures = 0; // asking is cheap, and the follower should not wait long once it is upgraded
+            onFailure(refusal);
+            return;
+        }
         long index = snapshot.getTermIndex().getIndex();
         warning.log(LOG, Level.INFO, "needed", "a node needs a snapshot: " + describe(snapshot));
         listener.onSending(to, index);

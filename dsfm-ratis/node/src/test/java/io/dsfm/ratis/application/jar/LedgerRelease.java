@@ -129,7 +129,7 @@ public final class LedgerRelease {
                     digest = Digest64.append(digest, bytes, 0, bytes.length);
                     if (context.activeVersion() > 1 && text.startsWith("pay")) {
                         fees++;
-                        outputs.event(3, ByteBuffer.allocate(8).putLong(0, fees).array());
+                        outputs.event(@AUDIENCE@3, ByteBuffer.allocate(8).putLong(0, fees).array());
                     }
                     if (text.startsWith("timer ")) {
                         long millis = Long.parseLong(text.substring(6));
@@ -231,7 +231,8 @@ public final class LedgerRelease {
      * @param rules words: {@code wrong} counts the input {@code odd} twice, {@code throws} throws at {@code throw}, {@code
      *     hangs} does not return from {@code hang}, {@code greedy} runs out of memory at {@code grow}, and {@code unable}
      *     restores no snapshot. {@code slow} takes 50 ms per input. {@code any} reads the snapshots of any version, and {@code stillborn} has a constructor that
-     *     throws. With {@code both}, it also executes version 1, and with {@code back} it can return to it. {@code gate FILE} restores only once that file exists
+     *     throws. With {@code both}, it also executes version 1, and with {@code back} it can return to it. {@code gate FILE} restores only once that file exists.
+     *     With {@code audience}, the event of a fee has one
      */
     public static Path make(Path jar, String rules) {
         return make(jar, 1, rules);
@@ -244,6 +245,8 @@ public final class LedgerRelease {
                 jar,
                 "ledger.Release",
                 PROVIDER.replace("@VERSION@", number).replace("@RULES@", rules),
-                MACHINE.replace("@VERSION@", number).replace("@RULES@", rules));
+                MACHINE.replace("@AUDIENCE@", rules.contains("audience") ? "Audience.EVERYBODY, " : "")
+                        .replace("@VERSION@", number)
+                        .replace("@RULES@", rules));
     }
 }

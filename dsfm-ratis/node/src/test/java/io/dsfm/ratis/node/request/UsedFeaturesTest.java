@@ -36,16 +36,17 @@ final class UsedFeaturesTest {
             () -> hasAudiences);
 
     @Test
-    void anEventWithAnAudienceExcludesTheNodesThatWouldIgnoreIt() {
+    void anEventWithAnAudienceExcludesEarlierNodesOnceNoMemberIsOne() {
         hasCallers = true;
         hasAudiences = true;
 
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.AUDIENCES);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.AUDIENCES);
+        assertThat(used.requirement(() -> false)).isEqualTo(FeatureRequirement.JARS_OR_CALLERS);
     }
 
     @Test
     void anUpgradeAloneRequiresNothing() {
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.NONE);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.NONE);
     }
 
     @Test
@@ -53,37 +54,37 @@ final class UsedFeaturesTest {
 
         term = NOW_SECONDS;
 
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.NONE);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.NONE);
     }
 
     @Test
     void aGroupThatWasCreatedWithoutLegacyNodesAdmitsNoneLater() {
         excludesLegacyNodes = true;
 
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.OWNERS);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.OWNERS);
     }
 
     @Test
     void theHighestFeatureLevelInUseIsRequired() {
         hasOwners = true;
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.OWNERS);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.OWNERS);
         keys = new KeyUsage(true, KeyLimits.INITIAL, 0, 0, 0, 0);
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.KEYS);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.KEYS);
         keys = new KeyUsage(true, new KeyLimits(1, 2, 1 << 20, 1 << 20, KeyFormat.COMPACT), 0, 0, 0, 0);
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.COMPACT_KEYS);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.COMPACT_KEYS);
         hasCallers = true;
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.JARS_OR_CALLERS);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.JARS_OR_CALLERS);
         skips = skips.with(new Skips.Skip(1, 1, 1, 1, SkipKind.SKIP));
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.SKIP);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.SKIP);
         term = Eras.nextTerm(term, NOW_SECONDS);
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.LOST_HISTORY);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.LOST_HISTORY);
         skips = skips.with(new Skips.Skip(1, 2, 2, 2, SkipKind.SKIP_WITH_KEY));
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.SKIP_WITH_KEY);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.SKIP_WITH_KEY);
         skips = skips.with(new Skips.Skip(1, 3, 3, 3, SkipKind.FAIL));
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.FAILED_CALL);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.FAILED_CALL);
         keys = new KeyUsage(true, keys.limits().recordingText(), 0, 0, 0, 0);
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.KEY_TEXT);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.KEY_TEXT);
         used.calls().set(true);
-        assertThat(used.requirement()).isEqualTo(FeatureRequirement.CALLS);
+        assertThat(used.requirement(() -> true)).isEqualTo(FeatureRequirement.CALLS);
     }
 }

@@ -9,6 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An entry gets its index only while it is being appended, and cannot be executed before. So it is encoded with the previous
  * checkpoint, which {@link #complete} overwrites if the instances finish the entry at once. Otherwise a later entry has it.
+ *
+ * <p>Version 1.0 verifies only the checkpoints of earlier entries. While a member may run it, every checkpoint is of that kind,
+ * so that a member with other outputs is quarantined before it can lead.
  *
  * <p>Threading: the input path's duty cycle. Any thread may call {@link #isDue} and {@link #request}.
  */
@@ -38,6 +42,11 @@ final class CheckpointWriter {
     /** The last entry with a decision, or null. */
     private volatile byte @Nullable [] deciding;
 
+    private BooleanSupplier mayInline = () -> true;
+
+    /** The checkpoint from before the current append, if the entry must not get a later one. */
+    private Input.@Nullable Checkpoint limit;
+
     private boolean hasCalls;
     private int backoff;
     private int entriesWithoutWait;
@@ -45,6 +54,10 @@ final class CheckpointWriter {
     CheckpointWriter(ExecutionView execution) {
         this.execution = execution;
         this.rule = new AppendRule(execution);
+    }
+
+    void inlineWhile(BooleanSupplier condition) {
+        mayInline = condition;
     }
 
     void onTerm(long current) {
@@ -75,6 +88,7 @@ final class CheckpointWriter {
     /** Precedes the append of an entry that has a checkpoint. {@code mayHaveResults} says whether waiting can help. */
     void begin(byte[] entry, boolean mayHaveResults) {
         hasCalls = mayHaveResults;
+        limit = mayInline.getAsBoolean() ? null : rule.next();
         appending = entry;
     }
 
@@ -88,6 +102,10 @@ final class CheckpointWriter {
 
     /** Gives the entry that is being appended its final checkpoint. The instances must have a copy of the entry. */
     void complete(EntryId id, byte[] entry) {
+        if (limit != null) {
+            rule.completeUpTo(limit, id, entry);
+            return;
+        }
         onTerm(id.term()); // this node may have been deposed and elected again since it encoded the entry
         if (hasCalls && execution.canAwaitDecided()) {
             awaitDecided(id.index());

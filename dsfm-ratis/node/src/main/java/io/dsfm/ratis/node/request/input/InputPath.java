@@ -205,6 +205,11 @@ public final class InputPath {
         return checkpoints.isAppending(entry);
     }
 
+    /** Lets a checkpoint cover its own entry only while the condition holds. Call it before {@link #start}. */
+    public void inlineCheckpointsWhile(BooleanSupplier condition) {
+        checkpoints.inlineWhile(condition);
+    }
+
     /** Writes the checkpoint into an entry, inside {@link LogWriter#append} and before the log stores it. May wait briefly. */
     public void complete(EntryId id, byte[] entry) {
         checkpoints.complete(id, entry);
