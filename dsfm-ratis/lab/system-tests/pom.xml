@@ -190,6 +190,50 @@
                                     </artifactItems>
                                 </configuration>
                             </execution>
+                            <!-- The libraries of src/applications. Like a deployed application's, they do not follow DSFM's versions. -->
+                            <execution>
+                                <id>copy-application-libraries</id>
+                                <phase>pre-integration-test</phase>
+                                <goals>
+                                    <goal>copy</goal>
+                                </goals>
+                                <configuration>
+                                    <outputDirectory>${project.build.directory}/application-libraries</outputDirectory>
+                                    <stripVersion>true</stripVersion>
+                                    <artifactItems>
+                                        <artifactItem>
+                                            <groupId>com.fasterxml.jackson.core</groupId>
+                                            <artifactId>jackson-annotations</artifactId>
+                                            <version>2.18.2</version>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>com.fasterxml.jackson.core</groupId>
+                                            <artifactId>jackson-core</artifactId>
+                                            <version>2.18.2</version>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>com.fasterxml.jackson.core</groupId>
+                                            <artifactId>jackson-databind</artifactId>
+                                            <version>2.18.2</version>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>com.github.luben</groupId>
+                                            <artifactId>zstd-jni</artifactId>
+                                            <version>1.5.7-4</version>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>com.h2database</groupId>
+                                            <artifactId>h2</artifactId>
+                                            <version>2.3.232</version>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>org.bouncycastle</groupId>
+                                            <artifactId>bcprov-jdk18on</artifactId>
+                                            <version>1.78.1</version>
+                                        </artifactItem>
+                                    </artifactItems>
+                                </configuration>
+                            </execution>
                         </executions>
                     </plugin>
                 </plugins>

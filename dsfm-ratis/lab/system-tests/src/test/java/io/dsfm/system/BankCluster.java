@@ -11,7 +11,7 @@ import io.dsfm.ratis.config.NamedGroup;
 import io.dsfm.ratis.config.ShardMap;
 import io.dsfm.ratis.harness.process.Polling;
 import io.dsfm.ratis.proto.Status;
-import io.dsfm.system.BankNetwork.Port;
+import io.dsfm.system.MachineNetwork.Port;
 import io.dsfm.system.Workspace.Program;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -63,7 +63,7 @@ final class BankCluster implements AutoCloseable {
     private final Map<String, List<Integer>> apiPorts = new HashMap<>();
     private final Map<String, Program> processes = new ConcurrentHashMap<>();
     private final ShardMap map;
-    private final BankNetwork network;
+    private final MachineNetwork network;
 
     BankCluster(Workspace workspace, Path jar) throws IOException, InterruptedException {
         this.workspace = workspace;
@@ -76,7 +76,7 @@ final class BankCluster implements AutoCloseable {
                 ports.add(new Port(shard, machine, false, Workspace.freePort()));
             }
         }
-        network = new BankNetwork(MACHINES, ports);
+        network = new MachineNetwork(MACHINES, ports);
         map = new ShardMap(SHARDS.stream()
                 .map(shard -> new NamedGroup(shard, addresses(shard)))
                 .toList());
@@ -112,7 +112,7 @@ final class BankCluster implements AutoCloseable {
     private HostPort address(String shard, String machine, boolean isRaft) {
         return ports.stream()
                 .filter(port -> port.shard().equals(shard) && port.machine().equals(machine) && port.isRaft() == isRaft)
-                .map(port -> new HostPort(BankNetwork.HOST, port.number()))
+                .map(port -> new HostPort(MachineNetwork.HOST, port.number()))
                 .findFirst()
                 .orElseThrow();
     }
@@ -133,7 +133,7 @@ final class BankCluster implements AutoCloseable {
         return map;
     }
 
-    BankNetwork network() {
+    MachineNetwork network() {
         return network;
     }
 

@@ -52,7 +52,8 @@ final class ServiceJar {
         }
     }
 
-    private static void copy(Path library, String folders, ZipOutputStream out) throws IOException {
+    /** Copies the files in the folders that match a pattern. */
+    static void copy(Path library, String folders, ZipOutputStream out) throws IOException {
         try (ZipFile zip = new ZipFile(library.toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 if (entry.getName().matches("(" + folders + ")/.*[^/]")) {

@@ -15,7 +15,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * The network between machines that host nodes of several shards. It sends every connection from a machine through a {@link Relay}.
+ * The network between machines that host nodes of one or more shards. It sends every connection from a machine through a {@link Relay}.
  *
  * <p>A relay must know the calling machine, but all machines use the same addresses, which they also learn from each other. So the
  * addresses name the host {@code localhost}, which each machine resolves to a loopback address of its own, where its relays listen.
@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  *
  * <p>Threading: any thread.
  */
-final class BankNetwork implements AutoCloseable {
+final class MachineNetwork implements AutoCloseable {
 
     static final String HOST = "localhost";
     private static final String DIRECT_HOST = "127.0.0.1";
@@ -48,7 +48,7 @@ final class BankNetwork implements AutoCloseable {
 
     private boolean isPartitionClosed;
 
-    BankNetwork(List<String> machines, List<Port> ports) {
+    MachineNetwork(List<String> machines, List<Port> ports) {
         this.machines = machines;
         this.ports = ports;
         for (Port port : ports) {
