@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 final class UpgradeOrderTest extends VersionedGroup {
 
     private static final String REFUSAL =
-            "version 2 has events with an audience, but n3 runs an earlier version of dsfm"
+            "version 2 is in a build that uses audiences, but n3 runs an earlier version of dsfm"
                     + " that does not support audiences: upgrade it first";
     private static final String WARNING = "feature level too low: node=n3, featureLevel=7, required=8";
 

@@ -137,7 +137,7 @@ public final class VersionChange implements Runnable {
             return CompletableFuture.completedFuture("");
         }
         List<StateMachineProvider> next = builds.providers(version, jarsAfter(version, jar));
-        String problem = "version " + version + " has events with an audience, but " + whyNoAudiences;
+        String problem = "version " + version + " is in a build that uses audiences, but " + whyNoAudiences;
         return CompletableFuture.supplyAsync(
                 () -> next.stream().anyMatch(AudienceScan::usesAudiences) ? problem : "",
                 task -> threads.newThread(task).start());
