@@ -25,6 +25,9 @@ record Bytes(@Nullable Form chosen, Origin origin, Notations notations) {
     /** Base64 has only hexadecimal digits by chance if it is short, or encodes zeros. */
     private static final Pattern HEX_BY_CHANCE = Pattern.compile("\\p{XDigit}{1,16}|AAAA\\p{XDigit}*+");
 
+    /** One in 72 Base64 values of this length has only hexadecimal digits. */
+    private static final int BASE64_GROUP_CHARS = 4;
+
     /** Words and identifiers, which Base64 rarely resembles. */
     private static final Pattern WORD = Pattern.compile("[A-Z]?[^A-Z]*+");
 
@@ -89,6 +92,10 @@ record Bytes(@Nullable Form chosen, Origin origin, Notations notations) {
         if (asHex != null && !text.contains("\\")) {
             if (!isBase64 || !HEX_BY_CHANCE.matcher(text).matches()) {
                 throw readings(cell);
+            }
+            if (origin == Origin.JSON && text.length() == BASE64_GROUP_CHARS) {
+                notations.useOnly(Form.BASE64, cell, () -> readings(cell)).warnUnlessConfirmed(() -> readings(cell));
+                return Form.BASE64;
             }
             notations.of(Reading.DIGITS_ARE_BASE64, cell.column()).doubt(() -> readings(cell));
             return use(cell, Form.BASE64, /* isCertain= */ false);

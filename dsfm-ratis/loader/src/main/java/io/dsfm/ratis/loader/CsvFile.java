@@ -88,6 +88,7 @@ public final class CsvFile implements RowFile {
         int width = header.names().size();
         int fewest = Integer.MAX_VALUE;
         long rows = 0;
+        boolean mayAllBeShifted = true;
         try (CellReader all = new CellReader(options.open(), layout, dialect)) {
             all.readHeader();
             for (Row row = all.next(); row != null; row = all.next(), rows++) {
@@ -95,9 +96,31 @@ public final class CsvFile implements RowFile {
                 if (fewest <= 0 || row.cells().stream().skip(width).anyMatch(cell -> cell != null && !cell.isBlank())) {
                     return 0;
                 }
+                mayAllBeShifted = mayAllBeShifted && mayBeShifted(row);
             }
         }
-        return rows > 1 ? fewest : 0;
+        return rows > 1 && !mayAllBeShifted ? fewest : 0;
+    }
+
+    /** Whether the row also fits the header if two cells are one unquoted value, such as {@code 1,500} or {@code Doe, Jo}. */
+    private boolean mayBeShifted(Row row) {
+        for (int i = header.names().size() - 1; i > 0; i--) {
+            FieldDescriptor field = header.field(i);
+            String shifted = Objects.requireNonNullElse(row.cells().get(i + 1), "");
+            if (field != null && !Values.admits(field, shifted)) {
+                return false;
+            }
+            String left = header.cell(row, i - 1).text().strip();
+            String right = header.cell(row, i).text();
+            boolean isNumber = layout.separator() == ',' && Numbers.isNumberWithPoint(left + ',' + right);
+            boolean isPhrase = right.startsWith(" ") && !layout.isPadded();
+            if ((isNumber || isPhrase)
+                    && !row.quoted().get(i - 1)
+                    && !row.quoted().get(i)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Counts the rows, and gathers their evidence. */

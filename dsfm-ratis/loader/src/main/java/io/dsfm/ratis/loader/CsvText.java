@@ -4,11 +4,15 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import io.dsfm.ratis.loader.RowFile.Row;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Gathers the evidence on whether a word such as {@code NA}, empty quotes or spaces are part of a value in a CSV file. */
 final class CsvText {
+    /** The null markers that are also common as text. */
+    private static final List<String> ORDINARY_WORDS = List.of("NA", "None");
+
     private enum Reading {
         /** Below an unquoted header, {@code NA} is a value. */
         WORD_IS_VALUE,
@@ -24,7 +28,6 @@ final class CsvText {
     private final CsvHeader header;
     private final Notations notations;
     private boolean hasUnquotedCell;
-    private boolean marksMissingAsEmpty;
 
     CsvText(CsvLayout layout, CsvHeader header, Notations notations) {
         this.layout = layout;
@@ -36,8 +39,10 @@ final class CsvText {
     void observeMarker(FieldDescriptor field, Cell cell, boolean isQuoted) {
         if (layout.quotesAll()) {
             observeBelowQuotedHeader(field, cell, isQuoted);
-        } else if (cell.text().isEmpty()) {
-            marksMissingAsEmpty |= !Values.mayBeText(field);
+        } else if (cell.text().isEmpty() && !Values.mayBeText(field)) {
+            for (String word : ORDINARY_WORDS) {
+                notations.of(Reading.WORD_IS_VALUE, word).support("--null ''", 1);
+            }
         } else if (!isQuoted && Values.isNullWord(cell.text())) {
             observeWord(field, cell);
         }
@@ -109,8 +114,13 @@ final class CsvText {
         Evidence arePadding = notations.of(Reading.SPACES_ARE_PADDING);
         if (Values.mayBeText(header.field(index))) {
             String howToKeep = layout.isAligned() ? "export with psql --csv" : "--spaces keep";
-            arePadding.doubt(
-                    () -> cell.ambiguity("padded (--spaces remove)", "text with these spaces (" + howToKeep + ")"));
+            Supplier<Cell.Refusal> readings =
+                    () -> cell.ambiguity("padded (--spaces remove)", "text with these spaces (" + howToKeep + ")");
+            if (layout.isAligned()) {
+                arePadding.doubt(readings);
+            } else {
+                arePadding.warnUnlessConfirmed(readings);
+            }
         } else if (!layout.isAligned()) {
             arePadding.confirm();
         }
@@ -123,10 +133,6 @@ final class CsvText {
 
     /** Adds the evidence that only the whole file gives. */
     void onEnd() {
-        if (marksMissingAsEmpty) {
-            Values.NULL_WORDS.forEach(
-                    word -> notations.of(Reading.WORD_IS_VALUE, word).confirm());
-        }
         if (!hasUnquotedCell) { // such a writer has no other way to mark a missing value
             notations.of(Reading.EMPTY_QUOTES_ARE_MISSING).confirm();
         }

@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class DialectDetector {
     private static final Pattern COPY_SIGNATURE = Pattern.compile("\\\\N|\\\\\\\\x(?:[0-9a-f]{2})*+");
     private static final Pattern COPY_TEXT = Pattern.compile("(?:[^\\\\]++|\\\\[\\\\bfnrtv])*+");
+    /** ClickHouse and MySQL also escape quotation marks and NUL. */
+    private static final Pattern ESCAPED_TEXT = Pattern.compile("(?:[^\\\\]++|\\\\[\\\\bfnrtv0'\"])*+");
     /** {@code COPY} would have doubled the backslashes of {@code C:\temp}. */
     private static final Pattern WINDOWS_PATH = Pattern.compile("[A-Z]:(?:\\\\[a-z]{2}[\\w .-]*+)++");
     /** As an escape, {@code CORP\bob} would have a control character that text rarely has. */
@@ -33,12 +36,12 @@ final class DialectDetector {
             "text with a quotation mark (--dialect plain, or copy for PostgreSQL's text format)";
 
     private enum Reading {
-        /** Backslashes are text, and an empty cell is a missing value. */
+        /** Backslashes are text. */
         NOT_COPY,
+        /** An empty cell is a missing value. */
+        EMPTY_IS_MISSING,
         /** Quotation marks around a cell are not part of its text. */
-        QUOTING,
-        /** A quoted cell whose lines look like rows is one cell. */
-        MULTILINE_CELL
+        QUOTING
     }
 
     private final CsvLayout layout;
@@ -48,7 +51,7 @@ final class DialectDetector {
 
     private final Evidence notCopy;
     private final Evidence quoting;
-    private final Evidence multilineCell;
+    private final Evidence emptyIsMissing;
     private final BitSet quotedColumns = new BitSet();
     private final BitSet unquotedColumns = new BitSet();
     private long rows;
@@ -60,7 +63,7 @@ final class DialectDetector {
         isLikeSpreadsheet = layout.hasHeader() && head.hasCarriageReturns();
         notCopy = notations.of(Reading.NOT_COPY);
         quoting = notations.of(Reading.QUOTING);
-        multilineCell = notations.of(Reading.MULTILINE_CELL);
+        emptyIsMissing = notations.of(Reading.EMPTY_IS_MISSING);
     }
 
     Dialect detect(InputFile file) throws IOException {
@@ -118,7 +121,10 @@ final class DialectDetector {
                 checkUnquoted(cell, field);
             }
             if (fitsHeader && isOnlyCsv(row, i)) {
-                notCopy.confirm();
+                emptyIsMissing.confirm();
+                if (row.quoted().get(i) || !mayBeFromEscapingWriter(cell)) {
+                    notCopy.confirm();
+                }
             }
             if (row.quoted().get(i)) {
                 quotedColumns.set(i);
@@ -150,20 +156,22 @@ final class DialectDetector {
                         && !COPY_TEXT.matcher(text).matches());
     }
 
+    /** Whether another database, or {@code COPY} with {@code NULL ''}, may have written this unquoted cell. */
+    private boolean mayBeFromEscapingWriter(Cell cell) {
+        return (mayBeUnquoted() || layout.isSingleColumn())
+                && !cell.column().isEmpty()
+                && ESCAPED_TEXT.matcher(cell.text()).matches();
+    }
+
     private void checkQuoted(Row row, Cell cell, boolean isText) {
         String text = cell.text();
         boolean hasLineBreak = text.contains("\n") || text.contains("\r");
         if (hasLineBreak && holdsRows(row)) {
-            Cell.Refusal readings = cell.withText('"' + text)
-                    .ambiguity("a quoted cell that holds whole rows (--dialect csv)", UNQUOTED);
-            if (hasNumericColumn()) { // the lines have numbers in the right places, which is hardly chance
-                throw readings;
-            }
-            multilineCell.doubt(() -> readings);
-        } else if (hasLineBreak || text.indexOf(layout.separator()) >= 0 || text.contains("\"")) {
+            throw cell.withText('"' + text).ambiguity("a quoted cell that holds whole rows (--dialect csv)", UNQUOTED);
+        }
+        if (hasLineBreak || text.indexOf(layout.separator()) >= 0 || text.contains("\"")) {
             if (header.misfit(row) == null) {
                 quoting.confirm();
-                multilineCell.confirm();
             }
         } else if (NEEDS_QUOTES.matcher(text).find()) {
             if (isLikeSpreadsheet || !text.contains(",")) {
@@ -179,7 +187,13 @@ final class DialectDetector {
         boolean mayBeEmptyText = text.isEmpty() && field.hasPresence() && Values.isText(field);
         boolean mayBeCopy = copySignature != null || (isOftenUnquoted() && !isLikeSpreadsheet);
         if (mayBeEmptyText && mayBeCopy) {
-            notCopy.doubt(() -> cell.ambiguity("a missing value (--dialect csv)", "empty text (--dialect copy)"));
+            Supplier<Cell.Refusal> readings =
+                    () -> cell.ambiguity("a missing value (--dialect csv)", "empty text (--dialect copy)");
+            if (copySignature == null && layout.hasHeader()) {
+                emptyIsMissing.warnUnlessConfirmed(readings);
+            } else {
+                emptyIsMissing.doubt(readings);
+            }
         }
         if (text.contains("\\") && COPY_TEXT.matcher(text).matches()) {
             checkEscapes(cell);
@@ -213,11 +227,6 @@ final class DialectDetector {
 
     private boolean isOftenUnquoted() {
         return layout.separator() == '\t' || layout.separator() == '|';
-    }
-
-    private boolean hasNumericColumn() {
-        return IntStream.range(0, header.names().size())
-                .anyMatch(i -> header.field(i) != null && Values.isNumeric(header.field(i)));
     }
 
     /** Whether a record of several lines would be several rows without its quoting. */

@@ -9,13 +9,20 @@ import org.jspecify.annotations.Nullable;
  * usual reading, so the evidence decides only whether the file loads. The order of the cells does not matter.
  */
 final class Evidence {
+    /** Fewer supporting cells than this may all be typos, so the file loads with a warning. */
+    private static final int SILENT_SUPPORTERS_MIN = 3;
+
     private Cell.@Nullable Refusal firstAmbiguity;
     private @Nullable Cell firstContradiction;
     private @Nullable String warning;
+    private String supportedOption = "";
     private long doubts;
     private long hints;
     private int hintsMin;
-    private boolean isConfirmed;
+    private long supporters;
+    private long supportedDoubts;
+    private long confirmations;
+    private boolean isDisputed;
 
     /** Records a cell whose reading holds unless another cell contradicts it. {@code readings} names the option that decides. */
     void assume(Supplier<Cell.Refusal> readings) {
@@ -45,12 +52,24 @@ final class Evidence {
 
     /** Records a cell that rules out the other reading. */
     void confirm() {
-        isConfirmed = true;
+        confirmations++;
     }
 
     /** Records a cell that fits only the usual reading, but may be a typo or chance. It confirms just one doubtful cell. */
     void hint() {
         hints++;
+    }
+
+    /** Records a cell that fits {@code option} and may be a typo, but that correct data has at least once in {@code doubtfulCells}. */
+    void support(String option, int doubtfulCells) {
+        supportedOption = option;
+        supporters++;
+        supportedDoubts += doubtfulCells;
+    }
+
+    /** Records, after the last row, that another column has the other reading. Doubts then need two confirmations. */
+    void dispute() {
+        isDisputed = doubts > 0;
     }
 
     /** Records a cell that does not fit the usual reading. */
@@ -65,10 +84,18 @@ final class Evidence {
         if (firstAmbiguity != null && firstContradiction != null) {
             throw firstAmbiguity.since(firstContradiction);
         }
-        if (!isConfirmed && hints < Math.max(doubts, hintsMin)) {
+        if (confirmations >= (isDisputed ? 2 : 1)) {
+            return;
+        }
+        long unsettled = Math.max(doubts, hintsMin) - hints;
+        if (isDisputed || unsettled > supportedDoubts) {
             throw firstAmbiguity;
         }
-        if (!isConfirmed && warning != null) {
+        if (unsettled > 0 && supporters < SILENT_SUPPORTERS_MIN) {
+            notices.accept("warning: " + firstAmbiguity.getMessage() + "; " + supportedOption
+                    + " is assumed, but few cells confirm it");
+        }
+        if (warning != null) {
             notices.accept(warning);
         }
     }

@@ -17,12 +17,19 @@ final class Numbers {
     /** From here on, a double cannot hold every integer. */
     private static final BigDecimal INEXACT = BigDecimal.valueOf(1L << 53);
 
-    /** Thousands with a digit too few or too many would look like this. */
-    private static final Pattern NEARLY_THOUSANDS = Pattern.compile("[-+]?[1-9]\\d{0,2}[.,](\\d{2}|\\d{4})");
+    /** Thousands with a digit too few or too many would look like this, and so would a zero that was filled in. */
+    private static final Pattern NEARLY_THOUSANDS = Pattern.compile("[-+]?([1-9]\\d{0,2}[.,](\\d{2}|\\d{4})|0[.,]00?)");
+
+    /** Thousands that were cut short, or that lack a separator or their first digit. */
+    private static final Pattern DAMAGED_THOUSANDS =
+            Pattern.compile("[-+]?([1-9]\\d{0,2}[.,]\\d|\\d{4,}[.,]\\d{3}|0?[.,]000)");
+
+    /** One in ten numbers with three decimals is shorter without its trailing zeros. This leaves room for chance. */
+    private static final int CELLS_PER_SHORT_CELL = 50;
 
     /** The usual readings of an ambiguous cell. They differ in which typos could pass for their confirmation. */
     private enum Reading {
-        /** {@code 1.799} is a fraction. Any cell with a decimal point confirms it. */
+        /** {@code 1.799} is a fraction. Its writer may drop trailing zeros, as in {@code 1.75}. */
         FRACTION,
         /** So is {@code 1.500}. Its writer keeps trailing zeros, so {@code 10.00} may lack a digit. */
         PADDED_FRACTION,
@@ -77,7 +84,7 @@ final class Numbers {
     private final Decimal usual;
     private final boolean impliesPoint;
     private final Notations notations;
-    private final Set<String> columnsWithImpliedPoint = new HashSet<>();
+    private final Set<String> ambiguousColumns = new HashSet<>();
     private boolean hasUnusualMark;
 
     Numbers(@Nullable Decimal chosen, Origin origin, Notations notations) {
@@ -85,6 +92,10 @@ final class Numbers {
         this.notations = notations;
         usual = origin == Origin.SEMICOLONS ? Decimal.COMMA : Decimal.POINT;
         impliesPoint = origin != Origin.SEMICOLONS && origin != Origin.TABS;
+    }
+
+    static boolean isNumberWithPoint(String text) {
+        return Decimal.POINT.read(text) != null;
     }
 
     static boolean isNumber(String text) {
@@ -134,10 +145,10 @@ final class Numbers {
             reading = Reading.INTEGER;
         } else if (impliesPoint) {
             reading = Reading.IMPLIED_POINT;
-            columnsWithImpliedPoint.add(cell.column());
         } else {
             reading = cell.text().endsWith("0") ? Reading.PADDED_FRACTION : Reading.FRACTION;
         }
+        ambiguousColumns.add(cell.column());
         notations.of(usual, cell.column()).assume(readings);
         Evidence evidence = notations.of(reading, cell.column());
         if (reading == Reading.PADDED_FRACTION && cell.text().endsWith("000")) {
@@ -159,29 +170,49 @@ final class Numbers {
         }
         if (mark != usual) {
             hasUnusualMark = true;
-            return;
-        }
-        notations
-                .of(impliesPoint ? Reading.IMPLIED_POINT : Reading.FRACTION, column)
-                .confirm();
-        if (hasThousands) {
-            notations.of(Reading.THOUSANDS, column).confirm();
+        } else if (hasThousands) {
+            for (Reading reading : Reading.values()) {
+                notations.of(reading, column).confirm();
+            }
         } else {
-            notations.of(Reading.THOUSANDS, column).hint();
+            observeFraction(cell.text(), column);
         }
-        if (NEARLY_THOUSANDS.matcher(cell.text()).matches()) {
-            notations.of(Reading.PADDED_FRACTION, column).hint();
+    }
+
+    /** Observes a number that has the usual decimal mark and no thousands separator. */
+    private void observeFraction(String text, String column) {
+        String option = "--decimal " + usual;
+        Evidence fraction = notations.of(Reading.FRACTION, column);
+        Evidence paddedFraction = notations.of(Reading.PADDED_FRACTION, column);
+        Evidence thousands = notations.of(Reading.THOUSANDS, column);
+        notations.of(Reading.IMPLIED_POINT, column).confirm();
+        thousands.hint();
+        if (NEARLY_THOUSANDS.matcher(text).matches()) {
+            fraction.support(option, CELLS_PER_SHORT_CELL);
+            paddedFraction.hint();
+        } else if (DAMAGED_THOUSANDS.matcher(text).matches()) {
+            fraction.support(option, CELLS_PER_SHORT_CELL);
+            paddedFraction.support(option, CELLS_PER_SHORT_CELL);
         } else {
-            notations.of(Reading.PADDED_FRACTION, column).confirm();
-            notations.of(Reading.INTEGER, column).confirm();
+            fraction.confirm();
+            paddedFraction.confirm();
+            thousands.support(option, 1);
+        }
+        if (text.endsWith(usual.mark + "000")) { // a writer of 5.000 gives every integer three decimals
+            notations.of(Reading.INTEGER, column).support(option, CELLS_PER_SHORT_CELL);
         }
     }
 
     /** Adds the evidence that only the whole file gives. */
     void onEnd() {
-        if (!hasUnusualMark) {
-            columnsWithImpliedPoint.forEach(
-                    column -> notations.of(Reading.IMPLIED_POINT, column).confirm());
+        for (String column : ambiguousColumns) {
+            if (hasUnusualMark) {
+                for (Reading reading : Reading.values()) {
+                    notations.of(reading, column).dispute();
+                }
+            } else {
+                notations.of(Reading.IMPLIED_POINT, column).confirm();
+            }
         }
     }
 

@@ -111,7 +111,7 @@ final class Times {
         double size = Math.abs(Double.parseDouble(cell.text()));
         boolean isCertain = size >= MILLIS_MIN && !COMPACT.matcher(cell.text()).matches();
         boolean mayBeSeconds = size >= SECONDS_MIN && size < SECONDS_END;
-        boolean mayBeNear1970 = (!mayBeSeconds && size % 1000 == 0) || (size >= SECONDS_END && size < MILLIS_MIN);
+        boolean mayBeNear1970 = !mayBeSeconds && size % 1000 == 0;
         if (isDuration || size >= MILLIS_END || !(isCertain || mayBeNear1970)) {
             throw readings.get();
         }

@@ -22,7 +22,8 @@ final class Values {
     /** The exponent is bounded, because converting 1e999999999 to an integer takes minutes. */
     private static final Pattern JSON_NUMBER = Pattern.compile("-?\\d{1,400}(\\.\\d{1,400})?([eE][-+]?\\d{1,3})?");
 
-    static final Set<String> NULL_WORDS = Set.of("\\N", "NULL", "null", "None", "NA", "<NA>", "NaN", "nan", "NaT");
+    private static final Set<String> NULL_WORDS =
+            Set.of("\\N", "NULL", "null", "None", "NA", "<NA>", "NaN", "nan", "NaT");
 
     private final Origin origin;
     private final @Nullable String nullMarker;

@@ -33,7 +33,7 @@ final class EvidenceTest {
             id;price~;1,899~;1,759~;1,8 => "price":1.899
             id;price~;1,500~;2,25 => "price":1.5
             price~"2,5"~3.5 => "price":2.5
-            price,next.price~1.125,~2.5,"2,5" => "price":1.125
+            price,next.price~1.125,~3.5,~2.5,"2,5" => "price":1.125
             id,note~,HQ\\ben => "note":"HQ\\\\ben"
             id;note~1;\\\\nas\\team => "id":1,"note":"\\\\\\\\nas\\\\team"
             id|note~1|HQ\\ben => "id":1,"note":"HQ\\\\ben"
@@ -44,7 +44,7 @@ final class EvidenceTest {
             id\tnote~1\t"a"~2\tb~3\t"c\td" => "id":1,"note":"a"
             id\tnote~1\t"Big" Joe~2\tb => "id":1,"note":"\\"Big\\" Joe"
             price\tnote\tid~\t\t1 => "id":1
-            owner_name,note~a,"b~c, d"~e,"f, g" => "owner_name":"a","note":"b\\nc, d"
+            id,price,note~1,500,a,~2,700,b, => "id":1,"price":500,"note":"a"
             owner_name,note,id~a,"b, c~d, e",1 => "owner_name":"a","note":"b, c\\nd, e","id":1
             note,price~NA,1~DE, => "note":"NA","price":1
             "id","note"~1,NA~2,"a" => "id":1
@@ -85,10 +85,62 @@ final class EvidenceTest {
             code~AGE=~00112233445566778899aabbccddeeff => --bytes
             code~AGE=~\\x00a => since line 3
             code~USER0001~USER0002 => --bytes
+            id~1.000~25.000~5.0 => --decimal
+            id;sold~1,000;~2,000;~0,00; => --decimal
+            price,next.price~"1,799","2,5"~0.0,"3,5" => --decimal
+            price\tnext.price~1.500\t2,50~2.250\t3,10~1.5\t4,20 => --decimal
+            owner_name,note~"a,b~c,d~5",e~"f, g",h => whole rows
+            owner_name\tnote~a\t"~b\t"~c\t"d ""e"" f" => whole rows
+            note,price~NULL,5~NULL,6~a, => --null
+            note,price~NA,5~NA,6~a, => --null
+            note\tkind~NULL\tPLAIN~a\t => --null
+            note\tprice~a\\nb\t5~C:\\\\data\t => --dialect
+            id\tnote~1\ta\\nb~2\tO\\'Brien => --dialect
+            at~4102444800~253402300799 => --time-unit
             at~1782900000000~1782900000 => --time-unit
             """)
     void refusesAFileThatMayNeedAnotherReading(String lines, String advice) {
         assertThatThrownBy(() -> read(lines)).hasMessageContaining(advice);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            id;price~;1,234~;2,345~;3,45 => "price":1.234 => --decimal comma is assumed
+            id~500.000~1500.000~20.000 => "id":500 => --decimal point is assumed
+            price~"1,500"~"2,500"~0.75 => "price":1500 => --decimal point is assumed
+            note,price~NA,1~DE, => "note":"NA","price":1 => --null '' is assumed
+            id\tnote~1\t~2\ta => "id":1 => --dialect copy
+            id|note~1|~2|a => "id":1 => --dialect copy
+            id, note~1, a ~2, b => "id":1,"note":"a" => --spaces keep
+            {"code":"AAAA"}~{"code":"abcd"} => "code":"AAAA" => --bytes hex
+            """)
+    void warnsIfTheEvidenceIsWeak(String lines, String firstRequest, String advice) throws IOException {
+        assertFirstRequest(lines, firstRequest);
+        assertThat(notices(lines.replace('~', '\n'))).singleElement().asString().contains("warning", advice);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", textBlock = """
+            id\tprice~ => 1\t1.234~ => 1\t3.45
+            id;price~ => 1;1,234~ => 1;3,4
+            price;id~ => 1;2,000~ => 1;0,00
+            price;id~ => 1;2,000~ => 1;1500,000
+            """)
+    void oneTypoDoesNotSettleALongColumn(String header, String row, String typo) {
+        assertThatThrownBy(() -> read(header + row.repeat(200) + typo)).hasMessageContaining("--decimal");
+    }
+
+    @Test
+    void oneShortCellInTenConfirmsThreeDecimals() throws IOException {
+        String tenRows = "1\t1.085\n".repeat(9) + "1\t1.34\n";
+
+        assertThat(notices("id\tprice\n" + tenRows.repeat(20))).isEmpty();
+    }
+
+    @Test
+    void anUnquotedCommaInEveryRowIsNotATrailingSeparator() throws IOException {
+        assertThat(read("id,price,note~1,1,500,~2,12,000,").reasons()).hasSize(2);
+        assertThat(read("owner_name,note~Doe, Jo,~Roe, Al,").reasons()).hasSize(2);
     }
 
     @Test

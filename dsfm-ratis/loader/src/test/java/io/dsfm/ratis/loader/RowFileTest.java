@@ -193,9 +193,8 @@ final class RowFileTest {
     @Test
     void asksAboutEmptyTextAndSpaces() throws Exception {
         assertRefused(" id | note \n----+------\n  1 | a \n(1 row)\n", "line 3", "--spaces remove", "psql --csv");
-        assertRefused("id\tnote\n1\t\n", "line 2", "--dialect copy", "--dialect csv");
+        assertRefused("id|note\n\\N|\n", "line 2", "--dialect copy", "--dialect csv");
         assertRefused("\"id\",\"note\"\n1,\"\"\n", "line 2", "--null");
-        assertRefused("id, note\n1,  a \n", "line 2", "--spaces keep", "--spaces remove");
         assertLoads("id, note\n1,  a \n", List.of("--spaces=keep"), note(1, "  a "));
         assertLoads("id, note\n1,  a \n", List.of("--spaces=remove"), note(1, "a"));
         assertLoads("id, note\n1, a\n", List.of(), note(1, "a"));
@@ -219,7 +218,7 @@ final class RowFileTest {
         assertLoads("id,note\n1,NULL\n2,\"NULL\"\n", List.of("--null=NULL"), "{\"id\":1}", note(2, "NULL"));
         assertLoads("id,note\n1,NULL\n", List.of("--null="), note(1, "NULL"));
         assertLoads("\ufeff\"#line\",id,\"note\"\n2,1,\"\"\n", List.of(), note(1, ""));
-        assertLoads("id,price,note\n1,,NULL\n", List.of(), note(1, "NULL"));
+        assertRefused("id,price,note\n1,,NULL\n", "--null");
     }
 
     @Test
