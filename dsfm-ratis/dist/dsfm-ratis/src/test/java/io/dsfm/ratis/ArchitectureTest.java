@@ -286,8 +286,15 @@ final class ArchitectureTest {
             .that()
             .resideOutsideOfPackage(EXPORT + "..")
             .should()
-            .dependOnClassesThat(
-                    resideInAnyPackage(EXPORT + "..", "org.apache.kafka..", "java.sql..", "org.postgresql.."));
+            .dependOnClassesThat(resideInAnyPackage(EXPORT + "..", "org.apache.kafka..", "org.postgresql.."));
+
+    /** A node uses no database. It only passes on the application's own calls of {@code DriverManager}. */
+    @ArchTest
+    static final ArchRule onlyTheExporterUsesJdbc = noClasses()
+            .that()
+            .resideOutsideOfPackages(EXPORT + "..", RATIS + "application.jar.jvm")
+            .should()
+            .dependOnClassesThat(resideInAPackage("java.sql.."));
 
     /** So the libraries work with the shaded client, whose own libraries have other names. */
     @ArchTest
