@@ -97,11 +97,12 @@ public final class DiskControl {
         }
     }
 
-    /** Returns how many bytes of a write at {@code position} fit on the disk. */
+    static boolean isFull() {
+        return Fault.of(control.getLong(0)) == Fault.FULL;
+    }
+
+    /** Returns how many bytes of a write at {@code position} fit on a full disk. */
     static int room(FileChannel file, long position, ByteBuffer bytes) throws IOException {
-        if (Fault.of(control.getLong(0)) != Fault.FULL) {
-            return bytes.remaining();
-        }
         long blocks = (file.size() + BLOCK_BYTES - 1) / BLOCK_BYTES;
         return (int) Math.min(bytes.remaining(), Math.max(0, blocks * BLOCK_BYTES - position));
     }

@@ -16,8 +16,13 @@ import org.objectweb.asm.ClassReader;
 /** The agent's entry point. */
 public final class SyncAgent {
 
-    private static final List<Class<?>> CLASSES =
-            List.of(SyncAgent.class, CallPatcher.class, SyncJournal.class, DiskControl.class, DiskOutputStream.class);
+    private static final List<Class<?>> CLASSES = List.of(
+            SyncAgent.class,
+            CallPatcher.class,
+            SyncJournal.class,
+            DiskControl.class,
+            DiskOutputStream.class,
+            SimulatedDisk.class);
 
     private SyncAgent() {}
 

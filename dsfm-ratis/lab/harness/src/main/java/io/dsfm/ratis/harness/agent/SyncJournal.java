@@ -9,12 +9,14 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +30,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SyncJournal {
 
-    private static final Map<FileChannel, Long> INODES = Collections.synchronizedMap(new WeakHashMap<>());
-    private static final long UNKNOWN = -1;
+    private record OpenFile(long inode, SimulatedDisk disk) {}
+
+    private static final Map<FileChannel, OpenFile> FILES = Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Map<Path, SimulatedDisk> MOUNTS = new ConcurrentHashMap<>();
+    private static final SimulatedDisk OF_PROCESS = new ProcessDisk();
+    private static final OpenFile UNKNOWN = new OpenFile(-1, OF_PROCESS);
 
     private static volatile @Nullable FileChannel journal;
 
@@ -39,14 +45,39 @@ public final class SyncJournal {
         journal = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
+    /** Puts the files that are opened below a directory from now on onto another disk than the process's. */
+    public static void mount(Path directory, SimulatedDisk disk) {
+        MOUNTS.put(directory, disk);
+    }
+
+    public static void unmount(Path directory) {
+        MOUNTS.remove(directory);
+    }
+
+    private static SimulatedDisk diskOf(Path file) {
+        for (Path directory = file; directory != null; directory = directory.getParent()) {
+            SimulatedDisk mounted = MOUNTS.get(directory);
+            if (mounted != null) {
+                return mounted;
+            }
+        }
+        return OF_PROCESS;
+    }
+
     public static FileChannel open(Path path, OpenOption... options) throws IOException {
         boolean isNew = !Files.exists(path);
         FileChannel channel = FileChannel.open(path, options);
-        long inode = ((Number) Files.getAttribute(path, "unix:ino")).longValue();
-        INODES.put(channel, inode);
+        long inode;
+        try {
+            inode = ((Number) Files.getAttribute(path, "unix:ino")).longValue();
+        } catch (NoSuchFileException e) {
+            return channel; // it is unlinked already, as with DELETE_ON_CLOSE
+        }
+        SimulatedDisk disk = diskOf(path);
+        FILES.put(channel, new OpenFile(inode, disk));
         if (isNew) {
             // Inode numbers are reused, so earlier records may refer to a deleted file.
-            record(inode, 0, 0);
+            disk.onSynced(inode, 0, 0);
         }
         return channel;
     }
@@ -64,7 +95,8 @@ public final class SyncJournal {
     }
 
     private static int write(FileChannel channel, ByteBuffer bytes, long position, Write write) throws IOException {
-        int room = DiskControl.room(channel, position, bytes);
+        SimulatedDisk disk = FILES.getOrDefault(channel, UNKNOWN).disk();
+        int room = disk.isFull() ? DiskControl.room(channel, position, bytes) : bytes.remaining();
         if (room == bytes.remaining()) {
             return write.write(bytes);
         }
@@ -75,7 +107,7 @@ public final class SyncJournal {
         } finally {
             bytes.limit(limit);
         }
-        throw DiskControl.failure("No space left on device");
+        throw disk.onFull();
     }
 
     public static OutputStream newOutputStream(WritableByteChannel channel) {
@@ -83,20 +115,40 @@ public final class SyncJournal {
     }
 
     public static void force(FileChannel channel, boolean withMetadata) throws IOException {
-        DiskControl.beforeForce();
+        OpenFile file = FILES.getOrDefault(channel, UNKNOWN);
+        file.disk().beforeForce();
         // Read these first: the fsync may not cover concurrent writes.
         long size = channel.size();
         long position = channel.position();
         channel.force(withMetadata);
         // Position 0 means that only positional writes were used, so the whole file is durable.
-        record(INODES.getOrDefault(channel, UNKNOWN), position == 0 ? size : position, size);
+        file.disk().onSynced(file.inode(), position == 0 ? size : position, size);
     }
 
-    private static void record(long inode, long position, long size) throws IOException {
-        FileChannel open = journal;
-        if (open == null) {
-            throw new IllegalStateException("the agent has not started");
+    /** Takes its faults from the control file, and writes the journal. */
+    private static final class ProcessDisk implements SimulatedDisk {
+        @Override
+        public boolean isFull() {
+            return DiskControl.isFull();
         }
-        open.write(ByteBuffer.wrap((inode + " " + position + " " + size + "\n").getBytes(US_ASCII)));
+
+        @Override
+        public IOException onFull() {
+            return DiskControl.failure("No space left on device");
+        }
+
+        @Override
+        public void beforeForce() throws IOException {
+            DiskControl.beforeForce();
+        }
+
+        @Override
+        public void onSynced(long inode, long position, long size) throws IOException {
+            FileChannel open = journal;
+            if (open == null) {
+                throw new IllegalStateException("the agent has not started");
+            }
+            open.write(ByteBuffer.wrap((inode + " " + position + " " + size + "\n").getBytes(US_ASCII)));
+        }
     }
 }

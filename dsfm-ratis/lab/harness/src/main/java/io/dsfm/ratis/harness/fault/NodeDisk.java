@@ -2,8 +2,11 @@ package io.dsfm.ratis.harness.fault;
 
 import io.dsfm.ratis.harness.agent.DiskControl;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +83,11 @@ public record NodeDisk(Path data, Path journal) {
             return "nothing: there is no file";
         }
         List<Path> files = List.copyOf(kinds.values()).get(random.nextInt(kinds.size()));
-        Path file = files.get(random.nextInt(files.size()));
+        return flipBit(files.get(random.nextInt(files.size())), random);
+    }
+
+    /** Flips one bit in the written part of a file, which may be in use. */
+    public String flipBit(Path file, Random random) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int written = bytes.length;
         while (written > 1 && bytes[written - 1] == 0) {
@@ -89,7 +96,9 @@ public record NodeDisk(Path data, Path journal) {
         int at = random.nextInt(written);
         byte before = bytes[at];
         bytes[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-        Files.write(file, bytes);
+        try (SeekableByteChannel channel = Files.newByteChannel(file, StandardOpenOption.WRITE)) {
+            channel.position(at).write(ByteBuffer.wrap(bytes, at, 1));
+        }
         return data.relativize(file) + ", byte " + at + " of " + written + ": " + before + " -> " + bytes[at];
     }
 }
