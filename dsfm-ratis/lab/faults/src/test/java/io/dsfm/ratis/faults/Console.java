@@ -28,7 +28,7 @@ import java.util.function.LongFunction;
  *
  * <p>Threading: any thread. The maps are confined to the event loop.
  */
-final class Console implements AutoCloseable {
+public final class Console implements AutoCloseable {
 
     private static final long TIMEOUT_SECONDS = 5;
 
@@ -38,12 +38,12 @@ final class Console implements AutoCloseable {
     private final Map<Long, CompletableFuture<NodeFrame>> unanswered = new HashMap<>();
     private long lastId;
 
-    Console(Transport transport) {
+    public Console(Transport transport) {
         this.transport = transport;
         this.eventLoop = transport.eventLoops(1, "console");
     }
 
-    CompletableFuture<Status> status(String node, boolean isBrief) {
+    public CompletableFuture<Status> status(String node, boolean isBrief) {
         return ask(
                         node,
                         id -> ClientFrame.newBuilder()
@@ -62,7 +62,7 @@ final class Console implements AutoCloseable {
     }
 
     /** Fails if the node refuses, is down, or does not answer in time. */
-    CompletableFuture<NodeFrame> ask(String node, LongFunction<ClientFrame.Builder> request) {
+    public CompletableFuture<NodeFrame> ask(String node, LongFunction<ClientFrame.Builder> request) {
         CompletableFuture<NodeFrame> answer = new CompletableFuture<>();
         eventLoop.execute(() -> {
             long id = ++lastId;
@@ -93,7 +93,7 @@ final class Console implements AutoCloseable {
                                 .addLast(new Answers());
                     }
                 })
-                .connect(transport.address(node, Cluster.CLIENT_PORT))
+                .connect(transport.address(node, Nodes.CLIENT_PORT))
                 .addListener((ChannelFuture connected) -> connected
                         .channel()
                         .writeAndFlush(ClientFrame.newBuilder()
@@ -116,6 +116,7 @@ final class Console implements AutoCloseable {
                 case DISPUTE -> frame.getDispute().getCorrelationId();
                 case SKIP_REPLY -> frame.getSkipReply().getCorrelationId();
                 case DECIDED -> frame.getDecided().getCorrelationId();
+                case BACKUP_PIECE -> frame.getBackupPiece().getCorrelationId();
                 case REFUSAL -> frame.getRefusal().getCorrelationId();
                 default -> 0;
             };

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: any thread.
  */
-final class History {
+public final class History {
 
     private record Write(long number, int lengthBefore, Journal.@Nullable Reply reply) {}
 
@@ -32,7 +32,7 @@ final class History {
     private int length;
 
     /** Submits a new number. The future completes once the result is recorded. */
-    CompletableFuture<byte[]> write(Function<byte[], CompletableFuture<byte[]>> submit) {
+    public CompletableFuture<byte[]> write(Function<byte[], CompletableFuture<byte[]>> submit) {
         Write begun;
         synchronized (this) {
             begun = new Write(++lastNumber, length, null);
@@ -53,7 +53,7 @@ final class History {
         }
     }
 
-    CompletableFuture<List<Long>> read(String reader, Supplier<CompletableFuture<byte[]>> query) {
+    public CompletableFuture<List<Long>> read(String reader, Supplier<CompletableFuture<byte[]>> query) {
         int lengthBefore;
         synchronized (this) {
             lengthBefore = length;
@@ -68,7 +68,7 @@ final class History {
     }
 
     /** Returns the first violation, or null. {@code last} is the journal after all writes have ended. */
-    synchronized @Nullable String violation(List<Long> last) {
+    public synchronized @Nullable String violation(List<Long> last) {
         if (new HashSet<>(last).size() < last.size()) {
             return "an input was executed twice: journal=" + last;
         }
@@ -113,7 +113,7 @@ final class History {
         return isDowngraded ? "an input was executed by an earlier version than its predecessor" : null;
     }
 
-    synchronized boolean areWritesDone() {
+    public synchronized boolean areWritesDone() {
         return writesDone == lastNumber;
     }
 }

@@ -26,7 +26,7 @@ import java.util.jar.JarOutputStream;
  * A list of numbers that inputs append to. A reply has the number, its place and the version that executed it, and a
  * query returns the whole list, so a history shows every lost, repeated or misdirected input.
  */
-final class Journal implements StateMachine {
+public final class Journal implements StateMachine {
 
     static final String APPLICATION = "journal";
     /** The place in the reply to a poison input, which is a negative number, and to a call that the group failed. */
@@ -41,14 +41,14 @@ final class Journal implements StateMachine {
     private final int version;
     private final List<Long> numbers = new ArrayList<>();
 
-    record Reply(long number, int place, int version) {
+    public record Reply(long number, int place, int version) {
 
-        static Reply of(byte[] bytes) {
+        public static Reply of(byte[] bytes) {
             ByteBuffer in = ByteBuffer.wrap(bytes);
             return new Reply(in.getLong(), in.getInt(), in.getInt());
         }
 
-        byte[] bytes() {
+        public byte[] bytes() {
             return ByteBuffer.allocate(16)
                     .putLong(number)
                     .putInt(place)
@@ -138,7 +138,7 @@ final class Journal implements StateMachine {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 
-    static List<Long> numbersOf(byte[] answer) {
+    public static List<Long> numbersOf(byte[] answer) {
         List<Long> numbers = new ArrayList<>();
         for (ByteBuffer in = ByteBuffer.wrap(answer); in.hasRemaining(); ) {
             numbers.add(in.getLong());

@@ -43,31 +43,31 @@ import java.util.stream.Collectors;
  *
  * <p>Threading: any thread. Every method blocks.
  */
-final class Operator implements AutoCloseable {
+public final class Operator implements AutoCloseable {
 
-    private final Cluster cluster;
+    private final Nodes cluster;
     private final Console console;
     private final Predicate<String> isMember;
     private volatile boolean isClosed;
     private volatile String lastRefusal = "none";
 
-    Operator(Cluster cluster, Console console) {
+    public Operator(Nodes cluster, Console console) {
         this(cluster, console, node -> true);
     }
 
     /** The operator of one of several groups. */
-    Operator(Cluster cluster, Console console, Predicate<String> isMember) {
+    Operator(Nodes cluster, Console console, Predicate<String> isMember) {
         this.isMember = isMember;
         this.cluster = cluster;
         this.console = console;
     }
 
     /** The status of every node that answers. */
-    List<Status> statuses() {
+    public List<Status> statuses() {
         return statuses(true);
     }
 
-    List<Status> statuses(boolean isBrief) {
+    public List<Status> statuses(boolean isBrief) {
         return cluster.running().stream()
                 .filter(isMember)
                 .map(node -> console.status(node, isBrief).exceptionally(failure -> null))
@@ -79,7 +79,7 @@ final class Operator implements AutoCloseable {
     }
 
     /** A deposed leader may not know it yet, so the latest term counts. */
-    Optional<Status> leader() {
+    public Optional<Status> leader() {
         return statuses().stream().filter(Status::getLeaderReady).max(Comparator.comparingLong(Status::getTerm));
     }
 
@@ -97,7 +97,7 @@ final class Operator implements AutoCloseable {
         repeat(leader -> leader.getNode().equals(node), leader -> transfer(leader, node));
     }
 
-    private CompletableFuture<?> transfer(Status leader, String node) {
+    public CompletableFuture<?> transfer(Status leader, String node) {
         return console.ask(
                 leader.getNode(),
                 id -> ClientFrame.newBuilder()
@@ -106,15 +106,15 @@ final class Operator implements AutoCloseable {
                                 .setNode(node)));
     }
 
-    void add(String node) {
+    public void add(String node) {
         repeat(leader -> member(leader, node).isPresent(), leader -> change(leader, MemberAction.ADD_MEMBER, node));
     }
 
-    void promote(String node) {
+    public void promote(String node) {
         repeat(leader -> voters(leader).contains(node), leader -> change(leader, MemberAction.PROMOTE_MEMBER, node));
     }
 
-    void remove(String node) {
+    public void remove(String node) {
         repeat(
                 leader -> member(leader, node).isEmpty(),
                 leader -> leader.getNode().equals(node)
@@ -131,7 +131,7 @@ final class Operator implements AutoCloseable {
     }
 
     private CompletableFuture<?> change(Status leader, MemberAction action, String node) {
-        Member member = Cluster.member(node);
+        Member member = Nodes.member(node);
         return console.ask(
                 leader.getNode(),
                 id -> ClientFrame.newBuilder()
@@ -143,7 +143,7 @@ final class Operator implements AutoCloseable {
                                 .setClientAddress(member.clientAddress().toString())));
     }
 
-    void stage(String node, Path jar) throws IOException {
+    public void stage(String node, Path jar) throws IOException {
         DeployRequest.Builder request = DeployRequest.newBuilder()
                 .setSha256(StoredJar.sha256(jar))
                 .setSizeBytes(Files.size(jar))
@@ -233,16 +233,24 @@ final class Operator implements AutoCloseable {
                                 .setChainDigest(chainDigest)));
     }
 
-    private void decide(DisputeReport leader, DecideRequest.Builder request) {
-        succeeds(console.ask(leader.getNode(), id -> ClientFrame.newBuilder().setDecide(request.setCorrelationId(id))));
+    public boolean decide(DisputeReport leader, DecideRequest.Builder request) {
+        return succeeds(
+                console.ask(leader.getNode(), id -> ClientFrame.newBuilder().setDecide(request.setCorrelationId(id))));
     }
 
     private List<DisputeReport> disputeReports() {
+        return disputeReports(0);
+    }
+
+    /** Each report has the node's results from a sequence on. */
+    public List<DisputeReport> disputeReports(long sequence) {
         return cluster.running().stream()
                 .map(node -> console.ask(
                                 node,
                                 id -> ClientFrame.newBuilder()
-                                        .setDispute(DisputeRequest.newBuilder().setCorrelationId(id)))
+                                        .setDispute(DisputeRequest.newBuilder()
+                                                .setSequence(sequence)
+                                                .setCorrelationId(id)))
                         .exceptionally(failure -> NodeFrame.getDefaultInstance())
                         .join()
                         .getDispute())
@@ -250,7 +258,7 @@ final class Operator implements AutoCloseable {
     }
 
     /** Asks each node to skip the input on which it is stuck. A node without a leader would answer only much later. */
-    void trySkip() {
+    public void trySkip() {
         CompletableFuture<?>[] replies = statuses(false).stream()
                 .filter(node -> node.getInstances(0).hasStuck())
                 .map(node -> skip(node.getNode(), node.getInstances(0).getStuck()))
