@@ -35,6 +35,16 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-harness</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-service</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>
             <scope>test</scope>

@@ -1,0 +1,182 @@
+package io.dsfm.ratis.faults.random;
+
+import io.dsfm.ratis.application.jar.Fingerprint;
+import io.dsfm.ratis.faults.Console;
+import io.dsfm.ratis.faults.Operator;
+import io.dsfm.ratis.faults.Threads;
+import io.dsfm.ratis.proto.Activate;
+import io.dsfm.ratis.proto.BackupPiece;
+import io.dsfm.ratis.proto.BackupRequest;
+import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.SnapshotRequest;
+import io.dsfm.ratis.proto.Status;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Carries out the operator's steps. A request that the group refuses has no effect, and is not a failure.
+ *
+ * <p>Threading: any thread. Each step runs on its own, so that it overlaps with the faults.
+ */
+final class Administration implements AutoCloseable {
+
+    /** How long a skip or a decision waits for its occasion. */
+    private static final Duration WATCH = Duration.ofMillis(1_500);
+
+    final Operator operator;
+    final List<byte[]> backups = new CopyOnWriteArrayList<>();
+
+    private final Plan plan;
+    private final Hosts hosts;
+    private final Coverage coverage;
+    private final Console console;
+    private final Settlement settlement;
+    private final Path jar;
+    private final AtomicBoolean hasChangedMembers = new AtomicBoolean();
+    private volatile List<String> changing = List.of();
+
+    Administration(Plan plan, Hosts hosts, Application application, Results results, Coverage coverage)
+            throws IOException {
+        this.plan = plan;
+        this.hosts = hosts;
+        this.coverage = coverage;
+        this.jar = application.writeJar(hosts.file("next.jar"));
+        this.console = new Console(hosts.transport("console"));
+        this.operator = new Operator(hosts, console);
+        this.settlement = new Settlement(plan, operator, results, coverage);
+    }
+
+    void begin(Step step, List<String> targets) {
+        coverage.note(step + " at " + targets);
+        Threads.start(() -> {
+            try {
+                if (run(step, targets)) {
+                    coverage.onEffect(step);
+                }
+            } catch (CompletionException
+                    | CancellationException
+                    | RejectedExecutionException
+                    | IOException
+                    | AssertionError e) {
+                coverage.note(step + " has no effect: " + e);
+            }
+        });
+    }
+
+    private boolean run(Step step, List<String> targets) throws IOException {
+        Optional<Status> leader =
+                hosts.leader().map(node -> console.status(node, true).join());
+        return switch (step.action()) {
+            case SNAPSHOT -> snapshot(targets);
+            case TRANSFER -> leader.isPresent() && transfer(leader.get(), new Random(step.dice()));
+            case MEMBER_CHANGE -> !hasChangedMembers.getAndSet(true) && replace(targets.get(0));
+            case DEPLOY -> leader.isPresent() && deployOrRollBack(leader.get());
+            case BACKUP ->
+                leader.isPresent() && backUp(targets.get(0), leader.get().getCommitIndex());
+            case SKIP -> Threads.await(WATCH, this::trySkip);
+            case SETTLE -> Threads.await(WATCH, this::trySettle);
+            default -> throw new IllegalArgumentException("not an operator's step: " + step);
+        };
+    }
+
+    private boolean snapshot(List<String> nodes) {
+        for (String node : nodes) {
+            console.ask(
+                            node,
+                            id -> ClientFrame.newBuilder()
+                                    .setSnapshot(SnapshotRequest.newBuilder().setCorrelationId(id)))
+                    .join();
+        }
+        return true;
+    }
+
+    private boolean transfer(Status leader, Random random) {
+        List<String> others = hosts.supervised().stream()
+                .filter(node -> !node.equals(leader.getNode()))
+                .toList();
+        operator.transfer(leader, others.get(random.nextInt(others.size()))).join();
+        return true;
+    }
+
+    /** Unlike the other steps, it is repeated until it succeeds. */
+    private boolean replace(String node) {
+        changing = List.of(node, plan.newcomer());
+        hosts.supervise(plan.newcomer());
+        operator.add(plan.newcomer());
+        operator.promote(plan.newcomer());
+        operator.remove(node);
+        hosts.retire(node);
+        changing = List.of();
+        return true;
+    }
+
+    /** The nodes that are joining or leaving. */
+    List<String> changing() {
+        return changing;
+    }
+
+    /** Like the command, it sends the jar to every node first. */
+    private boolean deployOrRollBack(Status leader) throws IOException {
+        boolean isRollback = leader.getSpecificationVersion() == 2;
+        Activate.Builder request = Activate.newBuilder().setVersion(isRollback ? 1 : 2);
+        if (!isRollback) {
+            for (String node : hosts.supervised()) {
+                operator.stage(node, jar);
+            }
+            request.setJar(Fingerprint.ofContent(jar));
+        }
+        console.ask(leader.getNode(), id -> ClientFrame.newBuilder().setActivate(request.setCorrelationId(id)))
+                .join();
+        coverage.onPath(isRollback ? "rolled a deploy back" : "activated a deploy");
+        return true;
+    }
+
+    private boolean backUp(String node, long throughIndex) throws IOException {
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        BackupPiece piece = fetch(
+                node, BackupRequest.newBuilder().setThroughIndex(throughIndex).setWithJars(true));
+        piece.getData().writeTo(backup);
+        while (!piece.getLast()) {
+            piece = fetch(node, BackupRequest.newBuilder().setBackupId(piece.getBackupId()));
+            piece.getData().writeTo(backup);
+        }
+        return backups.add(backup.toByteArray());
+    }
+
+    private BackupPiece fetch(String node, BackupRequest.Builder request) {
+        return console.ask(node, id -> ClientFrame.newBuilder().setBackup(request.setCorrelationId(id)))
+                .join()
+                .getBackupPiece();
+    }
+
+    /** Skips the input on which nodes are stuck, and returns whether any input has been skipped. */
+    boolean trySkip() {
+        operator.trySkip();
+        return operator.statuses(false).stream().anyMatch(node -> node.getSkippedInputsCount() > 0);
+    }
+
+    boolean trySettle() {
+        return settlement.tryDecide();
+    }
+
+    CompletableFuture<Status> status(String node, boolean isBrief) {
+        return console.status(node, isBrief).exceptionally(failure -> null);
+    }
+
+    @Override
+    public void close() {
+        operator.close();
+        console.close();
+    }
+}

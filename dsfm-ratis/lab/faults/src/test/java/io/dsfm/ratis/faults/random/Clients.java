@@ -1,0 +1,266 @@
+package io.dsfm.ratis.faults.random;
+
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.Release;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.faults.History;
+import io.dsfm.ratis.faults.Journal;
+import io.dsfm.ratis.faults.Nodes;
+import io.dsfm.ratis.faults.Threads;
+import io.dsfm.ratis.faults.random.Plan.Trait;
+import io.dsfm.ratis.stream.ResultFilter;
+import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.statemachine.Recipient;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The load: an old session and a changing one, with keys, retries, timers, queries and subscriptions, as the plan enables them.
+ *
+ * <p>Threading: the load has its own thread; any thread may submit.
+ */
+final class Clients implements AutoCloseable {
+
+    static final String ENDPOINT = "clients";
+
+    private static final Duration TICK = Duration.ofMillis(28);
+    private static final int IN_FLIGHT_MAX = 48;
+    private static final int LIGHT_LOAD_DIVISOR = 5;
+    private static final long OLD_CLIENT = 1;
+
+    private record Keyed(byte[] input, SubmitOptions options, Result first) {}
+
+    final History history = new History();
+    final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
+
+    private final Plan plan;
+    private final Hosts hosts;
+    private final Application application;
+    private final Bugs bugs;
+    private final Results results;
+    private final Random random;
+    private final List<GroupClient> opened = new CopyOnWriteArrayList<>();
+    private final List<Keyed> keyed = new CopyOnWriteArrayList<>();
+    private final Set<Long> ofOldClient = ConcurrentHashMap.newKeySet();
+    private final AtomicLong lastId = new AtomicLong(OLD_CLIENT);
+    private final AtomicLong replies = new AtomicLong();
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private CompletableFuture<?> load = CompletableFuture.completedFuture(null);
+    private volatile @Nullable Subscriber own;
+    private volatile long ownSequence;
+    private volatile @Nullable String changedRetry;
+    private volatile boolean isLight;
+    private volatile boolean isStopped;
+
+    Clients(Plan plan, Hosts hosts, Application application, Bugs bugs, Results results) {
+        this.plan = plan;
+        this.hosts = hosts;
+        this.application = application;
+        this.bugs = bugs;
+        this.results = results;
+        this.random = new Random(plan.seed());
+    }
+
+    static List<HostPort> addressesOf(List<String> nodes) {
+        return nodes.stream().map(node -> Nodes.member(node).clientAddress()).toList();
+    }
+
+    GroupClient newClient() {
+        return connect(lastId.incrementAndGet());
+    }
+
+    private GroupClient connect(long id) {
+        ClientOptions options = ClientOptions.builder(addressesOf(hosts.all()))
+                .clientId(id)
+                .deadline(Duration.ofMinutes(5))
+                .build();
+        GroupClient client = GroupClient.connect(options, hosts.transport(ENDPOINT));
+        opened.add(client);
+        return client;
+    }
+
+    /** Starts the load, and a subscriber that prefers each node. */
+    void start() {
+        List<String> nodes = new ArrayList<>(hosts.all());
+        for (String first : plan.founders()) {
+            subscribers.add(Subscriber.ofAll("the subscriber that began at " + first, hosts, nodes, results));
+            Collections.rotate(nodes, -1);
+        }
+        if (plan.has(Trait.PRIVATE_EVENTS)) {
+            ResultFilter filter = ResultFilter.ALL.forRecipient(new Recipient("", OLD_CLIENT));
+            own = new Subscriber("the private subscriber", hosts, nodes, filter, results, this::checkPrivate);
+            subscribers.add(own);
+        }
+        load = CompletableFuture.runAsync(this::runLoad, Threads::start);
+    }
+
+    private void checkPrivate(StreamResult result) {
+        for (StreamResult.Event event : result.events()) {
+            Call call = Call.in(ByteBuffer.wrap(event.payload()));
+            if (call != null && !ofOldClient.contains(call.number())) {
+                results.onBroken("a private subscriber got another client's event: sequence=" + result.sequence());
+            }
+        }
+    }
+
+    /** Returns the sequence that a subscriber must reach, given a committed one. */
+    long goalOf(Subscriber subscriber, long committed, boolean isHistoryIntact) {
+        if (!subscriber.equals(own)) {
+            return committed;
+        }
+        return isHistoryIntact ? Math.min(ownSequence, committed) : 0;
+    }
+
+    private void runLoad() {
+        GroupClient old = connect(OLD_CLIENT);
+        GroupClient changing = newClient();
+        CompletableFuture<?> query = CompletableFuture.completedFuture(null);
+        for (long tick = 1; !isStopped; tick++) {
+            Patience.pace(TICK.multipliedBy(isLight ? LIGHT_LOAD_DIVISOR : 1));
+            if (plan.has(Trait.NEW_SESSIONS) && tick % 40 == 0 && !isLight) {
+                Threads.start(changing::close); // with its inputs in flight
+                changing = newClient();
+            }
+            if (plan.has(Trait.QUERIES) && tick % 8 == 0 && query.isDone()) {
+                query = read(old, tick, flag(Trait.PROBES, Call.PROBE));
+            }
+            if (inFlight.get() < IN_FLIGHT_MAX) {
+                List.of(old, old, changing).forEach(client -> track(write(client, flag(Trait.PROBES, Call.PROBE))));
+                if (!keyed.isEmpty() && tick % 10 == 0) {
+                    track(retry(changing, keyed.get(random.nextInt(keyed.size()))));
+                }
+            }
+        }
+    }
+
+    private void track(CompletableFuture<?> request) {
+        inFlight.incrementAndGet();
+        request.whenComplete((done, failure) -> inFlight.decrementAndGet());
+    }
+
+    private int flag(Trait trait, int flag) {
+        return plan.has(trait) && random.nextInt(10) == 0 ? flag : 0;
+    }
+
+    /** Submits a new input. The future completes with its final result, also if the call has failed. */
+    CompletableFuture<Result> write(GroupClient client, int probe) {
+        int flags = probe | flag(Trait.TIMERS, Call.SETS_TIMER) | flag(Trait.PRIVATE_EVENTS, Call.HAS_PRIVATE_EVENT);
+        AtomicReference<CompletableFuture<Result>> submitted = new AtomicReference<>();
+        history.write(numbered -> {
+            long number = ByteBuffer.wrap(numbered).getLong();
+            Call call = new Call(number, flags, bugs.markOf(number), 0, 0);
+            submitted.set(submit(client, call).thenApply(result -> onResult(client, call, result)));
+            // The history checks only the order. To it, a failed call has an unknown outcome.
+            return submitted
+                    .get()
+                    .thenApply(result -> application.replyOf(result.reply()).orElseThrow())
+                    .thenApply(reply -> new Journal.Reply(reply.number(), reply.place(), 1).bytes());
+        });
+        return submitted.get();
+    }
+
+    private CompletableFuture<Result> submit(GroupClient client, Call call) {
+        byte[] input = application.input(call);
+        if (client.clientId() == OLD_CLIENT) {
+            ofOldClient.add(call.number());
+        }
+        if (!plan.has(Trait.KEYS) || call.number() % 10 != 0) {
+            return plan.release() == NodeConfig.Release.LOCAL
+                    ? client.submit(input, Release.LOCAL).settled()
+                    : client.submit(input);
+        }
+        SubmitOptions options = SubmitOptions.DEFAULT.withIdempotencyKey("key-" + call.number());
+        return client.submit(input, options).thenApply(first -> {
+            keyed.add(new Keyed(input, options, first));
+            return first;
+        });
+    }
+
+    private Result onResult(GroupClient client, Call call, Result result) {
+        results.onReply(result, "a reply");
+        replies.incrementAndGet();
+        if (client.clientId() == OLD_CLIENT
+                && call.has(Call.HAS_PRIVATE_EVENT)
+                && !result.events().isEmpty()) {
+            ownSequence = result.sequence();
+        }
+        return result;
+    }
+
+    private CompletableFuture<?> retry(GroupClient client, Keyed call) {
+        return client.submit(call.input, call.options).thenAccept(again -> {
+            results.onReply(again, "a retry");
+            if (again.sequence() != call.first.sequence()) {
+                changedRetry =
+                        "a retry was executed again: first=" + call.first.sequence() + ", again=" + again.sequence();
+            }
+        });
+    }
+
+    CompletableFuture<?> retryAll(GroupClient client) {
+        return CompletableFuture.allOf(
+                keyed.stream().map(call -> retry(client, call)).toArray(CompletableFuture<?>[]::new));
+    }
+
+    Optional<String> changedRetry() {
+        return Optional.ofNullable(changedRetry);
+    }
+
+    /** Reads the journal. At {@code local}, the answer is provisional, and so is not checked. */
+    CompletableFuture<List<Long>> read(GroupClient client, long number, int probe) {
+        Supplier<CompletableFuture<byte[]>> query =
+                () -> client.query(application.query(number, probe), Duration.ofSeconds(3))
+                        .thenApply(application::decode);
+        if (plan.release() == NodeConfig.Release.LOCAL) {
+            return query.get().thenApply(Journal::numbersOf);
+        }
+        return history.read("a client", () -> query.get().thenApply(this::withoutError));
+    }
+
+    private byte[] withoutError(byte[] answer) {
+        int lastAt = answer.length - Long.BYTES;
+        if (lastAt < 0 || ByteBuffer.wrap(answer).getLong(lastAt) > 0) {
+            return answer;
+        }
+        results.onWrong("the answer to a query");
+        return Arrays.copyOf(answer, lastAt);
+    }
+
+    long replies() {
+        return replies.get();
+    }
+
+    void lighten() {
+        isLight = true;
+    }
+
+    /** Ends the load and all sessions. New clients can still connect. */
+    @Override
+    public void close() {
+        isStopped = true;
+        subscribers.forEach(Subscriber::close);
+        Threads.await(Patience.BOUND, load);
+        opened.forEach(client -> Threads.start(client::close)); // each would wait for a group that may be stuck
+        opened.clear();
+        load.getNow(null); // throws if the load has failed
+    }
+}

@@ -1,0 +1,120 @@
+package io.dsfm.ratis.faults.random;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.AppenderBase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What has happened in one run: the steps that took effect, the recovery paths that ran, and the nodes' log.
+ *
+ * <p>Threading: any thread.
+ */
+final class Coverage {
+
+    static final String SNAPSHOT_INSTALLED = "installed a snapshot";
+    static final String NODE_REBUILT = "rebuilt a node";
+    static final String DISPUTE_SETTLED = "settled a dispute";
+
+    /** The recovery paths, by the start of the message that a node logs for each. */
+    static final Map<String, String> LOGGED_PATHS = Map.ofEntries(
+            Map.entry("QUARANTINED", "quarantined an instance"),
+            Map.entry("REBUILT", "rebuilt an instance"),
+            Map.entry("rebuilt this node", NODE_REBUILT),
+            Map.entry("HALTED", "halted"),
+            Map.entry("a node installed a snapshot", SNAPSHOT_INSTALLED),
+            Map.entry("an instance rolled back", "rolled back a truncated tail"),
+            Map.entry("abandoning a", "abandoned a call"),
+            Map.entry("restored the state", "restored a snapshot"),
+            Map.entry("a snapshot is damaged", "set a damaged snapshot aside"),
+            Map.entry("truncating a torn write", "truncated a torn write"),
+            Map.entry("unclean shutdown", "recovered from an unclean shutdown"),
+            Map.entry("removing revoked results", "removed revoked results"),
+            Map.entry("discarding unreadable results", "discarded unreadable results"),
+            Map.entry("disk error, keeping results in memory", "stopped storing results"));
+
+    private static final int LINES_MAX = 5_000;
+    /** Several runs share the JVM. A node's threads inherit their run from the thread that has started it. */
+    private static final InheritableThreadLocal<Coverage> CURRENT = new InheritableThreadLocal<>();
+
+    private final long startNanos = System.nanoTime();
+    private final Set<Step> effective = ConcurrentHashMap.newKeySet();
+    private final Map<String, Integer> paths = new ConcurrentHashMap<>();
+    private final List<String> lines = new ArrayList<>();
+
+    /** Sends the nodes' log to their runs, instead of the console. */
+    static void captureLog() {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                Coverage run = CURRENT.get();
+                if (run != null) {
+                    run.onLogged(event);
+                }
+            }
+        };
+        context.reset();
+        appender.setContext(context);
+        appender.start();
+        context.getLogger("ROOT").addAppender(appender);
+        context.getLogger("ROOT").setLevel(Level.ERROR);
+        context.getLogger("io.dsfm").setLevel(Level.INFO);
+    }
+
+    static Coverage begin() {
+        CURRENT.set(new Coverage());
+        return CURRENT.get();
+    }
+
+    private void onLogged(ILoggingEvent event) {
+        String message = event.getFormattedMessage();
+        LOGGED_PATHS.forEach((start, path) -> {
+            if (message.startsWith(start)) {
+                onPath(path);
+            }
+        });
+        String thrown = event.getThrowableProxy() == null
+                ? ""
+                : "\n" + ThrowableProxyUtil.asString(event.getThrowableProxy()).strip();
+        add(event.getLevel() + " [" + event.getThreadName() + "] " + message + thrown);
+    }
+
+    void onEffect(Step step) {
+        effective.add(step);
+    }
+
+    boolean tookEffect(Step step) {
+        return effective.contains(step);
+    }
+
+    void onPath(String path) {
+        paths.merge(path, 1, Integer::sum);
+    }
+
+    Map<String, Integer> paths() {
+        return paths;
+    }
+
+    void note(String what) {
+        add("TEST " + what);
+    }
+
+    private synchronized void add(String line) {
+        if (lines.size() < LINES_MAX) {
+            lines.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) + " " + line);
+        }
+    }
+
+    synchronized List<String> lines() {
+        return List.copyOf(lines);
+    }
+}

@@ -1,0 +1,180 @@
+package io.dsfm.ratis.faults.random;
+
+import io.dsfm.ratis.faults.random.Step.Action;
+import io.dsfm.ratis.harness.agent.SimulatedDisk;
+import io.dsfm.ratis.harness.agent.SyncJournal;
+import io.dsfm.ratis.harness.fault.NodeDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's disk, which fails on request and remembers what has been fsynced. It needs the agent in this JVM.
+ *
+ * <p>Threading: any thread.
+ */
+final class Disk implements SimulatedDisk {
+
+    private static final int BITS_MAX = 6;
+
+    private record Synced(long position, long size) {}
+
+    private final Path directory;
+    private final NodeDisk files;
+    private final Coverage coverage;
+    private final Map<Long, Synced> byInode = new ConcurrentHashMap<>();
+    /** The steps whose faults are in force on this node. Guarded by this, like the fields below. */
+    private List<Step> faults = List.of();
+    /** What was durable at the last kill, by the inodes of the copy; null once the node has restarted. */
+    private @Nullable Map<Long, Synced> ofCopy;
+
+    private boolean isStopping;
+    private boolean hasLostPower;
+
+    Disk(Path directory, Coverage coverage) {
+        this.directory = directory;
+        this.files = new NodeDisk(directory, directory.resolveSibling(directory.getFileName() + ".syncs"));
+        this.coverage = coverage;
+        SyncJournal.mount(directory, this);
+    }
+
+    synchronized void set(List<Step> inForce) {
+        faults = inForce;
+        notifyAll();
+    }
+
+    @Override
+    public synchronized boolean isFull() throws IOException {
+        awaitResponse();
+        return find(Action.FULL_DISK).isPresent();
+    }
+
+    @Override
+    public synchronized IOException onFull() {
+        strikes(Action.FULL_DISK);
+        return new IOException("No space left on device");
+    }
+
+    @Override
+    public synchronized void beforeForce() throws IOException {
+        awaitResponse();
+        if (strikes(Action.FAILED_FSYNC)) {
+            throw new IOException("Input/output error");
+        }
+    }
+
+    /** Like a real disk, it ignores interrupts. A node that stops gets an error instead, since its threads must end. */
+    private void awaitResponse() throws IOException {
+        boolean isInterrupted = false;
+        try {
+            while (strikes(Action.HUNG_DISK) || strikes(Action.PAUSE)) {
+                if (isStopping) {
+                    throw new IOException("Input/output error");
+                }
+                try {
+                    wait();
+                } catch (InterruptedException e) {
+                    isInterrupted = true;
+                }
+            }
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private Optional<Step> find(Action action) {
+        return faults.stream().filter(step -> step.action() == action).findAny();
+    }
+
+    private boolean strikes(Action action) {
+        Optional<Step> fault = find(action);
+        fault.ifPresent(coverage::onEffect);
+        return fault.isPresent();
+    }
+
+    @Override
+    public void onSynced(long inode, long position, long size) {
+        byInode.put(inode, new Synced(position, size));
+    }
+
+    synchronized void onStopping() {
+        isStopping = true;
+        notifyAll();
+    }
+
+    /** The next start finds only what was fsynced. */
+    synchronized void onPowerCut() {
+        hasLostPower = true;
+    }
+
+    synchronized void onCopied(Path copy) throws IOException {
+        ofCopy = new HashMap<>();
+        for (Path file : filesIn(copy)) {
+            Synced synced = byInode.get(inodeOf(directory.resolve(copy.relativize(file))));
+            if (synced != null) {
+                ofCopy.put(inodeOf(file), synced);
+            }
+        }
+    }
+
+    synchronized void onStart() throws IOException {
+        if (ofCopy != null) {
+            byInode.clear();
+            byInode.putAll(ofCopy);
+        }
+        if (hasLostPower && Files.isDirectory(directory)) {
+            List<String> lines = new ArrayList<>();
+            byInode.forEach((inode, synced) -> lines.add(inode + " " + synced.position() + " " + synced.size()));
+            Files.write(files.journal(), lines);
+            coverage.note("power cut: dropped " + files.dropUnsynced() + " in " + directory.getFileName());
+        }
+        ofCopy = null;
+        hasLostPower = false;
+        isStopping = false;
+    }
+
+    /** Flips one bit in a random kind of file, or a few at random places of the disk, which mostly hits the log. */
+    List<String> flipBits(Random random) throws IOException {
+        if (random.nextInt(3) == 0) {
+            return List.of(files.flipBit(random));
+        }
+        TreeMap<Long, Path> byEnd = new TreeMap<>();
+        long totalBytes = 0;
+        for (Path file : filesIn(directory)) {
+            totalBytes += Files.size(file);
+            byEnd.putIfAbsent(totalBytes, file);
+        }
+        List<String> flipped = new ArrayList<>();
+        for (int left = random.nextInt(BITS_MAX); left >= 0; left--) {
+            flipped.add(
+                    files.flipBit(byEnd.higherEntry(random.nextLong(totalBytes)).getValue(), random));
+        }
+        return flipped;
+    }
+
+    private static List<Path> filesIn(Path root) throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
+            return all.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    private static long inodeOf(Path file) throws IOException {
+        return ((Number) Files.getAttribute(file, "unix:ino")).longValue();
+    }
+
+    void unmount() {
+        SyncJournal.unmount(directory);
+    }
+}

@@ -1,0 +1,253 @@
+package io.dsfm.ratis.faults.random;
+
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.Network;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.faults.Nodes;
+import io.dsfm.ratis.faults.Threads;
+import io.dsfm.ratis.faults.random.Plan.Trait;
+import io.dsfm.ratis.faults.random.Step.Action;
+import io.dsfm.ratis.node.DsfmNode;
+import io.dsfm.ratis.node.StateMachineCatalog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/**
+ * A plan's nodes, each with a disk, and a supervisor that restarts it unless it is held down.
+ *
+ * <p>Threading: any thread. Each supervisor has its own, because a start can hang.
+ */
+final class Hosts extends Nodes {
+
+    static final Duration STALL = Duration.ofSeconds(1);
+
+    private static final Duration POLL = Duration.ofMillis(100);
+    /** Grows by this much with each exit, so that a node that cannot start costs little. */
+    private static final Duration RESTART_DELAY = Duration.ofMillis(250);
+
+    private static final int RESTART_DELAYS_MAX = 10;
+    private static final int DIGEST_INTERVAL = 100;
+
+    private final Plan plan;
+    private final Bugs bugs;
+    private final StateMachineCatalog catalog;
+    private final Map<String, Disk> disks = new TreeMap<>();
+    private final Set<String> supervised = new ConcurrentSkipListSet<>();
+    private final List<CompletableFuture<?>> supervisors = new CopyOnWriteArrayList<>();
+    private final Set<String> crashed = ConcurrentHashMap.newKeySet();
+    private volatile Set<String> heldDown = Set.of();
+    private volatile boolean isStopped;
+
+    Hosts(Path directory, Plan plan, Application application, Bugs bugs, Coverage coverage) {
+        super(directory);
+        this.plan = plan;
+        this.bugs = bugs;
+        this.catalog = new StateMachineCatalog(application.variants(1));
+        all().forEach(node -> disks.put(node, new Disk(file(node), coverage)));
+    }
+
+    /** Every node that the group may have. */
+    List<String> all() {
+        Stream<String> added = plan.has(Action.MEMBER_CHANGE) ? Stream.of(plan.newcomer()) : Stream.empty();
+        return Stream.concat(plan.founders().stream(), added).toList();
+    }
+
+    List<String> supervised() {
+        return List.copyOf(supervised);
+    }
+
+    Disk disk(String node) {
+        return disks.get(node);
+    }
+
+    Optional<String> leader() {
+        return running().stream()
+                .filter(id -> node(id).filter(DsfmNode::isLeaderReady).isPresent())
+                .findAny();
+    }
+
+    boolean isReady(String id) {
+        return node(id).filter(DsfmNode::isReady).isPresent();
+    }
+
+    /** Returns why a node has exited or has failed to start, each time. */
+    List<String> exitsOf(String node) {
+        return failures().stream()
+                .filter(failure -> failure.startsWith(node + " "))
+                .toList();
+    }
+
+    /** How many nodes have ever stopped uncleanly. */
+    long crashedNodes() {
+        return all().stream()
+                .filter(node -> crashed.contains(node) || !exitsOf(node).isEmpty())
+                .count();
+    }
+
+    void supervise(String node) {
+        supervised.add(node);
+        supervisors.add(CompletableFuture.runAsync(() -> keepRunning(node), Threads::start));
+    }
+
+    private void keepRunning(String node) {
+        int exits = 0;
+        while (supervised.contains(node)) {
+            int now = exitsOf(node).size();
+            if (now > exits) {
+                exits = now;
+                Threads.await(
+                        RESTART_DELAY.multipliedBy(Math.min(exits, RESTART_DELAYS_MAX)),
+                        () -> !supervised.contains(node));
+            } else if (!isStopped && !heldDown.contains(node) && isDown(node)) {
+                restart(node);
+            } else {
+                Patience.pace(POLL);
+            }
+        }
+        tryKill(node);
+    }
+
+    void retire(String node) {
+        supervised.remove(node);
+    }
+
+    /** Keeps exactly these nodes from starting. */
+    void holdDown(Set<String> nodes) {
+        heldDown = nodes;
+    }
+
+    /** Kills nodes simultaneously, and returns those that were running. */
+    List<String> crash(List<String> nodes) {
+        synchronized (links()) {
+            List<String> victims = new ArrayList<>();
+            for (String node : nodes) {
+                if (tryKill(node)) {
+                    victims.add(node);
+                }
+            }
+            crashed.addAll(victims);
+            return victims;
+        }
+    }
+
+    /** Starts the graceful shutdown of all nodes, and returns whether all are down. */
+    boolean shutDown() {
+        for (String node : supervised) {
+            tryShutDown(node);
+            bugs.endCalls(node); // it may hang in its start
+        }
+        return supervised.stream().allMatch(this::isDown);
+    }
+
+    /** Shuts all nodes down, and lets them start again only after {@code meanwhile}. */
+    void stopAll(Runnable meanwhile) {
+        isStopped = true;
+        if (!Patience.await(Patience.BOUND.multipliedBy(3), this::shutDown)) {
+            throw new AssertionError("a node does not shut down");
+        }
+        meanwhile.run();
+        isStopped = false;
+    }
+
+    @Override
+    protected Launch prepare(String node) {
+        try {
+            disk(node).onStart();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        bugs.onStart(node);
+        return new Launch(config(node), catalog, node.equals(plan.newcomer()), false);
+    }
+
+    private NodeConfig config(String node) {
+        List<String> variants = plan.layout().variantsOn(node);
+        List<String> members = node.equals(plan.newcomer()) ? all() : plan.founders();
+        NodeConfig.Dispute dispute =
+                plan.has(Trait.TRUST_EARLIEST) ? NodeConfig.Dispute.TRUST_EARLIEST : NodeConfig.Dispute.HALT;
+        NodeConfig.Timeouts usual = NodeConfig.Timeouts.DEFAULT;
+        int inputBytes = plan.has(Trait.LARGE_INPUTS) ? 64 << 10 : 1 << 10;
+        int entryBytes = plan.has(Trait.LARGE_INPUTS) ? 512 << 10 : 16 << 10;
+        boolean isFrequent = plan.has(Trait.FREQUENT_SNAPSHOTS);
+        return new NodeConfig(
+                        "seed-" + plan.seed(),
+                        node,
+                        file(node),
+                        members.stream().map(Nodes::member).toList(),
+                        "journal",
+                        variants,
+                        plan.release(),
+                        new NodeConfig.Arbitration(plan.policy(), dispute, STALL, DIGEST_INTERVAL),
+                        new NodeConfig.Timeouts(
+                                usual.electionMin(),
+                                usual.electionMax(),
+                                usual.handshake(),
+                                usual.idle(),
+                                Duration.ofSeconds(1),
+                                usual.replicationPause(),
+                                usual.flushPause()),
+                        new NodeConfig.Limits(inputBytes, 256 << 10, entryBytes, 64, 4, 1_024, 1_024, 100, 4 << 20),
+                        new NodeConfig.Snapshots(
+                                isFrequent ? 60 : 200_000, 256L << 20, 2, entryBytes * (isFrequent ? 4 : 8)),
+                        NodeConfig.SessionLimits.DEFAULT)
+                .with(new NodeConfig.Stream(
+                        64,
+                        1 << 20,
+                        plan.has(Trait.SHORT_RETENTION) ? 300 : 1_000_000,
+                        1L << 30,
+                        Duration.ofSeconds(10)))
+                .with(Network.DEFAULT.withDeploy(plan.has(Action.DEPLOY)))
+                .withInstances(variants.stream()
+                        .map(variant -> instance(node, variant))
+                        .toList());
+    }
+
+    private static InstanceProfile instance(String node, String variant) {
+        InstanceProfile plain = InstanceProfile.of(variant);
+        return new InstanceProfile(variant, plain.name(), Map.of(Application.NODE, node), null, null, plain.role());
+    }
+
+    @Override
+    protected void endCalls(String node) {
+        bugs.endCalls(node);
+        disk(node).onStopping();
+    }
+
+    @Override
+    protected void onStopping(String node) {
+        endCalls(node);
+    }
+
+    @Override
+    protected void onCopied(String node, Path original, Path copy) throws IOException {
+        disk(node).onCopied(copy);
+    }
+
+    @Override
+    public void close() {
+        bugs.fix(bug -> true);
+        disks.values().forEach(disk -> disk.set(List.of()));
+        isStopped = true;
+        all().forEach(links()::unplug);
+        shutDown();
+        supervised.clear();
+        CompletableFuture<?> ended = CompletableFuture.allOf(supervisors.toArray(CompletableFuture<?>[]::new));
+        Threads.await(Patience.BOUND, ended);
+        super.close();
+        disks.values().forEach(Disk::unmount);
+        ended.getNow(null); // throws if a supervisor has failed
+    }
+}

@@ -1,0 +1,251 @@
+package io.dsfm.ratis.faults.random;
+
+import io.dsfm.ratis.config.NodeConfig.Release;
+import io.dsfm.ratis.faults.Threads;
+import io.dsfm.ratis.faults.random.Bug.Symptom;
+import io.dsfm.ratis.faults.random.Plan.Trait;
+import io.dsfm.ratis.faults.random.Promise.Remedy;
+import io.dsfm.ratis.faults.random.Violation.Check;
+import io.dsfm.ratis.support.disk.FileTree;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Runs one {@link Plan}, in these phases:
+ *
+ * <ol>
+ *   <li>The group starts, and the schedule runs under load.
+ *   <li>Only as much is healed as the {@link Promise} needs. The other faults stay, and the group must serve.
+ *   <li>Everything is healed, all nodes restart, and the group must serve again.
+ *   <li>Everything that clients have seen is compared.
+ * </ol>
+ *
+ * <p>Threading: one thread, and another for the operator on duty.
+ */
+final class Run {
+
+    private static final Duration DUTY_INTERVAL = Duration.ofMillis(400);
+    private static final int INPUTS_UNDER_FAULTS = 64;
+    private static final Duration AFTERMATH = Duration.ofSeconds(20);
+
+    private final Plan plan;
+    private final Promise promise;
+    private final Coverage coverage = Coverage.begin();
+    private final List<Violation> violations = new CopyOnWriteArrayList<>();
+    private final Bugs bugs = new Bugs(coverage);
+    private final Application application;
+    private final Results results;
+    private final Hosts hosts;
+    private final Nemesis nemesis;
+    private final Clients clients;
+    private final Administration administration;
+    private final Liveness liveness;
+    private final Safety safety;
+    private volatile boolean isOnDuty;
+    private volatile boolean isOver;
+    private boolean isUndecided;
+
+    private Run(Plan plan, Path directory) throws IOException {
+        this.plan = plan;
+        this.promise = Promise.of(plan.layout(), plan.bugs());
+        this.application = new Application(plan, bugs);
+        this.results = new Results(application);
+        this.hosts = new Hosts(directory, plan, application, bugs, coverage);
+        this.nemesis = new Nemesis(hosts, coverage);
+        this.clients = new Clients(plan, hosts, application, bugs, results);
+        this.administration = new Administration(plan, hosts, application, results, coverage);
+        this.liveness =
+                new Liveness(plan, hosts, nemesis, clients, administration, results, bugs.backlog, this::report);
+        this.safety = new Safety(plan, hosts, clients, results, application, this::report);
+    }
+
+    static Outcome of(Plan plan, Path parent) throws IOException {
+        Path directory = Files.createTempDirectory(parent, "seed-" + plan.seed() + "-");
+        Run run = new Run(plan, directory);
+        run.runAndClose();
+        try {
+            FileTree.delete(directory);
+        } catch (IOException | UncheckedIOException e) {
+            run.coverage.note("a closed node still writes: " + e); // the campaign deletes the rest
+        }
+        return new Outcome(plan, List.copyOf(run.violations), run.isUndecided, run.coverage);
+    }
+
+    private void report(Violation violation) {
+        coverage.note(violation.toString());
+        if (violations.stream().noneMatch(earlier -> earlier.check() == violation.check())) {
+            violations.add(violation);
+        }
+    }
+
+    private void runAndClose() {
+        try (application;
+                hosts;
+                administration;
+                clients) {
+            try {
+                run();
+            } finally {
+                isOver = true;
+            }
+        } catch (Patience.OverloadException e) {
+            isUndecided = true;
+            safety.checkResults();
+        } catch (RuntimeException | AssertionError e) {
+            StringWriter trace = new StringWriter();
+            e.printStackTrace(new PrintWriter(trace));
+            report(new Violation(Check.TEST, trace.toString()));
+        }
+    }
+
+    private void run() {
+        plan.founders().forEach(hosts::supervise);
+        if (!liveness.serves(Check.PROGRESS, 1, 0) || !liveness.catchesUp()) {
+            return;
+        }
+        bugs.fastNode = plan.has(Trait.UNEVEN_MACHINES) ? hosts.leader().orElse("") : "";
+        Threads.start(this::watch);
+        clients.start();
+        runSchedule();
+        if (promise.remedy() != Remedy.HOPELESS && servesUnderFaults() && canReplay()) {
+            restartCold();
+        }
+        safety.checkResults();
+        safety.checkExits();
+    }
+
+    private void runSchedule() {
+        long startMillis = Patience.paceMillis();
+        for (Step step :
+                plan.keeping(each -> each.atMillis() != Step.ON_RECOVERY).steps()) {
+            healUntil(startMillis, step.atMillis());
+            switch (step.action().family) {
+                case VARIANT -> bugs.arm(step);
+                case MACHINE, DISK -> nemesis.inject(step);
+                case OPERATOR -> administration.begin(step, nemesis.targetsOf(step));
+            }
+        }
+        healUntil(startMillis, Plan.SCHEDULE_MILLIS);
+    }
+
+    private void healUntil(long startMillis, long atMillis) {
+        Patience.await(Patience.BOUND, () -> {
+            long nowMillis = Patience.paceMillis() - startMillis;
+            nemesis.healDue(nowMillis);
+            return nowMillis >= atMillis;
+        });
+    }
+
+    private boolean servesUnderFaults() {
+        coverage.note("healing as much as this needs: " + promise);
+        nemesis.healAllBut(sparedNodes());
+        applyRemedy();
+        if (!liveness.serves(Check.PROGRESS, 1, 0)) {
+            return false;
+        }
+        if (nemesis.afflicted().size() < sparedNodes()) {
+            plan.keeping(step -> step.atMillis() == Step.ON_RECOVERY).steps().forEach(nemesis::inject);
+        }
+        boolean serves = liveness.serves(Check.PROGRESS, INPUTS_UNDER_FAULTS, Call.PROBE);
+        clients.lighten();
+        boolean bugRecurs = promise.remedy() == Remedy.NONE
+                && plan.bugs().stream().anyMatch(bug -> bug.recurs() && bug.isHarmful());
+        if (serves && bugRecurs && plan.has(Trait.LONG_AFTERMATH)) {
+            Threads.pause(AFTERMATH);
+            serves = liveness.serves(Check.PROGRESS, 1, Call.PROBE);
+        }
+        if (serves) {
+            liveness.checkSubscribers(safety.isHistoryIntact());
+        }
+        return serves && liveness.catchesUp();
+    }
+
+    /** How many nodes may stay faulty. */
+    private int sparedNodes() {
+        // Below committed, a node that has crashed may need the answers of all others.
+        boolean mayPollAll = plan.release() != Release.COMMITTED
+                && (hosts.crashedNodes() > 0 || !plan.bugs().isEmpty());
+        boolean needsAll = mayPollAll || !administration.changing().isEmpty();
+        return promise.sparesNodes() && !needsAll ? plan.voters() / 2 : 0;
+    }
+
+    private Remedy remedyFor(Bug bug) {
+        return Promise.of(plan.layout(), List.of(bug)).remedy();
+    }
+
+    private boolean needs(Remedy remedy) {
+        return plan.bugs().stream().anyMatch(bug -> remedyFor(bug) == remedy);
+    }
+
+    /** A bug that needs an operator stops recurring, since the group would otherwise halt forever. */
+    private void applyRemedy() {
+        if (promise.remedy() != Remedy.NONE) {
+            bugs.stopMarking();
+        }
+        bugs.fix(bug -> remedyFor(bug) == Remedy.FIXED_JAR || (remedyFor(bug) == Remedy.DECISION && !bug.isInInput()));
+        if (needs(Remedy.FIXED_JAR)) {
+            hosts.shutDown();
+        }
+        isOnDuty = true;
+    }
+
+    /** Applies the remedies that need an operator, and notices a halt. */
+    private void watch() {
+        boolean areVariantsCorrect = plan.bugs().stream().noneMatch(Bug::isHarmful);
+        try {
+            while (!isOver) {
+                if (isOnDuty && needs(Remedy.DECISION)) {
+                    administration.trySettle();
+                }
+                if (isOnDuty && needs(Remedy.SKIP) && !plan.has(Trait.SERVICE) && administration.trySkip()) {
+                    coverage.onPath("skipped an input");
+                }
+                if (areVariantsCorrect) {
+                    liveness.checkNoHalt();
+                }
+                Patience.pace(DUTY_INTERVAL);
+            }
+        } catch (RuntimeException e) {
+            if (!isOver) {
+                report(new Violation(Check.TEST, "the operator has failed: " + e));
+            }
+        }
+    }
+
+    /** A released result or digest that came from a passing fault is one that no build reproduces. */
+    private boolean canReplay() {
+        return promise.isCorrect()
+                || plan.bugs().stream()
+                        .noneMatch(bug -> bug.symptom() == Symptom.WRONG
+                                && !bug.isInInput()
+                                && !bug.method().equals("writeSnapshot"));
+    }
+
+    /** The bugs in {@code execute} stay, because released results may depend on them. */
+    private void restartCold() {
+        coverage.note("healing everything, for the cold restart");
+        bugs.stopMarking();
+        clients.close();
+        bugs.fix(bug -> bug.isHarmful() && !bug.isInInput());
+        bugs.fastNode = "";
+        hosts.stopAll(() -> nemesis.healAllBut(0));
+        if (!liveness.serves(Check.COLD_RESTART, 1, Call.PROBE) || !liveness.catchesUp()) {
+            return;
+        }
+        results.onSettledAfterRestart();
+        liveness.readJournal().ifPresent(journal -> safety.checkJournal(journal, administration.backups));
+        // A node's stream starts again at a snapshot that it takes from another node.
+        boolean mustRetainAll = !plan.has(Trait.SHORT_RETENTION)
+                && !coverage.paths().containsKey(Coverage.SNAPSHOT_INSTALLED)
+                && !coverage.paths().containsKey(Coverage.NODE_REBUILT)
+                && plan.bugs().stream().noneMatch(Bug::isHarmful);
+        liveness.readStreams(mustRetainAll);
+    }
+}

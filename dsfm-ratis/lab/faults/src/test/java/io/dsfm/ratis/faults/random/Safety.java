@@ -1,0 +1,94 @@
+package io.dsfm.ratis.faults.random;
+
+import io.dsfm.ratis.config.NodeConfig.Release;
+import io.dsfm.ratis.faults.random.Plan.Trait;
+import io.dsfm.ratis.faults.random.Step.Family;
+import io.dsfm.ratis.faults.random.Violation.Check;
+import io.dsfm.ratis.stored.restore.Restore;
+import io.dsfm.ratis.stored.restore.RestoreException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Compares everything that a run's clients have seen. */
+record Safety(
+        Plan plan, Hosts hosts, Clients clients, Results results, Application application, Consumer<Violation> report) {
+
+    private boolean isCorrectnessPromised() {
+        return Promise.of(plan.layout(), plan.bugs()).isCorrect();
+    }
+
+    /** Below {@code committed}, the crash of a majority can lose results. */
+    private boolean mayLoseReplies() {
+        return plan.release() == Release.COVERED && hosts.crashedNodes() > plan.voters() / 2;
+    }
+
+    /** Whether every result that a client has received must still stand. */
+    boolean isHistoryIntact() {
+        return !mayLoseReplies() && !results.hasRevoked();
+    }
+
+    private void reportIf(Check check, Optional<String> violation) {
+        violation.ifPresent(detail -> report.accept(new Violation(check, detail)));
+    }
+
+    void checkResults() {
+        reportIf(Check.ONE_RESULT, results.contradiction(mayLoseReplies()));
+        if (isHistoryIntact()) {
+            reportIf(Check.ONE_RESULT, clients.changedRetry());
+        }
+        if (isCorrectnessPromised()) {
+            reportIf(Check.CORRECT_RESULT, results.wrong());
+        }
+    }
+
+    /** Checks the history and the backups against the state after the cold restart. */
+    void checkJournal(List<Long> journal, List<byte[]> backups) {
+        if (isHistoryIntact()) {
+            reportIf(Check.ONE_RESULT, Optional.ofNullable(clients.history.violation(journal)));
+        }
+        if (!results.hasRevoked()) {
+            backups.forEach(backup -> checkBackup(backup, journal));
+        }
+    }
+
+    /** A reply follows from the input's place and the state's corruption, so the restored journal stands for the results. */
+    private void checkBackup(byte[] backup, List<Long> journal) {
+        try {
+            Restore.dryRun(
+                    new ByteArrayInputStream(backup), application.variants(1).subList(0, 1));
+        } catch (IOException | RestoreException e) {
+            // A correct build does not reproduce a wrong result, nor a service's fallback.
+            boolean mayHaveFallback =
+                    plan.has(Trait.SERVICE) && plan.bugs().stream().anyMatch(Bug::isInInput);
+            if (isCorrectnessPromised() && !mayHaveFallback) {
+                report.accept(new Violation(Check.BACKUP, e.getMessage()));
+            }
+            return;
+        }
+        List<Long> restored =
+                application.restored.stream().filter(number -> number > 0).toList();
+        if (restored.size() < application.restored.size()) {
+            results.onWrong("the state of a restored backup");
+        }
+        if (Collections.indexOfSubList(journal, restored) != 0) {
+            report.accept(new Violation(Check.ONE_RESULT, "a restored backup has other results: restored=" + restored));
+        }
+    }
+
+    void checkExits() {
+        boolean hasCause = plan.bugs().stream().anyMatch(Bug::isHarmful)
+                || plan.steps().stream().anyMatch(step -> step.action().family == Family.DISK);
+        if (!hasCause) {
+            // A node that has been replaced refuses to start.
+            reportIf(
+                    Check.EXIT,
+                    hosts.failures().stream()
+                            .filter(exit -> !exit.contains("removed"))
+                            .findFirst());
+        }
+    }
+}

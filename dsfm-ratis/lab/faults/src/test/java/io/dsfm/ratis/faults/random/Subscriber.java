@@ -1,0 +1,97 @@
+package io.dsfm.ratis.faults.random;
+
+import io.dsfm.ratis.client.ResultStream;
+import io.dsfm.ratis.client.StreamEndedException;
+import io.dsfm.ratis.client.StreamOptions;
+import io.dsfm.ratis.faults.Threads;
+import io.dsfm.ratis.stream.ResultFilter;
+import io.dsfm.ratis.stream.StreamResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Follows the result stream, and starts again at the oldest result if the stream ends, as after a revocation.
+ *
+ * <p>Threading: its own thread; any thread may ask for its position.
+ */
+final class Subscriber implements AutoCloseable {
+
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    private final String name;
+    private final Results results;
+    private volatile boolean isClosed;
+    private volatile long first = Long.MAX_VALUE;
+    private volatile long last;
+    private volatile String lastFailure = "";
+
+    Subscriber(
+            String name,
+            Hosts hosts,
+            List<String> nodes,
+            ResultFilter filter,
+            Results results,
+            Consumer<StreamResult> check) {
+        this.name = name;
+        this.results = results;
+        StreamOptions options = StreamOptions.builder(Clients.addressesOf(nodes))
+                .from(StreamOptions.OLDEST)
+                .filter(filter)
+                .build();
+        Threads.start(() -> {
+            while (!isClosed) {
+                follow(ResultStream.open(options, hosts.transport(Clients.ENDPOINT)), filter.isAll(), check);
+                Threads.pause(POLL);
+            }
+        });
+    }
+
+    static Subscriber ofAll(String name, Hosts hosts, List<String> nodes, Results results) {
+        return new Subscriber(
+                name, hosts, nodes, ResultFilter.ALL, results, result -> results.onStreamed(result, name));
+    }
+
+    private void follow(ResultStream stream, boolean isComplete, Consumer<StreamResult> check) {
+        long before = 0;
+        try (stream) {
+            while (!isClosed) {
+                StreamResult result = stream.take(POLL);
+                if (result == null) {
+                    lastFailure = stream.lastFailure();
+                    continue;
+                }
+                boolean hasGap = isComplete && before > 0 && result.sequence() > before + 1;
+                if (hasGap || result.sequence() <= before) {
+                    results.onBroken(name + " went from sequence " + before + " to " + result.sequence());
+                }
+                check.accept(result);
+                before = result.sequence();
+                first = Math.min(first, before);
+                last = before;
+            }
+        } catch (StreamEndedException e) {
+            lastFailure = e.getMessage();
+        } catch (InterruptedException | RuntimeException e) {
+            results.onBroken(name + " failed: " + e);
+        }
+    }
+
+    long first() {
+        return first;
+    }
+
+    long last() {
+        return last;
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+    }
+
+    @Override
+    public String toString() {
+        return name + " is at sequence " + last + (lastFailure.isEmpty() ? "" : " (" + lastFailure + ")");
+    }
+}
