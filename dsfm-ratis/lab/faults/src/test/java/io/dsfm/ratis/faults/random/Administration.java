@@ -1,5 +1,6 @@
 package io.dsfm.ratis.faults.random;
 
+import com.google.protobuf.ByteString;
 import io.dsfm.ratis.application.jar.Fingerprint;
 import io.dsfm.ratis.faults.Console;
 import io.dsfm.ratis.faults.Operator;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Carries out the operator's steps. A request that the group refuses has no effect, and is not a failure.
@@ -31,11 +32,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class Administration implements AutoCloseable {
 
-    /** How long a skip or a decision waits for its occasion. */
+    /** How long a rollback, a skip or a decision waits for its occasion. */
     private static final Duration WATCH = Duration.ofMillis(1_500);
 
-    final Operator operator;
-    final List<byte[]> backups = new CopyOnWriteArrayList<>();
+    record Backup(ByteString bytes, long throughIndex) {}
+
+    private final Operator operator;
+    final List<Backup> backups = new CopyOnWriteArrayList<>();
 
     private final Plan plan;
     private final Hosts hosts;
@@ -43,7 +46,7 @@ final class Administration implements AutoCloseable {
     private final Console console;
     private final Settlement settlement;
     private final Path jar;
-    private final AtomicBoolean hasChangedMembers = new AtomicBoolean();
+    private final AtomicInteger skipped = new AtomicInteger();
     private volatile List<String> changing = List.of();
 
     Administration(Plan plan, Hosts hosts, Application application, Results results, Coverage coverage)
@@ -80,8 +83,11 @@ final class Administration implements AutoCloseable {
         return switch (step.action()) {
             case SNAPSHOT -> snapshot(targets);
             case TRANSFER -> leader.isPresent() && transfer(leader.get(), new Random(step.dice()));
-            case MEMBER_CHANGE -> !hasChangedMembers.getAndSet(true) && replace(targets.get(0));
-            case DEPLOY -> leader.isPresent() && deployOrRollBack(leader.get());
+            case MEMBER_CHANGE -> replace(targets.get(0));
+            case DEPLOY -> deploy();
+            case ROLLBACK ->
+                Threads.await(WATCH, this::isDeployed)
+                        && activate(Activate.newBuilder().setVersion(1));
             case BACKUP ->
                 leader.isPresent() && backUp(targets.get(0), leader.get().getCommitIndex());
             case SKIP -> Threads.await(WATCH, this::trySkip);
@@ -91,14 +97,15 @@ final class Administration implements AutoCloseable {
     }
 
     private boolean snapshot(List<String> nodes) {
-        for (String node : nodes) {
-            console.ask(
-                            node,
-                            id -> ClientFrame.newBuilder()
-                                    .setSnapshot(SnapshotRequest.newBuilder().setCorrelationId(id)))
-                    .join();
-        }
-        return true;
+        List<CompletableFuture<Boolean>> taken = nodes.stream()
+                .map(node -> console.ask(
+                                node,
+                                id -> ClientFrame.newBuilder()
+                                        .setSnapshot(
+                                                SnapshotRequest.newBuilder().setCorrelationId(id)))
+                        .handle((reply, failure) -> failure == null))
+                .toList();
+        return taken.stream().anyMatch(CompletableFuture::join);
     }
 
     private boolean transfer(Status leader, Random random) {
@@ -127,19 +134,25 @@ final class Administration implements AutoCloseable {
     }
 
     /** Like the command, it sends the jar to every node first. */
-    private boolean deployOrRollBack(Status leader) throws IOException {
-        boolean isRollback = leader.getSpecificationVersion() == 2;
-        Activate.Builder request = Activate.newBuilder().setVersion(isRollback ? 1 : 2);
-        if (!isRollback) {
-            for (String node : hosts.supervised()) {
-                operator.stage(node, jar);
-            }
-            request.setJar(Fingerprint.ofContent(jar));
+    private boolean deploy() throws IOException {
+        for (String node : hosts.supervised()) {
+            operator.stage(node, jar);
         }
-        console.ask(leader.getNode(), id -> ClientFrame.newBuilder().setActivate(request.setCorrelationId(id)))
-                .join();
-        coverage.onPath(isRollback ? "rolled a deploy back" : "activated a deploy");
-        return true;
+        return activate(Activate.newBuilder().setVersion(2).setJar(Fingerprint.ofContent(jar)));
+    }
+
+    private boolean isDeployed() {
+        return operator.leader()
+                .filter(leader -> leader.getSpecificationVersion() == 2)
+                .isPresent();
+    }
+
+    private boolean activate(Activate.Builder request) {
+        Optional<String> leader = hosts.leader();
+        leader.ifPresent(node -> console.ask(
+                        node, id -> ClientFrame.newBuilder().setActivate(request.setCorrelationId(id)))
+                .join());
+        return leader.isPresent();
     }
 
     private boolean backUp(String node, long throughIndex) throws IOException {
@@ -151,7 +164,7 @@ final class Administration implements AutoCloseable {
             piece = fetch(node, BackupRequest.newBuilder().setBackupId(piece.getBackupId()));
             piece.getData().writeTo(backup);
         }
-        return backups.add(backup.toByteArray());
+        return backups.add(new Backup(ByteString.copyFrom(backup.toByteArray()), throughIndex));
     }
 
     private BackupPiece fetch(String node, BackupRequest.Builder request) {
@@ -160,10 +173,14 @@ final class Administration implements AutoCloseable {
                 .getBackupPiece();
     }
 
-    /** Skips the input on which nodes are stuck, and returns whether any input has been skipped. */
+    /** Skips the input on which nodes are stuck, and returns whether another input has been skipped. */
     boolean trySkip() {
         operator.trySkip();
-        return operator.statuses(false).stream().anyMatch(node -> node.getSkippedInputsCount() > 0);
+        int now = operator.statuses(false).stream()
+                .mapToInt(Status::getSkippedInputsCount)
+                .max()
+                .orElse(0);
+        return skipped.getAndAccumulate(now, Math::max) < now;
     }
 
     boolean trySettle() {

@@ -12,20 +12,29 @@ record Bug(String owner, String method, Symptom symptom, boolean recurs) {
     static final String EXECUTE = "execute";
 
     /** The methods that return or change something that can be wrong. */
-    static final List<String> WITH_RESULT =
-            List.of(EXECUTE, "onTimer", "query", "writeSnapshot", "restoreSnapshot", "digest", "revertTo");
+    static final List<String> WITH_RESULT = List.of(
+            EXECUTE,
+            "onTimer",
+            "query",
+            "writeSnapshot",
+            "restoreSnapshot",
+            "digest",
+            "mark",
+            "revertTo",
+            "takeOver",
+            "hasBackgroundWork");
 
     static final List<String> WITHOUT_RESULT = List.of(
             "create",
             "close",
             "freeze",
             "release",
-            "mark",
             "forgetBefore",
-            "hasBackgroundWork",
             "onActiveVersion",
             "onHistoryLost",
-            "takeOver");
+            "state",
+            "plan",
+            "warnings");
 
     enum Symptom {
         /** The method's result is wrong. */
@@ -62,6 +71,11 @@ record Bug(String owner, String method, Symptom symptom, boolean recurs) {
 
     boolean isInInput() {
         return method.equals(EXECUTE);
+    }
+
+    /** Whether an instance stays healthy once it is rebuilt from a later state. */
+    boolean endsWithRebuild() {
+        return isInInput() && !recurs && (symptom == Symptom.WRONG || symptom == Symptom.THROWING);
     }
 
     boolean needsMark() {

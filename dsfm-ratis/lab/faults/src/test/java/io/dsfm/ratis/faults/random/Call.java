@@ -24,6 +24,11 @@ record Call(long number, int flags, int mark, int lie, int corruption) {
     static final int HAS_PRIVATE_EVENT = 4;
     static final int THROWS = 8;
 
+    /** Every instance takes {@link #LONG_CALL} for it. */
+    static final int TAKES_LONG = 16;
+
+    static final Duration LONG_CALL = Duration.ofMillis(100);
+
     static final Duration TIMER_DELAY = Duration.ofMillis(80);
     static final int BYTES = 32;
 
@@ -73,6 +78,11 @@ record Call(long number, int flags, int mark, int lie, int corruption) {
     /** An event names only the input, so that it is the same for an altered call. */
     byte[] event() {
         return new Call(number, 0, 0, 0, 0).bytes(BYTES);
+    }
+
+    /** The event of the timer that an input has set. */
+    static byte[] timerEvent(long number) {
+        return new Call(number, SETS_TIMER, 0, 0, 0).bytes(BYTES);
     }
 
     boolean has(int flag) {

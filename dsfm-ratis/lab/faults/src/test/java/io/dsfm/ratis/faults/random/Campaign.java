@@ -1,17 +1,19 @@
 package io.dsfm.ratis.faults.random;
 
 import io.dsfm.ratis.faults.Threads;
+import io.dsfm.ratis.faults.random.Step.Family;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -22,15 +24,28 @@ import java.util.stream.Stream;
  */
 final class Campaign {
 
-    /** A group mostly waits, so several share a core. */
-    private static final int GROUPS =
-            Integer.getInteger("dsfm.groups", 4 * Runtime.getRuntime().availableProcessors());
+    /** The exit code if nothing has failed, but overload has left a seed without a verdict. */
+    static final int UNDECIDED = 3;
+
+    /** A group mostly waits, so several share a core. Each has about a hundred threads. */
+    private static final int GROUPS = Integer.getInteger(
+            "dsfm.groups", Math.min(32, 5 * Runtime.getRuntime().availableProcessors()));
+
+    /** A cold JVM is several times slower, so it starts with this many groups, and adds one for each finished seed. */
+    private static final int COLD_GROUPS = 3;
 
     private static final long SECONDS = Long.getLong("dsfm.seconds", 0);
     private static final List<Long> SEEDS = numbers("dsfm.seeds");
     private static final List<Long> STEPS = numbers("dsfm.steps");
-    private static final int REDUCTIONS_MAX = Integer.getInteger("dsfm.reductions", 6);
+    private static final int REDUCTION_RUNS_MAX = Integer.getInteger("dsfm.reductions", 8);
+
+    /** How long after the given time a reduction may still start another run. */
+    private static final long OVERTIME_SECONDS = 60;
+
     private static final boolean IS_STRICT = Boolean.getBoolean("dsfm.strict");
+    private static final boolean SPARES_DISKS = Boolean.getBoolean("dsfm.no-disk-faults");
+    private static final String PROGRESS = "progress: ";
+    private static final String FAILED = "FAILED: ";
     private static final Duration START_INTERVAL = Duration.ofSeconds(16).dividedBy(GROUPS);
     private static final long REPORT_SECONDS = 30;
     private static final int LINE_LENGTH_MAX = 600;
@@ -39,6 +54,7 @@ final class Campaign {
     private final Path logs;
     private final Tally tally = new Tally();
     private final Iterator<Long> seeds;
+    private final Queue<Plan> postponed = new ConcurrentLinkedQueue<>();
     private volatile boolean hasFailed;
 
     private Campaign(Path scratch, Path logs) {
@@ -54,8 +70,7 @@ final class Campaign {
         ProcessHandle.current().parent().ifPresent(test -> test.onExit().thenRun(() -> System.exit(1)));
         Coverage.captureLog();
         Campaign campaign = new Campaign(Path.of(arguments[0]), Files.createDirectories(Path.of(arguments[1])));
-        campaign.run();
-        System.exit(campaign.hasFailed ? 1 : 0); // a stuck node may have left threads behind
+        System.exit(campaign.run()); // a stuck node may have left threads behind
     }
 
     private static List<Long> numbers(String property) {
@@ -65,98 +80,131 @@ final class Campaign {
                 .toList();
     }
 
-    /** Starts another seed whenever the machine has room for it. */
-    private void run() {
+    /** Returns the exit code. */
+    private int run() {
+        runAll(this::hasNext, this::next, GROUPS);
+        // The other groups may have caused the overload.
+        Iterator<Plan> again = List.copyOf(postponed).iterator();
+        postponed.clear();
+        runAll(() -> again.hasNext() && postponed.isEmpty(), again::next, 1);
+        again.forEachRemaining(postponed::add);
+
+        tally.report().forEach(line -> print(PROGRESS, line));
+        if (!postponed.isEmpty()) {
+            print(
+                    PROGRESS,
+                    "no verdict, because the machine is overloaded: seeds "
+                            + postponed.stream().map(Plan::seed).toList());
+        }
+        if (hasFailed) {
+            return 1;
+        }
+        return postponed.isEmpty() ? 0 : UNDECIDED;
+    }
+
+    /** Starts another plan whenever the machine has room for it. */
+    private void runAll(BooleanSupplier hasNext, Supplier<Plan> next, int groups) {
         List<CompletableFuture<?>> running = new ArrayList<>();
-        long reportedSeconds = 0;
-        while (hasNext() || !running.isEmpty()) {
-            if (hasNext() && running.size() < GROUPS && (running.isEmpty() || Patience.isCalm())) {
-                Plan plan = Planner.draw(seeds.next())
-                        .keeping(step -> STEPS.isEmpty() || STEPS.contains((long) step.number()));
+        long reportedSeconds = tally.seconds();
+        while (hasNext.getAsBoolean() || !running.isEmpty()) {
+            int groupsMax = Math.min(groups, COLD_GROUPS + tally.runs());
+            boolean hasRoom = running.isEmpty() || (running.size() < groupsMax && Patience.isCalm());
+            if (hasRoom && hasNext.getAsBoolean()) {
+                Plan plan = next.get();
                 running.add(CompletableFuture.runAsync(() -> run(plan), Threads::start));
             }
             Threads.pause(START_INTERVAL);
             running.removeIf(CompletableFuture::isDone);
             if (tally.seconds() >= reportedSeconds + REPORT_SECONDS) {
                 reportedSeconds = tally.seconds();
-                print("progress: ", tally.progress());
+                print(PROGRESS, tally.progress());
             }
-        }
-        tally.report().forEach(line -> print("progress: ", line));
-        if (!tally.hasVerdict()) {
-            hasFailed = true;
-            print("FAILED: ", "no seed has come to a verdict");
         }
     }
 
     private boolean hasNext() {
-        return seeds.hasNext() && (!SEEDS.isEmpty() || tally.seconds() < SECONDS);
+        return seeds.hasNext() && isWithin(SECONDS);
+    }
+
+    /** A list of seeds has no time limit. */
+    private boolean isWithin(long seconds) {
+        return !SEEDS.isEmpty() || tally.seconds() < seconds;
+    }
+
+    private Plan next() {
+        return Planner.draw(seeds.next())
+                .keeping(step -> STEPS.isEmpty() || STEPS.contains((long) step.number()))
+                .keeping(step -> !SPARES_DISKS || step.action().family != Family.DISK);
     }
 
     private void run(Plan plan) {
         try {
             Outcome outcome = Run.of(plan, scratch);
-            tally.add(outcome);
-            for (Violation violation : outcome.violations()) {
-                onViolation(outcome, violation);
+            if (outcome.isUndecided()) {
+                postponed.add(plan);
+            } else {
+                tally.add(outcome);
+            }
+            if (!outcome.violations().isEmpty()) {
+                onFailure(outcome);
             }
         } catch (IOException | RuntimeException | Error e) {
             hasFailed = true;
-            print("FAILED: ", "cannot run seed " + plan.seed() + ": " + e + ", cause: " + e.getCause());
+            print(FAILED, "cannot run seed " + plan.seed() + ": " + e + ", cause: " + e.getCause());
         }
     }
 
-    private static String nameOf(Outcome outcome, Violation violation) {
-        return KnownFailure.of(outcome, violation).map(Step::name).orElse("new " + Step.name(violation.check()));
-    }
-
-    private void onViolation(Outcome outcome, Violation violation) throws IOException {
-        long seed = outcome.plan().seed();
-        String name = nameOf(outcome, violation);
-        boolean isFirst = tally.add(name, seed);
-        Path log = logs.resolve(seed + ".log");
+    private void onFailure(Outcome outcome) throws IOException {
+        Plan plan = outcome.plan();
+        List<String> firstFinds = tally.addFailures(outcome);
+        String names = String.join(", ", outcome.failures());
+        Path log = logs.resolve(plan.seed() + ".log");
         Files.writeString(
                 log,
-                describe(outcome.plan()) + "\n"
-                        + String.join("\n", outcome.coverage().lines()) + "\n");
-        boolean isTolerated = !IS_STRICT && KnownFailure.of(outcome, violation).isPresent();
-        if (isTolerated) {
-            print("progress: ", "seed " + seed + " has the known failure " + name);
+                describe(plan) + "\n" + String.join("\n", outcome.coverage().lines()) + "\n");
+        if (!IS_STRICT && outcome.newFailure().isEmpty()) {
+            print(PROGRESS, "seed " + plan.seed() + " has a known failure: " + names);
             return;
         }
         hasFailed = true;
-        Plan reduced = isFirst ? reduce(outcome.effective(), name) : outcome.effective();
-        String steps = reduced.steps().stream().map(step -> "," + step.number()).collect(Collectors.joining());
-        String command =
-                ".ci/random-faults --seed " + seed + " --steps " + (steps.isEmpty() ? "0" : steps.substring(1));
-        print("FAILED: ", command + "  # " + name + "\n" + describe(reduced) + "\n" + violation + "\n  log: " + log);
+        String violations =
+                outcome.violations().stream().map(Violation::toString).collect(Collectors.joining("\n"));
+        print(
+                FAILED,
+                "seed %d: %s\n%s\n%s\n  log: %s"
+                        .formatted(plan.seed(), names, describe(outcome.effective()), violations, log));
+        // A reduction costs several runs, so a known failure gets only one. Given steps are reduced already.
+        if (STEPS.isEmpty()) {
+            outcome.newFailure().or(() -> firstFinds.stream().findFirst()).ifPresent(name -> reduce(outcome, name));
+        }
     }
 
-    /** Drops each kind of step, and then each step, unless the failure then stays away. */
-    private Plan reduce(Plan failing, String name) throws IOException {
-        List<Predicate<Step>> removals = new ArrayList<>();
-        failing.steps().stream()
-                .map(Step::kind)
-                .distinct()
-                .forEach(kind -> removals.add(step -> step.kind().equals(kind)));
-        failing.steps().forEach(step -> removals.add(step::equals));
-        Set<Plan> tried = new HashSet<>(List.of(failing));
-        Plan smallest = failing;
-        for (Predicate<Step> removal : removals) {
-            Plan smaller = smallest.keeping(removal.negate());
-            if (tried.size() <= REDUCTIONS_MAX && tried.add(smaller)) {
-                Outcome again = Run.of(smaller, scratch);
-                if (again.violations().stream()
-                        .anyMatch(each -> nameOf(again, each).equals(name))) {
-                    smallest = smaller;
-                }
-            }
-        }
-        return smallest;
+    private void reduce(Outcome outcome, String name) {
+        Plan reduced = Reduction.of(
+                outcome.effective(),
+                REDUCTION_RUNS_MAX,
+                smaller -> isWithin(SECONDS + OVERTIME_SECONDS)
+                        && Run.of(smaller, scratch).failures().contains(name));
+        print(
+                FAILED,
+                "seed %d: %s, reduced to %d of %d steps\n%s"
+                        .formatted(
+                                reduced.seed(),
+                                name,
+                                reduced.steps().size(),
+                                outcome.plan().steps().size(),
+                                describe(reduced)));
     }
 
     private static String describe(Plan plan) {
-        return "  " + plan + plan.steps().stream().map(step -> "\n  " + step).collect(Collectors.joining());
+        String numbers =
+                plan.steps().stream().map(step -> String.valueOf(step.number())).collect(Collectors.joining(","));
+        return "  .ci/random-faults --seed %d --steps %s\n  %s%s"
+                .formatted(
+                        plan.seed(),
+                        numbers.isEmpty() ? "0" : numbers,
+                        plan,
+                        plan.steps().stream().map(step -> "\n  " + step).collect(Collectors.joining()));
     }
 
     /** Every line has a prefix, by which {@code .mvn/test} selects what it shows. */

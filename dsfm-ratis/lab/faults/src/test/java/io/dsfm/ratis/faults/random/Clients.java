@@ -44,6 +44,10 @@ final class Clients implements AutoCloseable {
 
     private static final Duration TICK = Duration.ofMillis(28);
     private static final int IN_FLIGHT_MAX = 48;
+
+    /** A run that takes longer is waiting for something, and gets a light load, to save CPU time. */
+    private static final int FULL_LOAD_TICKS = 250;
+
     private static final int LIGHT_LOAD_DIVISOR = 5;
     private static final long OLD_CLIENT = 1;
 
@@ -66,9 +70,8 @@ final class Clients implements AutoCloseable {
     private final AtomicInteger inFlight = new AtomicInteger();
     private CompletableFuture<?> load = CompletableFuture.completedFuture(null);
     private volatile @Nullable Subscriber own;
-    private volatile long ownSequence;
     private volatile @Nullable String changedRetry;
-    private volatile boolean isLight;
+    private volatile @Nullable GroupClient old;
     private volatile boolean isStopped;
 
     Clients(Plan plan, Hosts hosts, Application application, Bugs bugs, Results results) {
@@ -98,25 +101,39 @@ final class Clients implements AutoCloseable {
         return client;
     }
 
-    /** Starts the load, and a subscriber that prefers each node. */
+    /** Starts the load and the subscribers. */
     void start() {
-        List<String> nodes = new ArrayList<>(hosts.all());
-        for (String first : plan.founders()) {
-            subscribers.add(Subscriber.ofAll("the subscriber that began at " + first, hosts, nodes, results));
-            Collections.rotate(nodes, -1);
-        }
+        old = connect(OLD_CLIENT);
+        subscribeAtEachNode();
         if (plan.has(Trait.PRIVATE_EVENTS)) {
             ResultFilter filter = ResultFilter.ALL.forRecipient(new Recipient("", OLD_CLIENT));
-            own = new Subscriber("the private subscriber", hosts, nodes, filter, results, this::checkPrivate);
+            own = new Subscriber("the private subscriber", hosts, hosts.all(), filter, results, this::checkPrivate);
             subscribers.add(own);
         }
         load = CompletableFuture.runAsync(this::runLoad, Threads::start);
     }
 
+    /** Starts a subscriber for each node. It begins there, and has the addresses of all others. */
+    List<Subscriber> subscribeAtEachNode() {
+        List<String> nodes = new ArrayList<>(hosts.supervised());
+        List<Subscriber> started = new ArrayList<>();
+        while (started.size() < nodes.size()) {
+            started.add(Subscriber.ofAll("a subscriber that began at " + nodes.get(0), hosts, nodes, results));
+            Collections.rotate(nodes, -1);
+        }
+        subscribers.addAll(started);
+        return started;
+    }
+
+    void unsubscribe(List<Subscriber> ended) {
+        ended.forEach(Subscriber::close);
+        subscribers.removeAll(ended);
+    }
+
     private void checkPrivate(StreamResult result) {
         for (StreamResult.Event event : result.events()) {
             Call call = Call.in(ByteBuffer.wrap(event.payload()));
-            if (call != null && !ofOldClient.contains(call.number())) {
+            if (call != null && !call.has(Call.SETS_TIMER) && !ofOldClient.contains(call.number())) {
                 results.onBroken("a private subscriber got another client's event: sequence=" + result.sequence());
             }
         }
@@ -127,14 +144,14 @@ final class Clients implements AutoCloseable {
         if (!subscriber.equals(own)) {
             return committed;
         }
-        return isHistoryIntact ? Math.min(ownSequence, committed) : 0;
+        return isHistoryIntact ? results.events.lastPrivateThrough(committed) : 0;
     }
 
     private void runLoad() {
-        GroupClient old = connect(OLD_CLIENT);
         GroupClient changing = newClient();
         CompletableFuture<?> query = CompletableFuture.completedFuture(null);
         for (long tick = 1; !isStopped; tick++) {
+            boolean isLight = tick > FULL_LOAD_TICKS;
             Patience.pace(TICK.multipliedBy(isLight ? LIGHT_LOAD_DIVISOR : 1));
             if (plan.has(Trait.NEW_SESSIONS) && tick % 40 == 0 && !isLight) {
                 Threads.start(changing::close); // with its inputs in flight
@@ -152,6 +169,12 @@ final class Clients implements AutoCloseable {
         }
     }
 
+    /** Returns when a group that serves is in the middle of a call. */
+    void beginLongCall() {
+        track(write(old, Call.TAKES_LONG));
+        Patience.pace(Call.LONG_CALL.dividedBy(4));
+    }
+
     private void track(CompletableFuture<?> request) {
         inFlight.incrementAndGet();
         request.whenComplete((done, failure) -> inFlight.decrementAndGet());
@@ -162,8 +185,9 @@ final class Clients implements AutoCloseable {
     }
 
     /** Submits a new input. The future completes with its final result, also if the call has failed. */
-    CompletableFuture<Result> write(GroupClient client, int probe) {
-        int flags = probe | flag(Trait.TIMERS, Call.SETS_TIMER) | flag(Trait.PRIVATE_EVENTS, Call.HAS_PRIVATE_EVENT);
+    CompletableFuture<Result> write(GroupClient client, int givenFlags) {
+        int flags =
+                givenFlags | flag(Trait.TIMERS, Call.SETS_TIMER) | flag(Trait.PRIVATE_EVENTS, Call.HAS_PRIVATE_EVENT);
         AtomicReference<CompletableFuture<Result>> submitted = new AtomicReference<>();
         history.write(numbered -> {
             long number = ByteBuffer.wrap(numbered).getLong();
@@ -198,12 +222,23 @@ final class Clients implements AutoCloseable {
     private Result onResult(GroupClient client, Call call, Result result) {
         results.onReply(result, "a reply");
         replies.incrementAndGet();
-        if (client.clientId() == OLD_CLIENT
-                && call.has(Call.HAS_PRIVATE_EVENT)
-                && !result.events().isEmpty()) {
-            ownSequence = result.sequence();
+        if (!hasSucceeded(result)) {
+            if (!Promise.mayFailCalls(plan.layout(), plan.bugs())) {
+                results.onWrong("a call has failed, or its reply is garbled: sequence=" + result.sequence());
+            }
+            return result;
+        }
+        if (call.has(Call.SETS_TIMER)) {
+            results.events.onTimerSet(call.number(), result.sequence());
+        }
+        if (client.clientId() == OLD_CLIENT && call.has(Call.HAS_PRIVATE_EVENT)) {
+            results.events.onPrivateEvent(result.sequence());
         }
         return result;
+    }
+
+    boolean hasSucceeded(Result result) {
+        return application.replyOf(result.reply()).isPresent();
     }
 
     private CompletableFuture<?> retry(GroupClient client, Keyed call) {
@@ -249,18 +284,16 @@ final class Clients implements AutoCloseable {
         return replies.get();
     }
 
-    void lighten() {
-        isLight = true;
+    /** Submits no more inputs. Those in flight continue. */
+    void stopLoad() {
+        isStopped = true;
+        load.join(); // throws if the load has failed
     }
 
-    /** Ends the load and all sessions. New clients can still connect. */
     @Override
     public void close() {
-        isStopped = true;
         subscribers.forEach(Subscriber::close);
-        Threads.await(Patience.BOUND, load);
+        stopLoad();
         opened.forEach(client -> Threads.start(client::close)); // each would wait for a group that may be stuck
-        opened.clear();
-        load.getNow(null); // throws if the load has failed
     }
 }

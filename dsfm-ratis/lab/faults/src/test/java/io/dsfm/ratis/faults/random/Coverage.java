@@ -100,6 +100,10 @@ final class Coverage {
         paths.merge(path, 1, Integer::sum);
     }
 
+    int count(String path) {
+        return paths.getOrDefault(path, 0);
+    }
+
     Map<String, Integer> paths() {
         return paths;
     }

@@ -39,7 +39,11 @@ final class Disk implements SimulatedDisk {
     private @Nullable Map<Long, Synced> ofCopy;
 
     private boolean isStopping;
-    private boolean hasLostPower;
+    private boolean isLost;
+    private volatile boolean hasErred;
+
+    /** Decides what a power cut has left of the unsynced data; null if there was none. */
+    private @Nullable Random powerCut;
 
     Disk(Path directory, Coverage coverage) {
         this.directory = directory;
@@ -62,14 +66,14 @@ final class Disk implements SimulatedDisk {
     @Override
     public synchronized IOException onFull() {
         strikes(Action.FULL_DISK);
-        return new IOException("No space left on device");
+        return error("No space left on device");
     }
 
     @Override
     public synchronized void beforeForce() throws IOException {
         awaitResponse();
         if (strikes(Action.FAILED_FSYNC)) {
-            throw new IOException("Input/output error");
+            throw error("Input/output error");
         }
     }
 
@@ -79,7 +83,7 @@ final class Disk implements SimulatedDisk {
         try {
             while (strikes(Action.HUNG_DISK) || strikes(Action.PAUSE)) {
                 if (isStopping) {
-                    throw new IOException("Input/output error");
+                    throw error("Input/output error");
                 }
                 try {
                     wait();
@@ -92,6 +96,16 @@ final class Disk implements SimulatedDisk {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    private IOException error(String message) {
+        hasErred = true;
+        return new IOException(message);
+    }
+
+    /** Whether it has ever returned an error, or damaged a file. */
+    boolean hasErred() {
+        return hasErred;
     }
 
     private Optional<Step> find(Action action) {
@@ -114,9 +128,14 @@ final class Disk implements SimulatedDisk {
         notifyAll();
     }
 
-    /** The next start finds only what was fsynced. */
-    synchronized void onPowerCut() {
-        hasLostPower = true;
+    /** The next start finds what was fsynced, and none or some of the other sectors. */
+    synchronized void onPowerCut(Random random) {
+        powerCut = random;
+    }
+
+    /** The next start finds no files. */
+    synchronized void onLost() {
+        isLost = true;
     }
 
     synchronized void onCopied(Path copy) throws IOException {
@@ -134,19 +153,31 @@ final class Disk implements SimulatedDisk {
             byInode.clear();
             byInode.putAll(ofCopy);
         }
-        if (hasLostPower && Files.isDirectory(directory)) {
-            List<String> lines = new ArrayList<>();
-            byInode.forEach((inode, synced) -> lines.add(inode + " " + synced.position() + " " + synced.size()));
-            Files.write(files.journal(), lines);
-            coverage.note("power cut: dropped " + files.dropUnsynced() + " in " + directory.getFileName());
+        if (isLost) {
+            files.replace();
+            byInode.clear();
+        } else if (powerCut != null) {
+            loseUnsynced(powerCut);
         }
         ofCopy = null;
-        hasLostPower = false;
+        powerCut = null;
+        isLost = false;
         isStopping = false;
+    }
+
+    private void loseUnsynced(Random random) throws IOException {
+        List<String> lines = new ArrayList<>();
+        byInode.forEach((inode, synced) -> lines.add(inode + " " + synced.position() + " " + synced.size()));
+        Files.write(files.journal(), lines);
+        unmount(); // the faults in force are not meant for these writes
+        String lost = random.nextBoolean() ? files.dropUnsynced() : files.tear(random);
+        SyncJournal.mount(directory, this);
+        coverage.note("power cut: dropped " + lost + " in " + directory.getFileName());
     }
 
     /** Flips one bit in a random kind of file, or a few at random places of the disk, which mostly hits the log. */
     List<String> flipBits(Random random) throws IOException {
+        hasErred = true;
         if (random.nextInt(3) == 0) {
             return List.of(files.flipBit(random));
         }

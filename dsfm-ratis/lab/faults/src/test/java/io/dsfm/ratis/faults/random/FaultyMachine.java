@@ -31,6 +31,7 @@ final class FaultyMachine {
     private static final Duration STALLED_CALL = Hosts.STALL.multipliedBy(5).dividedBy(2);
     private static final Duration SLOW_CALL = Duration.ofMillis(7);
     private static final Duration SLOW_MACHINE = Duration.ofMillis(5);
+    private static final Duration SLOW_LOADING = Duration.ofMillis(700);
 
     private final Plan plan;
     private final Bugs.OfInstance bugs;
@@ -50,6 +51,7 @@ final class FaultyMachine {
     static Object create(StateMachineProvider correct, Plan plan, Bugs.OfInstance bugs) {
         FaultyMachine faulty = new FaultyMachine(plan, bugs);
         bugs.strike("create", 0).forEach(faulty::obstruct);
+        faulty.delayLoading();
         StateMachine machine = correct.create();
         Set<Class<?>> types = new LinkedHashSet<>(List.of(machine.getClass().getInterfaces()));
         types.add(AutoCloseable.class);
@@ -73,13 +75,23 @@ final class FaultyMachine {
         if (name.equals("digest") && plan.has(Trait.SLOW_DIGEST)) {
             Threads.pause(SLOW_CALL);
         }
-        List<Bug> striking = bugs.strike(name, 0);
+        if (name.equals("restoreSnapshot")) {
+            delayLoading();
+        }
+        boolean isNodesOwnQuery = name.equals("query") && Call.in((ByteBuffer) arguments[arguments.length - 1]) == null;
+        List<Bug> striking = isNodesOwnQuery ? List.of() : bugs.strike(name, 0);
         striking.forEach(this::obstruct);
         if (striking.stream().anyMatch(bug -> bug.symptom() == Symptom.WRONG)) {
             return callWrongly(name, target, method, arguments);
         }
         Object result = method.getDeclaringClass().isInstance(target) ? method.invoke(target, arguments) : null;
         return name.equals("freeze") ? wrap(List.of(Freezable.View.class), result) : result;
+    }
+
+    private void delayLoading() {
+        if (bugs.isOnSlowMachine()) {
+            Threads.await(SLOW_LOADING, bugs.end);
+        }
     }
 
     private void obstruct(Bug bug) {
@@ -100,6 +112,9 @@ final class FaultyMachine {
             return input;
         }
         bugs.onExecuting(call);
+        if (call.has(Call.TAKES_LONG)) {
+            Threads.pause(Call.LONG_CALL);
+        }
         ByteBuffer altered = input;
         for (Bug bug : bugs.strike(Bug.EXECUTE, call.mark())) {
             switch (bug.symptom()) {
@@ -120,7 +135,10 @@ final class FaultyMachine {
             case "digest" -> {
                 return (long) method.invoke(target) + bugs.error();
             }
-            case "revertTo" -> {
+            case "hasBackgroundWork" -> {
+                return true;
+            }
+            case "mark", "revertTo", "takeOver" -> {
                 return null;
             }
             case "writeSnapshot" -> {
@@ -132,11 +150,8 @@ final class FaultyMachine {
             case "restoreSnapshot" ->
                 arguments[last] = new ByteArrayInputStream(damage(((InputStream) arguments[last]).readAllBytes()));
             case "onTimer" -> ((Outputs) arguments[last]).event(Results.WRONG_EVENT, new byte[bugs.error()]);
-            case "query" -> {
-                ByteBuffer query = (ByteBuffer) arguments[last];
-                arguments[last] =
-                        Call.in(query) == null ? query : new Call(0, 0, 0, bugs.error(), 0).replacingIn(query);
-            }
+            case "query" ->
+                arguments[last] = new Call(0, 0, 0, bugs.error(), 0).replacingIn((ByteBuffer) arguments[last]);
             default -> throw new AssertionError("no result can be wrong: method=" + name);
         }
         return method.invoke(target, arguments);

@@ -143,12 +143,15 @@ final class Hosts extends Nodes {
         }
     }
 
+    /** Starts a node's graceful shutdown. */
+    void shutDown(String node) {
+        tryShutDown(node);
+        bugs.endCalls(node); // it may hang in its start
+    }
+
     /** Starts the graceful shutdown of all nodes, and returns whether all are down. */
     boolean shutDown() {
-        for (String node : supervised) {
-            tryShutDown(node);
-            bugs.endCalls(node); // it may hang in its start
-        }
+        supervised.forEach(this::shutDown);
         return supervised.stream().allMatch(this::isDown);
     }
 
@@ -181,6 +184,7 @@ final class Hosts extends Nodes {
         NodeConfig.Timeouts usual = NodeConfig.Timeouts.DEFAULT;
         int inputBytes = plan.has(Trait.LARGE_INPUTS) ? 64 << 10 : 1 << 10;
         int entryBytes = plan.has(Trait.LARGE_INPUTS) ? 512 << 10 : 16 << 10;
+        int segmentBytes = plan.has(Trait.SMALL_SEGMENTS) ? 4 * entryBytes : 2 << 20;
         boolean isFrequent = plan.has(Trait.FREQUENT_SNAPSHOTS);
         return new NodeConfig(
                         "seed-" + plan.seed(),
@@ -200,8 +204,7 @@ final class Hosts extends Nodes {
                                 usual.replicationPause(),
                                 usual.flushPause()),
                         new NodeConfig.Limits(inputBytes, 256 << 10, entryBytes, 64, 4, 1_024, 1_024, 100, 4 << 20),
-                        new NodeConfig.Snapshots(
-                                isFrequent ? 60 : 200_000, 256L << 20, 2, entryBytes * (isFrequent ? 4 : 8)),
+                        new NodeConfig.Snapshots(isFrequent ? 60 : 200_000, 256L << 20, 2, segmentBytes),
                         NodeConfig.SessionLimits.DEFAULT)
                 .with(new NodeConfig.Stream(
                         64,

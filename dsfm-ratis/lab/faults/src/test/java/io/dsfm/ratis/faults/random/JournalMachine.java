@@ -74,7 +74,7 @@ final class JournalMachine implements StateMachine, Revertible, Freezable {
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
-        outputs.event(2, ByteBuffer.allocate(Long.BYTES).putLong(timerId).array());
+        outputs.event(2, Call.timerEvent(timerId));
     }
 
     @Override

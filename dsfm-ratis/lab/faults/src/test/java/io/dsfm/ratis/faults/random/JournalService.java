@@ -87,7 +87,7 @@ public class JournalService {
 
     @OnTimer
     public void onDue(Int64Value timer, Context context) {
-        context.emit(timer);
+        context.emit(message(Call.timerEvent(timer.getValue())));
     }
 
     public BytesValue read(BytesValue request) {

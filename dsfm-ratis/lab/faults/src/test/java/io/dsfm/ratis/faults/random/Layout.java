@@ -15,6 +15,9 @@ enum Layout {
     /** One for each node that a group can have. */
     static final List<String> VARIANTS = List.of("a", "b", "c", "d", "e", "f");
 
+    /** The layouts that compare different variants before a release. */
+    static final List<Layout> COMPARING = List.of(PAIR_AGREE, SPREAD_MAJORITY, TRIPLE_AGREE);
+
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
     final List<String> policies;
 

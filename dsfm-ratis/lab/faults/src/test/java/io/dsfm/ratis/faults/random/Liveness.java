@@ -3,6 +3,8 @@ package io.dsfm.ratis.faults.random;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.faults.Threads;
+import io.dsfm.ratis.faults.random.Plan.Trait;
+import io.dsfm.ratis.faults.random.Promise.Remedy;
 import io.dsfm.ratis.faults.random.Violation.Check;
 import io.dsfm.ratis.proto.Status;
 import java.time.Duration;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -28,6 +31,9 @@ final class Liveness {
     /** Shorter than the group's bound, since a healthy node already has the result. */
     private static final Duration SUBSCRIBER_BOUND = Duration.ofSeconds(10);
 
+    /** How long a leader may be ready while it serves nothing. It exceeds every limit after which the leader acts. */
+    private static final Duration READY_BOUND = Duration.ofSeconds(8);
+
     private static final Duration RETRY = Duration.ofMillis(300);
 
     private final Plan plan;
@@ -35,7 +41,7 @@ final class Liveness {
     private final Nemesis nemesis;
     private final Clients clients;
     private final Administration administration;
-    private final Results results;
+    private final Coverage coverage;
     private final Backlog backlog;
     private final Consumer<Violation> report;
     /** The sequence of the last result that {@link #serves} has seen. */
@@ -49,7 +55,7 @@ final class Liveness {
             Nemesis nemesis,
             Clients clients,
             Administration administration,
-            Results results,
+            Coverage coverage,
             Backlog backlog,
             Consumer<Violation> report) {
         this.plan = plan;
@@ -57,7 +63,7 @@ final class Liveness {
         this.nemesis = nemesis;
         this.clients = clients;
         this.administration = administration;
-        this.results = results;
+        this.coverage = coverage;
         this.backlog = backlog;
         this.report = report;
     }
@@ -75,7 +81,7 @@ final class Liveness {
                     .toList();
             CompletableFuture<Result> last = window.get(window.size() - 1);
             boolean isDone = Patience.await(Patience.BOUND, progress, last::isDone);
-            if (isDone && !last.isCompletedExceptionally()) {
+            if (isDone && !last.isCompletedExceptionally() && clients.hasSucceeded(last.join())) {
                 served = last.join().sequence();
                 left -= window.size();
                 sinceMillis = Patience.nowMillis();
@@ -86,10 +92,14 @@ final class Liveness {
                 sinceMillis = Patience.nowMillis();
             }
             if (!isDone || Patience.nowMillis() - sinceMillis > Patience.BOUND.toMillis()) {
-                onStuck(check, "a new client gets no result");
+                report.accept(
+                        new Violation(check, "a new client gets no result; last refusal: " + lastRefusal + describe()));
+                checkNotReady();
                 return false;
             }
-            lastRefusal = last.handle((result, failure) -> failure.getMessage()).join();
+            lastRefusal = last.handle(
+                            (result, failure) -> failure == null ? "the call has failed" : failure.getMessage())
+                    .join();
             Threads.start(client::close);
             Threads.pause(RETRY);
             client = clients.newClient();
@@ -97,40 +107,86 @@ final class Liveness {
         return true;
     }
 
-    private void onStuck(Check check, String what) {
+    /** The group may wait, but must then say so. */
+    void checkServesOrIsNotReady() {
         long replies = clients.replies();
-        Optional<String> leader = hosts.leader();
-        String reasons = describe();
-        report.accept(new Violation(check, what + "; last refusal: " + lastRefusal + reasons));
-        // A leader that has just been elected may be ready for a moment.
-        if (leader.isPresent()
-                && !Patience.await(
-                        Hosts.STALL.multipliedBy(2),
-                        () -> !hosts.isReady(leader.get()) || clients.replies() > replies)) {
-            report.accept(new Violation(Check.FALSE_READY, leader.get() + " leads and is ready, but serves nothing"));
+        clients.write(clients.newClient(), 0);
+        boolean isTrue = Patience.await(READY_BOUND, backlog.watch(), () -> clients.replies() > replies || !isReady());
+        if (!isTrue) {
+            checkNotReady();
         }
     }
 
-    void checkSubscribers(boolean isHistoryIntact) {
+    /** A leader that has just been elected may be ready for a moment. */
+    private void checkNotReady() {
+        long replies = clients.replies();
+        if (!Patience.await(Hosts.STALL, () -> clients.replies() > replies || !isReady())) {
+            report.accept(new Violation(Check.FALSE_READY, "the group is ready, but serves nothing" + describe()));
+        }
+    }
+
+    /** The leader speaks for the group. Without one, no node may be ready. */
+    private boolean isReady() {
+        return hosts.leader().map(List::of).orElseGet(hosts::running).stream().anyMatch(hosts::isReady);
+    }
+
+    /** Requires the last served result for the old subscribers, and for new ones. */
+    boolean servesSubscribers(boolean isHistoryIntact) {
+        List<Subscriber> added = clients.subscribeAtEachNode();
+        boolean areServed = areSubscribersServed(isHistoryIntact);
+        if (areServed) {
+            checkRetention(added);
+        }
+        clients.unsubscribe(added);
+        return areServed;
+    }
+
+    private boolean areSubscribersServed(boolean isHistoryIntact) {
         for (Subscriber subscriber : clients.subscribers) {
             long goal = clients.goalOf(subscriber, served, isHistoryIntact);
-            if (!Patience.await(SUBSCRIBER_BOUND, subscriber::last, () -> subscriber.last() >= goal)) {
-                String reasons = describe();
-                if (serves(Check.PROGRESS, 1, 0)) {
-                    report.accept(new Violation(Check.SUBSCRIBER, subscriber + " of " + goal + reasons));
+            LongSupplier executed = backlog.watch();
+            if (!Patience.await(
+                    SUBSCRIBER_BOUND,
+                    () -> subscriber.last() + executed.getAsLong(),
+                    () -> subscriber.last() >= goal)) {
+                Violation violation = new Violation(
+                        Check.SUBSCRIBER, "result " + goal + " is released, but " + subscriber + describe());
+                if (serves(Check.PROGRESS, 1, 0)) { // otherwise the whole group has stopped meanwhile
+                    report.accept(violation);
                 }
-                return;
+                return false;
             }
+        }
+        return true;
+    }
+
+    /** A node's stream starts again at a snapshot that it takes from another node, or after a revocation. */
+    private void checkRetention(List<Subscriber> readers) {
+        int restarts = coverage.count(Coverage.SNAPSHOT_INSTALLED) + coverage.count(Coverage.NODE_REBUILT);
+        boolean mustRetainAll = !plan.has(Trait.SHORT_RETENTION)
+                && restarts < healthy().size()
+                && plan.bugs().stream().noneMatch(Bug::isHarmful);
+        List<Long> oldest = readers.stream().map(Subscriber::first).toList();
+        if (mustRetainAll && !oldest.contains(1L)) {
+            report.accept(
+                    new Violation(Check.RETENTION, "no node retains the first result: oldest=" + oldest + describe()));
         }
     }
 
-    /** The members that have no fault, and a correct variant. */
+    /** Whether every faulty instance must become healthy again, without an operator. */
+    private boolean mustRebuild() {
+        return !plan.bugs().isEmpty()
+                && plan.bugs().stream().allMatch(Bug::endsWithRebuild)
+                && Promise.of(plan.layout(), plan.bugs()).remedy() == Remedy.NONE;
+    }
+
+    /** The members that have no fault, and a variant that is correct or must be rebuilt. */
     private List<String> healthy() {
         return hosts.supervised().stream()
                 .filter(node -> !nemesis.afflicted().contains(node)
                         && !administration.changing().contains(node))
-                .filter(node ->
-                        !plan.layout().variantsOn(node).stream().allMatch(variant -> plan.isFaulty(node, variant)))
+                .filter(node -> mustRebuild()
+                        || !plan.layout().variantsOn(node).stream().allMatch(variant -> plan.isFaulty(node, variant)))
                 .toList();
     }
 
@@ -138,60 +194,83 @@ final class Liveness {
         for (String node : healthy()) {
             AtomicLong released = new AtomicLong();
             LongSupplier executed = backlog.watch();
-            boolean isCaughtUp = Patience.await(Patience.BOUND, () -> released.get() + executed.getAsLong(), () -> {
-                Status status = administration.status(node, true).join();
-                released.set(status == null ? 0 : status.getReleasedSequence());
-                boolean isDone = released.get() >= served || !healthy().contains(node);
-                Threads.pause(isDone ? Duration.ZERO : RETRY);
-                return isDone;
-            });
+            boolean isCaughtUp = Patience.await(
+                    Patience.BOUND, () -> Math.min(released.get(), served) + executed.getAsLong(), () -> {
+                        Status status =
+                                administration.status(node, !mustRebuild()).join();
+                        released.set(status == null ? 0 : status.getReleasedSequence());
+                        boolean isDone = (released.get() >= served && isRebuilt(status))
+                                || !healthy().contains(node);
+                        Threads.pause(isDone ? Duration.ZERO : RETRY);
+                        return isDone;
+                    });
             if (!isCaughtUp) {
                 report.accept(new Violation(
-                        Check.CATCH_UP, node + " stays at sequence " + released + " of " + served + describe()));
+                        Check.CATCH_UP,
+                        node + " does not recover: released=" + released + ", needed=" + served + describe()));
                 return false;
             }
         }
         return true;
     }
 
-    /** Repeats the inputs that have keys, and then reads the whole state. */
-    Optional<List<Long>> readJournal() {
-        GroupClient client = clients.newClient();
-        AtomicReference<List<Long>> journal = new AtomicReference<>();
-        boolean isRead = Patience.await(Patience.BOUND, clients.retryAll(client)::isDone)
-                && Patience.await(
-                        Patience.BOUND,
-                        () -> clients.read(client, 0, Call.PROBE)
-                                .handle((numbers, failure) -> {
-                                    journal.set(numbers);
-                                    lastRefusal = failure == null ? lastRefusal : failure.getMessage();
-                                    return failure == null;
-                                })
-                                .join());
-        if (!isRead) {
-            report.accept(new Violation(
-                    Check.COLD_RESTART,
-                    "a retry or a query gets no answer; last refusal: " + lastRefusal + describe()));
-        }
-        return Optional.ofNullable(journal.get());
+    private boolean isRebuilt(Status node) {
+        return !mustRebuild()
+                || node.getInstancesList().stream()
+                        .allMatch(instance -> instance.getState().equals("trusted"));
     }
 
-    /** Reads all that each healthy node retains. A new result shows where its stream ends. */
-    void readStreams(boolean mustRetainAll) {
-        List<Subscriber> readers = healthy().stream()
-                .map(node -> Subscriber.ofAll("the stream of " + node, hosts, List.of(node), results))
-                .toList();
-        clients.subscribers.addAll(readers);
-        if (!serves(Check.COLD_RESTART, 1, 0)) {
-            return;
+    /** Requires an outcome for every input in flight, and the end of a member change that no damaged node holds up. */
+    boolean finishesPendingWork() {
+        if (!Patience.await(Patience.BOUND, clients::replies, clients.history::areWritesDone)) {
+            report.accept(new Violation(Check.COLD_RESTART, "an earlier session gets no result" + describe()));
+            return false;
         }
-        Patience.await(SUBSCRIBER_BOUND, () -> readers.stream().allMatch(reader -> reader.last() >= served));
-        if (mustRetainAll && readers.stream().noneMatch(reader -> reader.first() == 1)) {
-            report.accept(new Violation(
-                    Check.RETENTION,
-                    "the nodes retain results from "
-                            + readers.stream().map(Subscriber::first).toList() + " of " + served));
+        boolean areAllHealthy =
+                nemesis.afflicted().isEmpty() && plan.bugs().stream().noneMatch(Bug::isHarmful);
+        if (areAllHealthy
+                && !Patience.await(
+                        Patience.BOUND,
+                        backlog.watch(),
+                        () -> administration.changing().isEmpty())) {
+            report.accept(new Violation(Check.COLD_RESTART, "the member change does not end" + describe()));
+            return false;
         }
+        return true;
+    }
+
+    /** Repeats the inputs that have keys, and then reads the whole state. */
+    Optional<List<Long>> readJournal() {
+        return require(
+                        Check.COLD_RESTART,
+                        "a retry",
+                        client -> clients.retryAll(client).thenApply(done -> true))
+                .flatMap(done -> require(Check.COLD_RESTART, "a query", client -> clients.read(client, 0, Call.PROBE)));
+    }
+
+    boolean answersQuery() {
+        return require(Check.PROGRESS, "a query", client -> clients.read(client, 1, 0))
+                .isPresent();
+    }
+
+    /** Repeats a request with new clients until it succeeds. */
+    private <T> Optional<T> require(Check check, String what, Function<GroupClient, CompletableFuture<T>> request) {
+        AtomicReference<CompletableFuture<T>> attempt = new AtomicReference<>(request.apply(clients.newClient()));
+        boolean isAnswered = Patience.await(Patience.BOUND, backlog.watch(), () -> {
+            if (attempt.get().isCompletedExceptionally()) {
+                lastRefusal = attempt.get()
+                        .handle((answer, failure) -> failure.getMessage())
+                        .join();
+                Threads.pause(RETRY);
+                attempt.set(request.apply(clients.newClient()));
+            }
+            return attempt.get().isDone() && !attempt.get().isCompletedExceptionally();
+        });
+        if (!isAnswered) {
+            report.accept(new Violation(check, what + " gets no answer; last refusal: " + lastRefusal + describe()));
+            return Optional.empty();
+        }
+        return Optional.of(attempt.get().join());
     }
 
     void checkNoHalt() {

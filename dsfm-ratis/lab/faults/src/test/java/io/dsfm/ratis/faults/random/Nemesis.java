@@ -7,6 +7,7 @@ import io.dsfm.ratis.peer.MemoryLinks.Cut;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Nemesis {
 
-    private static final Set<Action> KEEPING_DOWN = Set.of(Action.KILL, Action.POWER_CUT, Action.RESTART_ALL);
+    private static final Set<Action> KEEPING_DOWN =
+            Set.of(Action.KILL, Action.POWER_CUT, Action.RESTART, Action.RESTART_ALL);
     private static final Set<Action> PASSING = Set.of(Action.FULL_DISK, Action.RESTART_ALL);
 
     private record Fault(Step step, String node) {}
@@ -33,6 +35,8 @@ final class Nemesis {
     private final List<Fault> faults = new ArrayList<>();
     /** The only node whose files get damaged, so that a quorum stays intact. */
     private @Nullable String damaged;
+
+    private final Set<Action> damage = EnumSet.noneOf(Action.class);
 
     Nemesis(Hosts hosts, Coverage coverage) {
         this.hosts = hosts;
@@ -56,8 +60,8 @@ final class Nemesis {
     void inject(Step step) {
         List<String> nodes = targetsOf(step);
         coverage.note(step + " hits " + nodes);
-        if (step.action() == Action.FLIPPED_BIT) {
-            flipBits(step, damaged == null ? nodes.get(0) : damaged);
+        if (step.action().isDamage()) {
+            damage(step, damaged == null ? nodes.get(0) : damaged);
             return;
         }
         boolean isAnyRunning = nodes.stream().anyMatch(hosts.running()::contains);
@@ -66,8 +70,8 @@ final class Nemesis {
         switch (step.action()) {
             case KILL -> hosts.crash(nodes);
             case POWER_CUT ->
-                hosts.crash(nodes).forEach(node -> hosts.disk(node).onPowerCut());
-            case RESTART_ALL -> hosts.shutDown();
+                hosts.crash(nodes).forEach(node -> hosts.disk(node).onPowerCut(new Random(step.dice())));
+            case RESTART, RESTART_ALL -> nodes.forEach(hosts::shutDown);
             default -> {}
         }
         if (isAnyRunning && step.action().family == Family.MACHINE) {
@@ -75,8 +79,19 @@ final class Nemesis {
         }
     }
 
-    private void flipBits(Step step, String node) {
+    private void damage(Step step, String node) {
         damaged = node;
+        damage.add(step.action());
+        if (step.action() == Action.FLIPPED_BIT) {
+            flipBits(step, node);
+        } else if (hosts.running().contains(node)) {
+            hosts.disk(node).onLost();
+            hosts.crash(List.of(node));
+            coverage.onEffect(step);
+        }
+    }
+
+    private void flipBits(Step step, String node) {
         try {
             coverage.note("flipped on " + node + ": " + hosts.disk(node).flipBits(new Random(step.dice())));
             coverage.onEffect(step);
@@ -96,6 +111,12 @@ final class Nemesis {
         heal(fault -> !kept.contains(fault.node));
     }
 
+    /** Once all other nodes are up, one that has lost its disk can rejoin, so it counts as healthy again. */
+    void expectRejoin() {
+        damage.remove(Action.LOST_DISK);
+        damaged = damage.isEmpty() ? null : damaged;
+    }
+
     /** The nodes on which the group cannot rely. */
     List<String> afflicted() {
         return Stream.concat(Stream.ofNullable(damaged), faults.stream().map(Fault::node))
@@ -104,8 +125,8 @@ final class Nemesis {
     }
 
     List<String> faultsOf(String node) {
-        Stream<Action> damage = node.equals(damaged) ? Stream.of(Action.FLIPPED_BIT) : Stream.empty();
-        return Stream.concat(damage, stepsOn(node).stream().map(Step::action))
+        Stream<Action> suffered = node.equals(damaged) ? damage.stream() : Stream.empty();
+        return Stream.concat(suffered, stepsOn(node).stream().map(Step::action))
                 .distinct()
                 .map(Step::name)
                 .toList();

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.faults.random;
 
 import java.util.List;
+import java.util.Optional;
 
 /** How the run of a plan ended. It is undecided if overload has kept it from finishing its checks. */
 record Outcome(Plan plan, List<Violation> violations, boolean isUndecided, Coverage coverage) {
@@ -8,6 +9,29 @@ record Outcome(Plan plan, List<Violation> violations, boolean isUndecided, Cover
     /** The plan without the steps that had no effect. */
     Plan effective() {
         return plan.keeping(coverage::tookEffect);
+    }
+
+    /** A known failure has its own name, and any other that of its check. */
+    String nameOf(Violation violation) {
+        return KnownFailure.of(this, violation).map(Step::name).orElse("new " + Step.name(violation.check()));
+    }
+
+    List<String> failures() {
+        return violations.stream().map(this::nameOf).distinct().toList();
+    }
+
+    /** Returns the name of the first failure that is not known. */
+    Optional<String> newFailure() {
+        return violations.stream()
+                .filter(violation -> KnownFailure.of(this, violation).isEmpty())
+                .findFirst()
+                .map(this::nameOf);
+    }
+
+    boolean hasLoggedInOrder(String first, String second) {
+        return coverage.lines().stream()
+                .dropWhile(line -> !line.contains(first))
+                .anyMatch(line -> line.contains(second));
     }
 
     boolean hasLogged(String text) {

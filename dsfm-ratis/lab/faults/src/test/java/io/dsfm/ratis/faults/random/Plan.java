@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Everything that a seed decides. Thread scheduling decides the rest, so a seed repeats a schedule, but not an execution. */
 record Plan(long seed, Layout layout, String policy, Release release, int voters, Set<Trait> traits, List<Step> steps) {
@@ -14,26 +15,30 @@ record Plan(long seed, Layout layout, String policy, Release release, int voters
 
     /** A property of the group, the application, the load or the operator, and the percentage of seeds that have it. */
     enum Trait {
-        SERVICE(20),
+        SERVICE(15),
         FREEZABLE(50),
         REVERTIBLE(50),
         /** Every digest takes several milliseconds, as with a large state. */
         SLOW_DIGEST(35),
-        /** The first leader's machine is much faster than the others. */
-        UNEVEN_MACHINES(35),
+        /** The leader's machine is much faster than the others, at the start and at the end of the schedule. */
+        UNEVEN_MACHINES(25),
         FREQUENT_SNAPSHOTS(60),
-        SHORT_RETENTION(25),
+        /** The log is soon compacted behind a snapshot, but has hardly any preallocated space. */
+        SMALL_SEGMENTS(70),
+        SHORT_RETENTION(20),
         TRUST_EARLIEST(10),
         /** Enough bytes to pass through the log's caches and queues. */
-        LARGE_INPUTS(10),
+        LARGE_INPUTS(4),
         /** The permanent faults last long enough for backoffs to grow. */
-        LONG_AFTERMATH(30),
+        LONG_AFTERMATH(50),
+        /** Each fault strikes while an input is in the log, but has no result yet. */
+        STRIKES_MID_CALL(80),
         NEW_SESSIONS(50),
         KEYS(50),
         TIMERS(50),
         QUERIES(50),
-        /** Inputs that show a wrong state occur during the schedule, and not only after it. */
-        PROBES(30),
+        /** Inputs that show a wrong state occur all the time, and not only after the cold restart. */
+        PROBES(50),
         PRIVATE_EVENTS(50),
         /** The operator revokes a wrong result instead of keeping it. */
         REVOKES(50);
@@ -68,6 +73,13 @@ record Plan(long seed, Layout layout, String policy, Release release, int voters
 
     boolean isFaulty(String node, String variant) {
         return bugs().stream().anyMatch(bug -> bug.isHarmful() && bug.affects(node, variant));
+    }
+
+    /** The nodes that have the bug in any of their instances. */
+    List<String> nodesOf(Bug bug) {
+        return Stream.concat(founders().stream(), Stream.of(newcomer()))
+                .filter(node -> layout.variantsOn(node).stream().anyMatch(variant -> bug.affects(node, variant)))
+                .toList();
     }
 
     Plan keeping(Predicate<Step> isKept) {

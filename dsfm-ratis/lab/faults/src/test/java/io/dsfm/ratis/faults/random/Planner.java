@@ -3,13 +3,16 @@ package io.dsfm.ratis.faults.random;
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.faults.random.Bug.Symptom;
 import io.dsfm.ratis.faults.random.Plan.Trait;
+import io.dsfm.ratis.faults.random.Promise.Remedy;
 import io.dsfm.ratis.faults.random.Step.Action;
 import io.dsfm.ratis.faults.random.Step.Family;
 import io.dsfm.ratis.faults.random.Step.Target;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -17,25 +20,71 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Draws a {@link Plan}. A seed first enables a few kinds of step, and then uses only those, so that they meet each other often.
+ * Every change here gives all seeds other plans, including those of the sample in CI.
  *
  * <p>Source: Groce et al., "Swarm Testing" (ISSTA 2012).
  */
 final class Planner {
 
-    private static final List<Action> PERMANENT =
+    private static final List<Action> OUTAGES =
             List.of(Action.KILL, Action.KILL, Action.PAUSE, Action.PARTITION, Action.ONE_WAY_PARTITION);
+
+    /** What damage or a full disk does depends on the file that it hits, so these two need more tries. */
+    private static final List<Action> DISK_FAULTS = Stream.concat(
+                    Family.DISK.actions().stream(),
+                    Stream.of(Action.FLIPPED_BIT, Action.FLIPPED_BIT, Action.FULL_DISK, Action.FULL_DISK))
+            .toList();
+
+    /** Any operator may take these steps. The others need an occasion. */
+    private static final List<Action> ROUTINE =
+            List.of(Action.SNAPSHOT, Action.TRANSFER, Action.MEMBER_CHANGE, Action.DEPLOY, Action.BACKUP);
+
+    /**
+     * The part of the node that a seed stresses most, and its percentage of the seeds. A focus makes the faults and traits likely
+     * that reach this part. If all were drawn independently, five of them would hardly ever meet.
+     */
+    private enum Focus {
+        OUTPUTS(22),
+        STATE(26),
+        SPEED(6),
+        ANY_METHOD(12),
+        DISKS(24),
+        MACHINES(10);
+
+        final int percent;
+
+        Focus(int percent) {
+            this.percent = percent;
+        }
+    }
 
     private final SplittableRandom random;
     private final List<Step> steps = new ArrayList<>();
     private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
+    private final Set<Action> enabled = EnumSet.noneOf(Action.class);
+    private final Focus focus;
     private final Layout layout;
 
     private Planner(long seed) {
         random = new SplittableRandom(seed);
-        // The layouts that promise the most get the most seeds.
-        layout = chance(50)
-                ? pick(List.of(Layout.PAIR_AGREE, Layout.SPREAD_MAJORITY, Layout.TRIPLE_AGREE))
-                : pick(List.of(Layout.values()));
+        focus = pick(Stream.of(Focus.values())
+                .flatMap(each -> Collections.nCopies(each.percent, each).stream())
+                .toList());
+        layout = drawLayout();
+    }
+
+    private Layout drawLayout() {
+        // This layout has no instance to spare, so each result depends on the recovery of one that errs or lags.
+        if ((focus == Focus.OUTPUTS || focus == Focus.SPEED) && chance(25)) {
+            return Layout.PAIR_AGREE;
+        }
+        // In this one, every snapshot that a node sends goes to another variant.
+        if (focus == Focus.STATE && chance(20)) {
+            return Layout.SPREAD_MAJORITY;
+        }
+        // The layouts that promise the most get the most faulty variants.
+        boolean isOnVariants = focus != Focus.DISKS && focus != Focus.MACHINES;
+        return pick(isOnVariants && chance(65) ? Layout.COMPARING : List.of(Layout.values()));
     }
 
     static Plan draw(long seed) {
@@ -43,116 +92,200 @@ final class Planner {
     }
 
     private Plan plan(long seed) {
-        Release release = chance(70) ? Release.COMMITTED : pick(List.of(Release.COVERED, Release.LOCAL));
-        Stream.of(Trait.values()).filter(trait -> chance(trait.percent)).forEach(traits::add);
-        List<Bug> bugs = chance(62) ? drawBugs() : List.of();
-        long bugMillis = random.nextLong(Plan.SCHEDULE_MILLIS / 2);
-        for (Bug bug : bugs) {
-            add(bugMillis, Action.BUG, Target.ALL, 0, bug);
-            bugMillis += chance(60) ? 0 : random.nextLong(Plan.SCHEDULE_MILLIS / 2);
-        }
-
-        Set<Action> enabled = EnumSet.noneOf(Action.class);
-        enable(enabled, Family.MACHINE, 70);
-        enable(enabled, Family.OPERATOR, 45);
-        if (enable(enabled, Family.DISK, bugs.isEmpty() ? 75 : 15) && chance(50)) {
-            traits.add(Trait.LARGE_INPUTS);
-        }
-        // Damage cannot be healed, so the group must be able to spare that node, also after a crash of the others.
-        if (release != Release.COMMITTED || !Promise.of(layout, bugs).sparesNodes()) {
-            enabled.remove(Action.FLIPPED_BIT);
-        }
+        Release release = chance(focus == Focus.MACHINES ? 35 : 80)
+                ? Release.COMMITTED
+                : pick(List.of(Release.COVERED, Release.LOCAL));
+        drawTraits();
+        List<Bug> bugs = drawBugs();
+        scheduleBugs(bugs);
+        enableActions(Promise.of(layout, bugs), release);
         enabled.forEach(this::schedule);
-        if (chance(70)) {
-            Action last = enabled.contains(Action.HUNG_DISK) ? Action.HUNG_DISK : pick(PERMANENT);
-            add(Step.ON_RECOVERY, last, chance(75) ? Target.LEADER : Target.FOLLOWER, 0, null);
+        if (chance(lastFaultPercent())) {
+            Action last = enabled.contains(Action.HUNG_DISK) ? Action.HUNG_DISK : pick(OUTAGES);
+            add(Step.ON_RECOVERY, last, chance(80) ? Target.LEADER : Target.FOLLOWER, 0, null);
+        }
+        steps.sort(Comparator.comparingLong(Step::atMillis));
+        return new Plan(seed, layout, pick(layout.policies), release, chance(90) ? 3 : 5, traits, List.copyOf(steps));
+    }
+
+    /** A fault on recovery takes the place of one that would have stayed from the schedule. */
+    private int lastFaultPercent() {
+        return switch (focus) {
+            case OUTPUTS -> 85;
+            case DISKS, SPEED -> 25;
+            default -> 50;
+        };
+    }
+
+    private void drawTraits() {
+        Map<Trait, Integer> percents = switch (focus) {
+            case OUTPUTS -> Map.of(Trait.UNEVEN_MACHINES, 75, Trait.FREEZABLE, 75);
+            // A wrong state does harm if it stays hidden, and is copied.
+            case STATE ->
+                Map.of(Trait.FREQUENT_SNAPSHOTS, 90, Trait.SLOW_DIGEST, 85, Trait.PROBES, 10, Trait.FREEZABLE, 10);
+            // Only the inputs that stay in the log are read and executed again.
+            case SPEED, DISKS -> Map.of(Trait.FREQUENT_SNAPSHOTS, 25, Trait.SMALL_SEGMENTS, 25);
+            case ANY_METHOD, MACHINES -> Map.of(Trait.SERVICE, 35);
+        };
+        for (Trait trait : Trait.values()) {
+            if (chance(percents.getOrDefault(trait, trait.percent))) {
+                traits.add(trait);
+            }
         }
         if (!layout.policies.contains("earliest")) {
             traits.remove(Trait.TRUST_EARLIEST); // it would waive what these layouts promise
         }
-        steps.sort(Comparator.comparingLong(Step::atMillis));
-        return new Plan(seed, layout, pick(layout.policies), release, chance(88) ? 3 : 5, traits, List.copyOf(steps));
     }
 
-    private boolean enable(Set<Action> enabled, Family family, int percent) {
-        List<Action> actions = Stream.of(Action.values())
-                .filter(action -> action.family == family)
-                .toList();
-        boolean isEnabled = chance(percent);
-        if (isEnabled) {
-            do {
-                enabled.add(pick(actions));
-            } while (chance(family == Family.OPERATOR ? 65 : 35));
+    private List<Bug> drawBugs() {
+        if (focus == Focus.DISKS || focus == Focus.MACHINES) {
+            return List.of();
         }
-        return isEnabled;
+        List<String> variants = Stream.of("n1", "n2", "n3")
+                .flatMap(node -> layout.variantsOn(node).stream())
+                .distinct()
+                .toList();
+        String owner = layout.hasOneVariant() && chance(50) ? "n" + random.nextInt(1, 4) : pick(variants);
+        Bug first = switch (focus) {
+            case OUTPUTS -> bugInOutputs(owner);
+            case STATE -> bugInState(owner);
+            case SPEED -> new Bug(owner, Bug.EXECUTE, Symptom.SLOW, chance(25));
+            default -> bugInAnyMethod(owner);
+        };
+        // Each input still has two correct outputs, because it has at most one mark. But a hung instance is never
+        // rebuilt.
+        if (focus == Focus.OUTPUTS && variants.size() == 3 && first.symptom() != Symptom.HANGING && chance(25)) {
+            String other = variants.get((variants.indexOf(owner) + 1) % variants.size());
+            return List.of(first, new Bug(other, Bug.EXECUTE, first.symptom(), false));
+        }
+        return chance(10) ? List.of(first, bugInAnyMethod(owner)) : List.of(first);
+    }
+
+    private Bug bugInOutputs(String owner) {
+        Symptom symptom = chance(35) ? Symptom.WRONG : pick(List.of(Symptom.WRONG, Symptom.THROWING, Symptom.HANGING));
+        return new Bug(owner, Bug.EXECUTE, symptom, chance(50));
+    }
+
+    private Bug bugInState(String owner) {
+        if (chance(55)) {
+            return new Bug(owner, Bug.EXECUTE, Symptom.CORRUPTING, chance(30));
+        }
+        String method = chance(70) ? "writeSnapshot" : pick(List.of("restoreSnapshot", "digest"));
+        return new Bug(owner, method, Symptom.WRONG, chance(80));
+    }
+
+    private Bug bugInAnyMethod(String owner) {
+        String method = pick(chance(70) ? Bug.WITH_RESULT : Bug.WITHOUT_RESULT);
+        boolean isWrong = Bug.WITH_RESULT.contains(method) && chance(25);
+        Symptom symptom = isWrong ? Symptom.WRONG : pick(List.of(Symptom.THROWING, Symptom.HANGING, Symptom.SLOW));
+        return new Bug(owner, method, symptom, chance(50));
+    }
+
+    private void scheduleBugs(List<Bug> bugs) {
+        long atMillis = random.nextLong(Plan.SCHEDULE_MILLIS / 8, Plan.SCHEDULE_MILLIS * 2 / 3);
+        for (Bug bug : bugs) {
+            add(bug.isInInput() ? atMillis : atMillis / 4, Action.BUG, Target.ALL, 0, bug);
+            provoke(bug.method());
+            atMillis += chance(60) ? 0 : random.nextLong(Plan.SCHEDULE_MILLIS / 3);
+        }
+    }
+
+    /** Enables what it takes for a node to call the method. */
+    private void provoke(String method) {
+        switch (method) {
+            case "onTimer" -> traits.add(Trait.TIMERS);
+            case "query" -> traits.add(Trait.QUERIES);
+            case "mark", "revertTo", "forgetBefore" -> {
+                traits.add(Trait.REVERTIBLE);
+                enabled.add(Action.PARTITION);
+            }
+            case "writeSnapshot" -> traits.add(Trait.FREQUENT_SNAPSHOTS);
+            case "create", "close", "restoreSnapshot" -> {
+                traits.add(Trait.FREQUENT_SNAPSHOTS);
+                enabled.add(Action.RESTART);
+            }
+            case "freeze", "release" -> traits.addAll(List.of(Trait.FREEZABLE, Trait.FREQUENT_SNAPSHOTS));
+            case "state", "plan", "takeOver", "warnings" -> {
+                traits.add(Trait.SERVICE);
+                enabled.add(Action.DEPLOY);
+            }
+            case "onActiveVersion", "hasBackgroundWork" -> enabled.add(Action.DEPLOY);
+            default -> {}
+        }
+    }
+
+    private void enableActions(Promise promise, Release release) {
+        boolean isOnMachines = focus == Focus.MACHINES;
+        enable(Family.MACHINE.actions(), isOnMachines ? 100 : 45, isOnMachines ? 65 : 35);
+        enable(ROUTINE, isOnMachines ? 80 : 35, 50);
+        enable(DISK_FAULTS, focus == Focus.DISKS ? 100 : 10, 25);
+        if (promise.remedy() == Remedy.SKIP && chance(50)) {
+            enabled.add(Action.SKIP);
+        }
+        if (promise.remedy() == Remedy.DECISION && chance(30)) {
+            enabled.add(Action.SETTLE);
+        }
+        // Damage cannot be healed, so the group must be able to spare that node, also after a crash of the others.
+        if (release != Release.COMMITTED || !promise.sparesNodes()) {
+            enabled.removeIf(Action::isDamage);
+        }
+    }
+
+    private void enable(List<Action> actions, int firstPercent, int anotherPercent) {
+        for (int percent = firstPercent; chance(percent); percent = anotherPercent) {
+            enabled.add(pick(actions));
+        }
+    }
+
+    private void schedule(Action action) {
+        switch (action) {
+            case DEPLOY -> scheduleDeploy();
+            case FLIPPED_BIT -> scheduleFlippedBits();
+            case RESTART_ALL, MEMBER_CHANGE, LOST_DISK -> schedule(action, 1);
+            default -> schedule(action, random.nextInt(1, 4));
+        }
     }
 
     /** A kind of step mostly keeps its target, so that some seeds never disturb the leader, and others always do. */
-    private void schedule(Action action) {
+    private void schedule(Action action, int count) {
         Target usual = targetOf(action);
-        int count = action == Action.RESTART_ALL ? 1 : random.nextInt(1, 4);
         for (int i = 0; i < count; i++) {
-            boolean lasts = action.family != Family.OPERATOR && action != Action.FLIPPED_BIT;
+            boolean lasts = action.family != Family.OPERATOR && !action.isDamage();
             Target target = chance(85) ? usual : targetOf(action);
-            boolean isBrief = target == Target.ALL || action == Action.FULL_DISK || chance(50);
+            boolean isBrief = (target == Target.ALL && action.family == Family.MACHINE) || chance(50);
             long lastsMillis = lasts ? random.nextLong(100, isBrief ? 1_200 : 6_000) : 0;
             add(random.nextLong(Plan.SCHEDULE_MILLIS), action, target, lastsMillis, null);
+        }
+    }
+
+    private void scheduleDeploy() {
+        long atMillis = random.nextLong(Plan.SCHEDULE_MILLIS * 3 / 4);
+        add(atMillis, Action.DEPLOY, Target.ALL, 0, null);
+        if (chance(60)) {
+            add(random.nextLong(atMillis, Plan.SCHEDULE_MILLIS), Action.ROLLBACK, Target.ALL, 0, null);
+        }
+    }
+
+    /** Damage shows only when the file is read: at a restart, or for a follower that lags by more than the caches hold. */
+    private void scheduleFlippedBits() {
+        Target target = targetOf(Action.FLIPPED_BIT);
+        for (int left = random.nextInt(1, 4); left > 0; left--) {
+            add(random.nextLong(Plan.SCHEDULE_MILLIS / 3, Plan.SCHEDULE_MILLIS), Action.FLIPPED_BIT, target, 0, null);
+        }
+        if (chance(70)) {
+            traits.add(Trait.LARGE_INPUTS);
+            add(random.nextLong(Plan.SCHEDULE_MILLIS / 5), pick(OUTAGES), Target.FOLLOWER, Plan.SCHEDULE_MILLIS, null);
         }
     }
 
     private Target targetOf(Action action) {
         return switch (action) {
             case RESTART_ALL -> Target.ALL;
-            case KILL, POWER_CUT, FULL_DISK, SNAPSHOT -> pick(List.of(Target.values()));
-            default -> chance(55) ? Target.LEADER : Target.FOLLOWER;
+            // Replicas store the same data, so their disks tend to fill up together.
+            case FULL_DISK -> chance(35) ? Target.ALL : pick(List.of(Target.values()));
+            case KILL, POWER_CUT, SNAPSHOT -> pick(List.of(Target.values()));
+            default -> chance(60) ? Target.LEADER : Target.FOLLOWER;
         };
-    }
-
-    private List<Bug> drawBugs() {
-        List<String> variants = Stream.of("n1", "n2", "n3")
-                .flatMap(node -> layout.variantsOn(node).stream())
-                .distinct()
-                .toList();
-        String owner = layout.hasOneVariant() && chance(50) ? "n" + random.nextInt(1, 4) : pick(variants);
-        Bug first = drawBug(owner);
-        boolean leavesState = first.isInInput() && first.isHarmful() && first.harm() != Bug.Harm.WRONG_STATE;
-        if (variants.size() == 3 && leavesState && chance(35)) {
-            // Each input still has two correct outputs, because it has at most one mark.
-            String other = variants.get((variants.indexOf(owner) + 1) % variants.size());
-            return List.of(first, new Bug(other, Bug.EXECUTE, first.symptom(), false));
-        }
-        return chance(15) ? List.of(first, drawBug(owner)) : List.of(first);
-    }
-
-    private Bug drawBug(String owner) {
-        if (chance(58)) {
-            return new Bug(owner, Bug.EXECUTE, pick(List.of(Symptom.values())), chance(40));
-        }
-        if (chance(45)) {
-            String method = chance(50) ? "writeSnapshot" : pick(Bug.WITH_RESULT);
-            return new Bug(owner, needing(method), Symptom.WRONG, chance(70));
-        }
-        String method = pick(chance(60) ? Bug.WITH_RESULT : Bug.WITHOUT_RESULT);
-        return new Bug(
-                owner, needing(method), pick(List.of(Symptom.THROWING, Symptom.HANGING, Symptom.SLOW)), chance(50));
-    }
-
-    /** Enables what it takes for a node to call the method. */
-    private String needing(String method) {
-        switch (method) {
-            case "onTimer" -> traits.add(Trait.TIMERS);
-            case "query" -> traits.add(Trait.QUERIES);
-            case "mark", "revertTo", "forgetBefore" -> traits.add(Trait.REVERTIBLE);
-            case "writeSnapshot", "restoreSnapshot" -> traits.add(Trait.FREQUENT_SNAPSHOTS);
-            case "freeze", "release" -> traits.addAll(List.of(Trait.FREEZABLE, Trait.FREQUENT_SNAPSHOTS));
-            case "takeOver" -> {
-                traits.add(Trait.SERVICE);
-                schedule(Action.DEPLOY);
-            }
-            case "onActiveVersion" -> schedule(Action.DEPLOY);
-            default -> {}
-        }
-        return method;
     }
 
     private void add(long atMillis, Action action, Target target, long lastsMillis, @Nullable Bug bug) {

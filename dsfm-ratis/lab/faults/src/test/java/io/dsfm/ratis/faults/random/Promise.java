@@ -46,7 +46,12 @@ record Promise(boolean isCorrect, Remedy remedy, boolean sparesNodes) {
         };
     }
 
-    /** Returns the weakest of the promises for these bugs. */
+    /** Whether a call may be failed or skipped, or get a fallback output. It may not if a result needs a second variant. */
+    static boolean mayFailCalls(Layout layout, List<Bug> bugs) {
+        return !bugs.isEmpty() && !Layout.COMPARING.contains(layout);
+    }
+
+    /** Returns the weakest of the promises for these bugs. The table applies to each input, so two variants may fail on different ones. */
     static Promise of(Layout layout, List<Bug> bugs) {
         Promise weakest = of(layout, Harm.NONE, true);
         for (Bug bug : bugs) {

@@ -21,14 +21,23 @@ final class Results {
     /** The type of the event that a wrong timer emits. */
     static final int WRONG_EVENT = 99;
 
-    /** {@code chainDigest} is 0 where the source has none. */
+    /** What only a stream shows of a result. A reply lacks the events of other audiences. */
+    private record Streamed(long chainDigest, List<ByteString> events) {}
+
     private record Seen(
-            ByteString reply, long chainDigest, String source, boolean isCommitted, boolean isAfterRestart) {
+            ByteString reply, long index, @Nullable Streamed streamed, String source, boolean isAfterRestart) {
+
+        boolean isCommitted() {
+            return streamed != null;
+        }
+
         boolean contradicts(Seen other) {
-            boolean haveDigests = chainDigest != 0 && other.chainDigest != 0;
-            return !reply.equals(other.reply) || (haveDigests && chainDigest != other.chainDigest);
+            boolean areStreamed = streamed != null && other.streamed != null;
+            return !reply.equals(other.reply) || (areStreamed && !streamed.equals(other.streamed));
         }
     }
+
+    final Events events = new Events();
 
     private final Application application;
     private final Map<Long, Set<Seen>> bySequence = new TreeMap<>();
@@ -42,20 +51,30 @@ final class Results {
     }
 
     void onReply(Result result, String source) {
-        see(result.sequence(), result.reply(), 0, source, false);
+        see(result.sequence(), result.index(), result.reply(), null, source);
     }
 
     void onStreamed(StreamResult result, String source) {
-        see(result.sequence(), result.reply(), result.chainDigest(), source, true);
+        List<ByteString> payloads = result.events().stream()
+                .map(event -> ByteString.copyFrom(event.payload()))
+                .toList();
+        see(result.sequence(), result.index(), result.reply(), new Streamed(result.chainDigest(), payloads), source);
+        for (ByteString payload : payloads) {
+            Call call = Call.in(payload.asReadOnlyByteBuffer());
+            if (call != null && call.has(Call.SETS_TIMER)) {
+                events.onTimerFired(call.number(), result.sequence());
+            }
+        }
+        events.onStreamed(result.sequence());
         if (result.events().stream().anyMatch(event -> event.type() == WRONG_EVENT)) {
             onWrong("a timer's event in " + source + ": sequence=" + result.sequence());
         }
     }
 
-    private synchronized void see(long sequence, byte[] reply, long chainDigest, String source, boolean isCommitted) {
+    private synchronized void see(long sequence, long index, byte[] reply, @Nullable Streamed streamed, String source) {
         bySequence
                 .computeIfAbsent(sequence, unused -> new LinkedHashSet<>())
-                .add(new Seen(ByteString.copyFrom(reply), chainDigest, source, isCommitted, isAfterRestart));
+                .add(new Seen(ByteString.copyFrom(reply), index, streamed, source, isAfterRestart));
         application
                 .replyOf(reply)
                 .filter(decoded -> decoded.version() < 0)
@@ -96,10 +115,7 @@ final class Results {
     /** {@code mayLoseReplies} says whether the release level allows the faults so far to take back an uncommitted result. */
     synchronized Optional<String> contradiction(boolean mayLoseReplies) {
         for (Map.Entry<Long, Set<Seen>> sequence : bySequence.entrySet()) {
-            List<Seen> binding = sequence.getValue().stream()
-                    .filter(seen -> seen.isAfterRestart
-                            || (sequence.getKey() < revokedFrom && (seen.isCommitted || !mayLoseReplies)))
-                    .toList();
+            List<Seen> binding = binding(sequence.getKey(), mayLoseReplies);
             for (Seen one : binding) {
                 Optional<Seen> other = binding.stream().filter(one::contradicts).findAny();
                 if (other.isPresent()) {
@@ -109,6 +125,30 @@ final class Results {
             }
         }
         return Optional.ofNullable(broken);
+    }
+
+    /** Compares the results that still stand with a journal, which must hold all inputs up to a log index. */
+    synchronized Optional<String> missingFrom(List<Long> journal, long throughIndex, boolean mayLoseReplies) {
+        for (long sequence : bySequence.keySet()) {
+            for (Seen seen : binding(sequence, mayLoseReplies)) {
+                boolean isMissing = application
+                        .replyOf(seen.reply.toByteArray())
+                        .filter(reply ->
+                                reply.place() >= journal.size() || journal.get(reply.place()) != reply.number())
+                        .isPresent();
+                if (isMissing && seen.index <= throughIndex) {
+                    return Optional.of("sequence=" + sequence + ", " + describe(seen) + ", inputs=" + journal.size());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private List<Seen> binding(long sequence, boolean mayLoseReplies) {
+        return bySequence.get(sequence).stream()
+                .filter(seen ->
+                        seen.isAfterRestart || (sequence < revokedFrom && (seen.isCommitted() || !mayLoseReplies)))
+                .toList();
     }
 
     private String describe(Seen seen) {

@@ -5,6 +5,7 @@ import io.dsfm.ratis.faults.Threads;
 import io.dsfm.ratis.faults.random.Bug.Symptom;
 import io.dsfm.ratis.faults.random.Plan.Trait;
 import io.dsfm.ratis.faults.random.Promise.Remedy;
+import io.dsfm.ratis.faults.random.Step.Action;
 import io.dsfm.ratis.faults.random.Violation.Check;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
@@ -15,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -33,12 +36,14 @@ final class Run {
 
     private static final Duration DUTY_INTERVAL = Duration.ofMillis(400);
     private static final int INPUTS_UNDER_FAULTS = 64;
-    private static final Duration AFTERMATH = Duration.ofSeconds(20);
+    private static final int AFTERMATH_ROUNDS = 5;
+    private static final Duration ROUND_INTERVAL = Duration.ofSeconds(1);
 
     private final Plan plan;
     private final Promise promise;
     private final Coverage coverage = Coverage.begin();
     private final List<Violation> violations = new CopyOnWriteArrayList<>();
+    private final Set<Check> failedInPhase = ConcurrentHashMap.newKeySet();
     private final Bugs bugs = new Bugs(coverage);
     private final Application application;
     private final Results results;
@@ -62,12 +67,19 @@ final class Run {
         this.clients = new Clients(plan, hosts, application, bugs, results);
         this.administration = new Administration(plan, hosts, application, results, coverage);
         this.liveness =
-                new Liveness(plan, hosts, nemesis, clients, administration, results, bugs.backlog, this::report);
+                new Liveness(plan, hosts, nemesis, clients, administration, coverage, bugs.backlog, this::report);
         this.safety = new Safety(plan, hosts, clients, results, application, this::report);
     }
 
-    static Outcome of(Plan plan, Path parent) throws IOException {
-        Path directory = Files.createTempDirectory(parent, "seed-" + plan.seed() + "-");
+    static Outcome of(Plan plan, Path parent) {
+        try {
+            return in(Files.createTempDirectory(parent, "seed-" + plan.seed() + "-"), plan);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Outcome in(Path directory, Plan plan) throws IOException {
         Run run = new Run(plan, directory);
         run.runAndClose();
         try {
@@ -80,7 +92,7 @@ final class Run {
 
     private void report(Violation violation) {
         coverage.note(violation.toString());
-        if (violations.stream().noneMatch(earlier -> earlier.check() == violation.check())) {
+        if (failedInPhase.add(violation.check())) {
             violations.add(violation);
         }
     }
@@ -110,15 +122,27 @@ final class Run {
         if (!liveness.serves(Check.PROGRESS, 1, 0) || !liveness.catchesUp()) {
             return;
         }
-        bugs.fastNode = plan.has(Trait.UNEVEN_MACHINES) ? hosts.leader().orElse("") : "";
+        slowDownFollowers();
         Threads.start(this::watch);
         clients.start();
         runSchedule();
-        if (promise.remedy() != Remedy.HOPELESS && servesUnderFaults() && canReplay()) {
-            restartCold();
+        slowDownFollowers();
+        liveness.checkServesOrIsNotReady();
+        if (promise.remedy() != Remedy.HOPELESS) {
+            boolean serves = servesUnderFaults();
+            // A group that a bug has stopped would only fail again, since the bug survives the restart.
+            if ((serves || plan.bugs().isEmpty()) && canReplay()) {
+                restartCold();
+            }
         }
         safety.checkResults();
         safety.checkExits();
+    }
+
+    private void slowDownFollowers() {
+        if (plan.has(Trait.UNEVEN_MACHINES)) {
+            hosts.leader().ifPresent(leader -> bugs.fastNode = leader);
+        }
     }
 
     private void runSchedule() {
@@ -128,11 +152,18 @@ final class Run {
             healUntil(startMillis, step.atMillis());
             switch (step.action().family) {
                 case VARIANT -> bugs.arm(step);
-                case MACHINE, DISK -> nemesis.inject(step);
+                case MACHINE, DISK -> inject(step);
                 case OPERATOR -> administration.begin(step, nemesis.targetsOf(step));
             }
         }
         healUntil(startMillis, Plan.SCHEDULE_MILLIS);
+    }
+
+    private void inject(Step fault) {
+        if (plan.has(Trait.STRIKES_MID_CALL)) {
+            clients.beginLongCall();
+        }
+        nemesis.inject(fault);
     }
 
     private void healUntil(long startMillis, long atMillis) {
@@ -145,26 +176,38 @@ final class Run {
 
     private boolean servesUnderFaults() {
         coverage.note("healing as much as this needs: " + promise);
-        nemesis.healAllBut(sparedNodes());
+        List<Step> last =
+                plan.keeping(step -> step.atMillis() == Step.ON_RECOVERY).steps();
+        nemesis.healAllBut(Math.max(0, sparedNodes() - last.size()));
         applyRemedy();
         if (!liveness.serves(Check.PROGRESS, 1, 0)) {
             return false;
         }
         if (nemesis.afflicted().size() < sparedNodes()) {
-            plan.keeping(step -> step.atMillis() == Step.ON_RECOVERY).steps().forEach(nemesis::inject);
+            last.forEach(this::inject);
         }
-        boolean serves = liveness.serves(Check.PROGRESS, INPUTS_UNDER_FAULTS, Call.PROBE);
-        clients.lighten();
+        if (!nemesis.afflicted().isEmpty()) {
+            coverage.onPath("had to serve beside a permanently faulty node");
+        }
+        // A bug in a query may cost that query its answer.
+        boolean mustAnswer = plan.has(Trait.QUERIES)
+                && plan.bugs().stream().noneMatch(bug -> bug.method().equals("query"));
+        return keepsServing() && (!mustAnswer || liveness.answersQuery()) && liveness.catchesUp();
+    }
+
+    /** Returns whether clients are served. A stuck subscriber does not keep the other checks from running. */
+    private boolean keepsServing() {
+        int probe = plan.has(Trait.PROBES) ? Call.PROBE : 0;
         boolean bugRecurs = promise.remedy() == Remedy.NONE
                 && plan.bugs().stream().anyMatch(bug -> bug.recurs() && bug.isHarmful());
-        if (serves && bugRecurs && plan.has(Trait.LONG_AFTERMATH)) {
-            Threads.pause(AFTERMATH);
-            serves = liveness.serves(Check.PROGRESS, 1, Call.PROBE);
+        int rounds = bugRecurs && plan.has(Trait.LONG_AFTERMATH) ? AFTERMATH_ROUNDS : 1;
+        for (int round = 1; liveness.serves(Check.PROGRESS, INPUTS_UNDER_FAULTS, probe); round++) {
+            if (!liveness.servesSubscribers(safety.isHistoryIntact()) || round == rounds) {
+                return !failedInPhase.contains(Check.PROGRESS);
+            }
+            Patience.pace(ROUND_INTERVAL);
         }
-        if (serves) {
-            liveness.checkSubscribers(safety.isHistoryIntact());
-        }
-        return serves && liveness.catchesUp();
+        return false;
     }
 
     /** How many nodes may stay faulty. */
@@ -231,21 +274,26 @@ final class Run {
     /** The bugs in {@code execute} stay, because released results may depend on them. */
     private void restartCold() {
         coverage.note("healing everything, for the cold restart");
+        failedInPhase.clear();
         bugs.stopMarking();
-        clients.close();
-        bugs.fix(bug -> bug.isHarmful() && !bug.isInInput());
-        bugs.fastNode = "";
-        hosts.stopAll(() -> nemesis.healAllBut(0));
+        clients.unsubscribe(List.copyOf(clients.subscribers));
+        hosts.stopAll(() -> {
+            bugs.fix(bug -> bug.isHarmful() && !bug.isInInput());
+            bugs.fastNode = "";
+            nemesis.healAllBut(0);
+        });
+        if (!plan.has(Action.MEMBER_CHANGE)) { // an empty node asks the members that its configuration names
+            nemesis.expectRejoin();
+        }
         if (!liveness.serves(Check.COLD_RESTART, 1, Call.PROBE) || !liveness.catchesUp()) {
             return;
         }
+        // The load gives a result to a stream that has just restarted at a snapshot.
         results.onSettledAfterRestart();
-        liveness.readJournal().ifPresent(journal -> safety.checkJournal(journal, administration.backups));
-        // A node's stream starts again at a snapshot that it takes from another node.
-        boolean mustRetainAll = !plan.has(Trait.SHORT_RETENTION)
-                && !coverage.paths().containsKey(Coverage.SNAPSHOT_INSTALLED)
-                && !coverage.paths().containsKey(Coverage.NODE_REBUILT)
-                && plan.bugs().stream().noneMatch(Bug::isHarmful);
-        liveness.readStreams(mustRetainAll);
+        liveness.servesSubscribers(safety.isHistoryIntact());
+        clients.stopLoad();
+        if (liveness.finishesPendingWork()) {
+            liveness.readJournal().ifPresent(journal -> safety.checkJournal(journal, administration.backups));
+        }
     }
 }

@@ -2,11 +2,9 @@ package io.dsfm.ratis.faults.random;
 
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.faults.random.Plan.Trait;
-import io.dsfm.ratis.faults.random.Step.Family;
 import io.dsfm.ratis.faults.random.Violation.Check;
 import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.restore.RestoreException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -40,13 +38,20 @@ record Safety(
         if (isHistoryIntact()) {
             reportIf(Check.ONE_RESULT, clients.changedRetry());
         }
+        if (isHistoryIntact() && !Promise.mayFailCalls(plan.layout(), plan.bugs())) {
+            reportIf(Check.ONE_RESULT, results.events.violation());
+        }
         if (isCorrectnessPromised()) {
             reportIf(Check.CORRECT_RESULT, results.wrong());
         }
     }
 
     /** Checks the history and the backups against the state after the cold restart. */
-    void checkJournal(List<Long> journal, List<byte[]> backups) {
+    void checkJournal(List<Long> journal, List<Administration.Backup> backups) {
+        reportIf(
+                Check.ONE_RESULT,
+                results.missingFrom(journal, Long.MAX_VALUE, mayLoseReplies())
+                        .map(result -> "the final state lacks a result: " + result));
         if (isHistoryIntact()) {
             reportIf(Check.ONE_RESULT, Optional.ofNullable(clients.history.violation(journal)));
         }
@@ -56,14 +61,13 @@ record Safety(
     }
 
     /** A reply follows from the input's place and the state's corruption, so the restored journal stands for the results. */
-    private void checkBackup(byte[] backup, List<Long> journal) {
+    private void checkBackup(Administration.Backup backup, List<Long> journal) {
+        application.restored = List.of();
         try {
-            Restore.dryRun(
-                    new ByteArrayInputStream(backup), application.variants(1).subList(0, 1));
+            Restore.dryRun(backup.bytes().newInput(), application.variants(1).subList(0, 1));
         } catch (IOException | RestoreException e) {
             // A correct build does not reproduce a wrong result, nor a service's fallback.
-            boolean mayHaveFallback =
-                    plan.has(Trait.SERVICE) && plan.bugs().stream().anyMatch(Bug::isInInput);
+            boolean mayHaveFallback = plan.has(Trait.SERVICE) && Promise.mayFailCalls(plan.layout(), plan.bugs());
             if (isCorrectnessPromised() && !mayHaveFallback) {
                 report.accept(new Violation(Check.BACKUP, e.getMessage()));
             }
@@ -77,17 +81,21 @@ record Safety(
         if (Collections.indexOfSubList(journal, restored) != 0) {
             report.accept(new Violation(Check.ONE_RESULT, "a restored backup has other results: restored=" + restored));
         }
+        reportIf(
+                Check.ONE_RESULT,
+                results.missingFrom(restored, backup.throughIndex(), mayLoseReplies())
+                        .map(result -> "a restored backup lacks a result: " + result));
     }
 
+    /** A faulty variant can stop any node, through its snapshots. A faulty disk may stop only its own. */
     void checkExits() {
-        boolean hasCause = plan.bugs().stream().anyMatch(Bug::isHarmful)
-                || plan.steps().stream().anyMatch(step -> step.action().family == Family.DISK);
-        if (!hasCause) {
-            // A node that has been replaced refuses to start.
+        if (plan.bugs().stream().noneMatch(Bug::isHarmful)) {
             reportIf(
                     Check.EXIT,
-                    hosts.failures().stream()
-                            .filter(exit -> !exit.contains("removed"))
+                    hosts.all().stream()
+                            .filter(node -> !hosts.disk(node).hasErred())
+                            .flatMap(node -> hosts.exitsOf(node).stream())
+                            .filter(exit -> !exit.contains("removed")) // a node that has been replaced refuses to start
                             .findFirst());
         }
     }

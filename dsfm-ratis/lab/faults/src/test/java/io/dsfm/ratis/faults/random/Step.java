@@ -1,6 +1,8 @@
 package io.dsfm.ratis.faults.random;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +25,13 @@ record Step(
         VARIANT,
         MACHINE,
         DISK,
-        OPERATOR
+        OPERATOR;
+
+        List<Action> actions() {
+            return Stream.of(Action.values())
+                    .filter(action -> action.family == this)
+                    .toList();
+        }
     }
 
     enum Action {
@@ -34,17 +42,20 @@ record Step(
         PAUSE(Family.MACHINE),
         PARTITION(Family.MACHINE),
         ONE_WAY_PARTITION(Family.MACHINE),
-        /** A graceful shutdown and start of all nodes. */
+        /** A graceful shutdown, and a start. */
+        RESTART(Family.MACHINE),
         RESTART_ALL(Family.MACHINE),
         HUNG_DISK(Family.DISK),
         FULL_DISK(Family.DISK),
         FAILED_FSYNC(Family.DISK),
         FLIPPED_BIT(Family.DISK),
+        /** The node is killed, and starts again without any data. */
+        LOST_DISK(Family.DISK),
         SNAPSHOT(Family.OPERATOR),
         TRANSFER(Family.OPERATOR),
         MEMBER_CHANGE(Family.OPERATOR),
-        /** Deploys the next version, or rolls back if that is active. */
         DEPLOY(Family.OPERATOR),
+        ROLLBACK(Family.OPERATOR),
         BACKUP(Family.OPERATOR),
         SKIP(Family.OPERATOR),
         SETTLE(Family.OPERATOR);
@@ -53,6 +64,11 @@ record Step(
 
         Action(Family family) {
             this.family = family;
+        }
+
+        /** Whether it destroys data that the node has fsynced. */
+        boolean isDamage() {
+            return this == FLIPPED_BIT || this == LOST_DISK;
         }
     }
 

@@ -6,6 +6,7 @@ import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.faults.Threads;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.ratis.wire.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,7 +25,8 @@ final class Subscriber implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile long first = Long.MAX_VALUE;
     private volatile long last;
-    private volatile String lastFailure = "";
+    private volatile String node = "";
+    private volatile String lastFailure = "none";
 
     Subscriber(
             String name,
@@ -41,7 +43,7 @@ final class Subscriber implements AutoCloseable {
                 .build();
         Threads.start(() -> {
             while (!isClosed) {
-                follow(ResultStream.open(options, hosts.transport(Clients.ENDPOINT)), filter.isAll(), check);
+                follow(ResultStream.open(options, noting(hosts.transport(Clients.ENDPOINT))), filter.isAll(), check);
                 Threads.pause(POLL);
             }
         });
@@ -50,6 +52,16 @@ final class Subscriber implements AutoCloseable {
     static Subscriber ofAll(String name, Hosts hosts, List<String> nodes, Results results) {
         return new Subscriber(
                 name, hosts, nodes, ResultFilter.ALL, results, result -> results.onStreamed(result, name));
+    }
+
+    /** Notes the node of each connection, because a stream does not say which one it reads from. */
+    private Transport noting(Transport transport) {
+        return (Transport) Proxies.of(List.of(Transport.class), (method, arguments) -> {
+            if (method.getName().equals("address")) {
+                node = (String) arguments[0];
+            }
+            return method.invoke(transport, arguments);
+        });
     }
 
     private void follow(ResultStream stream, boolean isComplete, Consumer<StreamResult> check) {
@@ -64,6 +76,8 @@ final class Subscriber implements AutoCloseable {
                 boolean hasGap = isComplete && before > 0 && result.sequence() > before + 1;
                 if (hasGap || result.sequence() <= before) {
                     results.onBroken(name + " went from sequence " + before + " to " + result.sequence());
+                } else if (!isComplete && before > 0) {
+                    results.events.onPrivateStream(before, result.sequence());
                 }
                 check.accept(result);
                 before = result.sequence();
@@ -92,6 +106,6 @@ final class Subscriber implements AutoCloseable {
 
     @Override
     public String toString() {
-        return name + " is at sequence " + last + (lastFailure.isEmpty() ? "" : " (" + lastFailure + ")");
+        return name + " waits at node " + node + " after sequence " + last + "; last failure: " + lastFailure;
     }
 }

@@ -21,7 +21,6 @@ final class Tally {
     private final Map<String, Integer> paths = new TreeMap<>();
     private final Map<String, Integer> failures = new TreeMap<>();
     private final Map<String, String> firstFinds = new HashMap<>();
-    private final List<Long> undecided = new ArrayList<>();
     private int runs;
     private int passed;
 
@@ -35,23 +34,26 @@ final class Tally {
 
     synchronized void add(Outcome outcome) {
         runs++;
-        passed += outcome.violations().isEmpty() && !outcome.isUndecided() ? 1 : 0;
-        if (outcome.isUndecided()) {
-            undecided.add(outcome.plan().seed());
-        }
+        passed += outcome.violations().isEmpty() ? 1 : 0;
         outcome.plan().steps().forEach(step -> scheduled.merge(step.kind(), 1, Integer::sum));
         outcome.effective().steps().forEach(step -> effective.merge(step.kind(), 1, Integer::sum));
         outcome.coverage().paths().forEach((path, count) -> paths.merge(path, count, Integer::sum));
     }
 
-    /** Counts a failure, and returns whether it is the first of its name. */
-    synchronized boolean add(String failure, long seed) {
-        firstFinds.putIfAbsent(failure, "first after " + seconds() + " s, with seed " + seed);
-        return failures.merge(failure, 1, Integer::sum) == 1;
+    /** Counts a run's failures, and returns those that are the first of their name. */
+    synchronized List<String> addFailures(Outcome outcome) {
+        List<String> first = outcome.failures().stream()
+                .filter(name -> !failures.containsKey(name))
+                .toList();
+        first.forEach(name -> firstFinds.put(
+                name,
+                "first after " + seconds() + " s, with seed " + outcome.plan().seed()));
+        outcome.failures().forEach(name -> failures.merge(name, 1, Integer::sum));
+        return first;
     }
 
-    synchronized boolean hasVerdict() {
-        return runs > undecided.size();
+    synchronized int runs() {
+        return runs;
     }
 
     synchronized String progress() {
@@ -68,9 +70,6 @@ final class Tally {
         paths.forEach((path, count) -> lines.add("%6d %s".formatted(count, path)));
         lines.add(failures.isEmpty() ? "no failures" : "failures:");
         failures.forEach((name, count) -> lines.add("%6d %s: %s".formatted(count, name, firstFinds.get(name))));
-        if (!undecided.isEmpty()) {
-            lines.add("undecided, because the machine was overloaded: seeds " + undecided);
-        }
         lines.add(progress());
         return lines;
     }

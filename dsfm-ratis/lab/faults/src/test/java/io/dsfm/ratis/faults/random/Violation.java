@@ -22,7 +22,7 @@ record Violation(Check check, String detail) {
         COLD_RESTART,
         /** No node retains a result that is within the configured retention. */
         RETENTION,
-        /** A leader that serves nothing is ready. */
+        /** A group that serves nothing is ready. */
         FALSE_READY,
         /** A group of correct variants has halted. */
         FALSE_HALT,
