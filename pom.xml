@@ -144,7 +144,7 @@
         <!-- The JUnit tag of the tests that only -Psystem runs. -->
         <system-tests.tag>slow</system-tests.tag>
         <!-- JUnit tag expressions, with which the jobs of .ci/run select among the slow tests and the *IT classes. -->
-        <slow.tags>!extended</slow.tags>
+        <slow.tags>!(extended|random)</slow.tags>
         <it.tags>!extended</it.tags>
         <!-- Test JVMs per module. Two modules build in parallel (.mvn/maven.config), so raise this only together with -T1:
              more than one JVM per core starves the nodes' timers. -->

@@ -20,7 +20,7 @@ jobs:
         # A change runs the default jobs side by side. The weekly or manual run also checks that no job misses a test.
         job: >-
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
-          && '["site", "verify", "model", "nodes", "processes", "compatibility", "install"]' || '["--all"]') }}
+          && '["site", "verify", "model", "nodes", "processes", "compatibility", "random", "install"]' || '["--all"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:
