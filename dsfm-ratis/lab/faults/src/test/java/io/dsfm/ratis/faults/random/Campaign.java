@@ -69,6 +69,7 @@ final class Campaign {
     public static void main(String[] arguments) throws IOException {
         ProcessHandle.current().parent().ifPresent(test -> test.onExit().thenRun(() -> System.exit(1)));
         Coverage.captureLog();
+        Patience.start(new Contention(Path.of(arguments[0])));
         Campaign campaign = new Campaign(Path.of(arguments[0]), Files.createDirectories(Path.of(arguments[1])));
         System.exit(campaign.run()); // a stuck node may have left threads behind
     }

@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Waits by a clock that stands still while this JVM is short of CPU time, because real nodes then miss their own timeouts. Overload
+ * Waits by a clock that stands still while this JVM is cold or short of CPU time, or its disk is slow, because real nodes then miss their own timeouts. Overload
  * therefore makes a wait longer, and neither fails it nor lets it pass.
  *
  * <p>Threading: any thread.
@@ -28,6 +28,9 @@ final class Patience {
     /** A tick that takes longer does not count. The excess is about half an election timeout. */
     private static final long TICK_MILLIS_MAX = 640;
 
+    /** Other processes only slow the clock down, because they may fill the machine however little the nodes need. */
+    private static final int SHARED_CPU_DIVISOR = 4;
+
     private static final AtomicLong CLOCK_MILLIS = new AtomicLong();
     private static final AtomicLong PACE_MILLIS = new AtomicLong();
     private static final AtomicLong CALM_TICKS = new AtomicLong();
@@ -35,24 +38,28 @@ final class Patience {
     /** The machine was too busy for a verdict. */
     static final class OverloadException extends RuntimeException {}
 
-    static {
+    private Patience() {}
+
+    /** Starts the clocks, once per JVM. */
+    static void start(Contention contention) {
         Threads.start(() -> {
             while (true) {
-                tick();
+                tick(contention);
             }
         });
     }
 
-    private Patience() {}
-
-    private static void tick() {
+    private static void tick(Contention contention) {
         long startNanos = System.nanoTime();
         for (int i = 0; i < WAKE_UPS; i++) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS / WAKE_UPS));
             PACE_MILLIS.addAndGet(TICK_MILLIS / WAKE_UPS);
         }
-        if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) <= TICK_MILLIS_MAX) {
-            CLOCK_MILLIS.addAndGet(TICK_MILLIS);
+        boolean isOnTime = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) <= TICK_MILLIS_MAX;
+        boolean isCold = contention.isJvmCold();
+        boolean isShared = contention.isCpuShared();
+        if (isOnTime && !isCold && !contention.isDiskSlow()) {
+            CLOCK_MILLIS.addAndGet(isShared ? TICK_MILLIS / SHARED_CPU_DIVISOR : TICK_MILLIS);
             CALM_TICKS.incrementAndGet();
         } else {
             CALM_TICKS.set(0);
