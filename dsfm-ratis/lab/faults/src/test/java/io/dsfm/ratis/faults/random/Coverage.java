@@ -36,7 +36,12 @@ final class Coverage {
             Map.entry("restored the state", "restored a snapshot"),
             Map.entry("a snapshot is damaged", "set a damaged snapshot aside"),
             Map.entry("truncating a torn write", "truncated a torn write"),
-            Map.entry("unclean shutdown", "recovered from an unclean shutdown"),
+            Map.entry("rejected a candidate because this node is recovering", "restricted a vote after a crash"),
+            Map.entry("this node has recovered its data", "rejoined without data"),
+            Map.entry("restored all instances, replaying", "replayed the log after a decision"),
+            Map.entry("this node's output lacks agreement", "gave up leadership for lack of agreement"),
+            Map.entry("this node has no healthy instance", "gave up leadership for lack of an instance"),
+            Map.entry("fetched the jar", "fetched a missed deploy"),
             Map.entry("removing revoked results", "removed revoked results"),
             Map.entry("discarding unreadable results", "discarded unreadable results"),
             Map.entry("disk error, keeping results in memory", "stopped storing results"));

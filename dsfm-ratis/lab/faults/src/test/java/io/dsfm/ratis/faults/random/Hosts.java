@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -48,8 +49,17 @@ final class Hosts extends Nodes {
     private final Set<String> supervised = new ConcurrentSkipListSet<>();
     private final List<CompletableFuture<?>> supervisors = new CopyOnWriteArrayList<>();
     private final Set<String> crashed = ConcurrentHashMap.newKeySet();
+    private final Map<String, Thread> closers = new ConcurrentHashMap<>();
     private volatile Set<String> heldDown = Set.of();
     private volatile boolean isStopped;
+
+    /** Says where each node hangs that does not shut down. */
+    static final class ShutdownException extends RuntimeException {
+
+        ShutdownException(String message) {
+            super(message);
+        }
+    }
 
     Hosts(Path directory, Plan plan, Application application, Bugs bugs, Coverage coverage) {
         super(directory);
@@ -159,10 +169,21 @@ final class Hosts extends Nodes {
     void stopAll(Runnable meanwhile) {
         isStopped = true;
         if (!Patience.await(Patience.BOUND.multipliedBy(3), this::shutDown)) {
-            throw new AssertionError("a node does not shut down");
+            throw new ShutdownException(supervised.stream()
+                    .filter(node -> !isDown(node))
+                    .map(this::describeShutdown)
+                    .collect(Collectors.joining("\n")));
         }
         meanwhile.run();
         isStopped = false;
+    }
+
+    private String describeShutdown(String node) {
+        return node + " does not shut down"
+                + Stream.ofNullable(closers.get(node))
+                        .flatMap(thread -> Stream.of(thread.getStackTrace()))
+                        .map(frame -> "\n    at " + frame)
+                        .collect(Collectors.joining());
     }
 
     @Override
@@ -225,6 +246,7 @@ final class Hosts extends Nodes {
 
     @Override
     protected void endCalls(String node) {
+        closers.put(node, Thread.currentThread());
         bugs.endCalls(node);
         disk(node).onStopping();
     }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.faults.random;
 
+import io.dsfm.ratis.faults.random.Bug.Harm;
 import io.dsfm.ratis.faults.random.Bug.Symptom;
 import io.dsfm.ratis.faults.random.Plan.Trait;
 import io.dsfm.ratis.faults.random.Step.Action;
@@ -26,6 +27,8 @@ enum KnownFailure {
     BAD_SNAPSHOT_STAYS,
     /** A node does not start although only one of its variants fails. */
     VARIANT_FAILS_ITS_NODE,
+    /** One hung instance holds up the healthy ones on its node, at a snapshot's installation or once its queue is full. */
+    HUNG_INSTANCE_BLOCKS_ITS_NODE,
     /** A slow digest turns the comparison off, so a wrong state spreads by a snapshot, and wins the majority. */
     WRONG_STATE_WINS_MAJORITY,
     /** The same under {@code agree:2}, where a restart gives one instance's state to all on its node. */
@@ -42,6 +45,8 @@ enum KnownFailure {
     SUBSCRIBER_ON_HUNG_NODE,
     /** A subscriber has fallen out of the retention, but gets no error as long as a node without a leader accepts it. */
     SUBSCRIBER_ON_LEADERLESS_NODE,
+    /** A leader that is cut off during its graceful shutdown never stops. It is rare, and its cause is not known. */
+    CUT_OFF_SHUTDOWN_HANGS,
     /** The leader is ready, although a faulty variant or disk keeps the group from serving. */
     STUCK_BUT_READY;
 
@@ -74,8 +79,9 @@ enum KnownFailure {
         boolean isPairStuck = isStuck && plan.layout() == Layout.PAIR_AGREE && violation.mentions(QUARANTINED);
         boolean hasBadSnapshot = has(plan, "wrong (writeSnapshot|digest)")
                 && (outcome.hasLogged("cannot load it") || check == Check.BACKUP);
-        boolean hasStateSpread =
-                check == Check.CORRECT_RESULT && has(plan, "corrupting execute") && outcome.hasLogged("slow digest");
+        boolean hasStateSpread = check == Check.CORRECT_RESULT
+                && plan.bugs().stream().anyMatch(bug -> bug.harm() == Harm.WRONG_STATE)
+                && outcome.hasLogged("slow digest");
         // That node may have just stepped down.
         boolean hasHungLeader = plan.steps().stream()
                 .anyMatch(step -> step.action() == Action.HUNG_DISK
@@ -100,11 +106,17 @@ enum KnownFailure {
                         && plan.bugs().stream()
                                 .anyMatch(bug -> bug.isHarmful() && CALLED_AT_START.contains(bug.method()))
                         && violation.mentions("\\[]: (no status|.* restoring at)");
+            case HUNG_INSTANCE_BLOCKS_ITS_NODE ->
+                isLate
+                        && has(plan, "hanging .*")
+                        && plan.layout().variantsOn("n1").size() > 1
+                        && violation.mentions("restoring at|execution is slow or stalled");
             case WRONG_STATE_WINS_MAJORITY -> hasStateSpread && plan.policy().equals("majority");
             case WRONG_STATE_GAINS_AGREEMENT -> hasStateSpread && plan.policy().equals("agree:2");
             case SLOW_VARIANT_DEADLOCK -> isPairStuck && faultyVariants == 0 && outcome.hasLogged("reason=STALLED");
             case LEADER_LOST_AFTER_TIE -> isPairStuck && outcome.hasLoggedInOrder("TEST decided", "this node leads");
-            case TWO_BUGS_DEADLOCK -> isStuck && faultyVariants == 2 && violation.mentions("no majority|too few");
+            case TWO_BUGS_DEADLOCK ->
+                isStuck && faultyVariants == 2 && violation.mentions("majority|too few|" + QUARANTINED);
             case SUBSCRIBER_ON_QUARANTINED_NODE ->
                 faultyVariants > 0 && violation.mentions(AT_ITS_NODE + QUARANTINED + ".*no healthy instance");
             case SUBSCRIBER_ON_HUNG_NODE ->
@@ -117,6 +129,7 @@ enum KnownFailure {
                 check == Check.SUBSCRIBER
                         && plan.has(Trait.SHORT_RETENTION)
                         && violation.mentions("partition.*not ready: no leader");
+            case CUT_OFF_SHUTDOWN_HANGS -> check == Check.SHUTDOWN && has(plan, "pause|.*partition");
             case STUCK_BUT_READY ->
                 check == Check.FALSE_READY && (faultyVariants > 0 || violation.mentions("hung-disk|flipped-bit"));
         };

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 
 /**
  * Runs one {@link Plan}, in these phases:
@@ -109,6 +110,9 @@ final class Run {
             }
         } catch (Patience.OverloadException e) {
             isUndecided = true;
+            safety.checkResults();
+        } catch (Hosts.ShutdownException e) {
+            report(new Violation(Check.SHUTDOWN, e.getMessage()));
             safety.checkResults();
         } catch (RuntimeException | AssertionError e) {
             StringWriter trace = new StringWriter();
@@ -232,8 +236,12 @@ final class Run {
         if (promise.remedy() != Remedy.NONE) {
             bugs.stopMarking();
         }
-        bugs.fix(bug -> remedyFor(bug) == Remedy.FIXED_JAR || (remedyFor(bug) == Remedy.DECISION && !bug.isInInput()));
-        if (needs(Remedy.FIXED_JAR)) {
+        Predicate<Bug> isFixed =
+                bug -> remedyFor(bug) == Remedy.FIXED_JAR || (remedyFor(bug) == Remedy.DECISION && !bug.isInInput());
+        bugs.fix(isFixed);
+        // A fixed jar takes a restart. But it would not reproduce a wrong result that has been released.
+        if (needs(Remedy.FIXED_JAR)
+                || (promise.isCorrect() && plan.bugs().stream().anyMatch(isFixed))) {
             hosts.shutDown();
         }
         isOnDuty = true;

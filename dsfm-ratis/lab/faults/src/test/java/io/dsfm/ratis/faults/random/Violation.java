@@ -28,6 +28,8 @@ record Violation(Check check, String detail) {
         FALSE_HALT,
         /** A node has exited without a fault in its disk or its variants. */
         EXIT,
+        /** A graceful shutdown does not end. */
+        SHUTDOWN,
         /** The test itself has failed. */
         TEST
     }
