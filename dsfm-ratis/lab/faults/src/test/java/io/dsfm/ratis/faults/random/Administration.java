@@ -83,7 +83,7 @@ final class Administration implements AutoCloseable {
         return switch (step.action()) {
             case SNAPSHOT -> snapshot(targets);
             case TRANSFER -> leader.isPresent() && transfer(leader.get(), new Random(step.dice()));
-            case MEMBER_CHANGE -> replace(targets.get(0));
+            case MEMBER_CHANGE -> replace(step, targets.get(0));
             case DEPLOY -> deploy();
             case ROLLBACK ->
                 Threads.await(WATCH, this::isDeployed)
@@ -117,10 +117,11 @@ final class Administration implements AutoCloseable {
     }
 
     /** Unlike the other steps, it is repeated until it succeeds. */
-    private boolean replace(String node) {
+    private boolean replace(Step step, String node) {
         changing = List.of(node, plan.newcomer());
         hosts.supervise(plan.newcomer());
         operator.add(plan.newcomer());
+        coverage.onEffect(step); // even if the change gets no further
         operator.promote(plan.newcomer());
         operator.remove(node);
         hosts.retire(node);

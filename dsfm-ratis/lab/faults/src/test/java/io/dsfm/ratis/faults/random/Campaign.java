@@ -55,6 +55,7 @@ final class Campaign {
     private final Tally tally = new Tally();
     private final Iterator<Long> seeds;
     private final Queue<Plan> postponed = new ConcurrentLinkedQueue<>();
+    private boolean hasBegun;
     private volatile boolean hasFailed;
 
     private Campaign(Path scratch, Path logs) {
@@ -68,10 +69,25 @@ final class Campaign {
     /** The arguments are a directory for the nodes' data, and one for the logs of failed runs. */
     public static void main(String[] arguments) throws IOException {
         ProcessHandle.current().parent().ifPresent(test -> test.onExit().thenRun(() -> System.exit(1)));
+        SEEDS.forEach(Campaign::checkSteps);
         Coverage.captureLog();
         Patience.start(new Contention(Path.of(arguments[0])));
         Campaign campaign = new Campaign(Path.of(arguments[0]), Files.createDirectories(Path.of(arguments[1])));
         System.exit(campaign.run()); // a stuck node may have left threads behind
+    }
+
+    /** A mistyped step would inject nothing, and so look like a fix. */
+    private static void checkSteps(long seed) {
+        int last = Planner.draw(seed).steps().size();
+        for (long step : STEPS) {
+            if (step > last) {
+                print(
+                        FAILED,
+                        "no such step: seed=%d, step=%d; accepted: up to %d, or 0 for none"
+                                .formatted(seed, step, last));
+                System.exit(2);
+            }
+        }
     }
 
     private static List<Long> numbers(String property) {
@@ -123,8 +139,9 @@ final class Campaign {
         }
     }
 
+    /** The first seed runs even if the time is up, because a run without seeds would pass. */
     private boolean hasNext() {
-        return seeds.hasNext() && isWithin(SECONDS);
+        return seeds.hasNext() && (!hasBegun || isWithin(SECONDS));
     }
 
     /** A list of seeds has no time limit. */
@@ -133,6 +150,7 @@ final class Campaign {
     }
 
     private Plan next() {
+        hasBegun = true;
         return Planner.draw(seeds.next())
                 .keeping(step -> STEPS.isEmpty() || STEPS.contains((long) step.number()))
                 .keeping(step -> !SPARES_DISKS || step.action().family != Family.DISK);

@@ -287,6 +287,9 @@ final class Clients implements AutoCloseable {
     /** Submits no more inputs. Those in flight continue. */
     void stopLoad() {
         isStopped = true;
+        if (!Patience.await(Patience.BOUND, load::isDone)) {
+            throw new AssertionError("the load hangs in a call of the client");
+        }
         load.join(); // throws if the load has failed
     }
 

@@ -129,7 +129,8 @@ enum KnownFailure {
                 check == Check.SUBSCRIBER
                         && plan.has(Trait.SHORT_RETENTION)
                         && violation.mentions("partition.*not ready: no leader");
-            case CUT_OFF_SHUTDOWN_HANGS -> check == Check.SHUTDOWN && has(plan, "pause|.*partition");
+            case CUT_OFF_SHUTDOWN_HANGS ->
+                check == Check.SHUTDOWN && has(plan, "restart.*") && has(plan, "pause|.*partition");
             case STUCK_BUT_READY ->
                 check == Check.FALSE_READY && (faultyVariants > 0 || violation.mentions("hung-disk|flipped-bit"));
         };

@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Waits by a clock that stands still while this JVM is cold or short of CPU time, or its disk is slow, because real nodes then miss their own timeouts. Overload
- * therefore makes a wait longer, and neither fails it nor lets it pass.
+ * Waits by a clock that stands still while this JVM is cold or short of CPU time, or its disk is slow, because real nodes then miss
+ * their own timeouts. Overload therefore makes a wait longer. It can hide a stall that ends by itself, but not one that lasts.
  *
  * <p>Threading: any thread.
  */

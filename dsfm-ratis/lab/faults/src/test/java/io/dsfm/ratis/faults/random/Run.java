@@ -296,8 +296,8 @@ final class Run {
         if (!liveness.serves(Check.COLD_RESTART, 1, Call.PROBE) || !liveness.catchesUp()) {
             return;
         }
-        // The load gives a result to a stream that has just restarted at a snapshot.
         results.onSettledAfterRestart();
+        // The load gives a result to a stream that has just restarted at a snapshot.
         liveness.servesSubscribers(safety.isHistoryIntact());
         clients.stopLoad();
         if (liveness.finishesPendingWork()) {
