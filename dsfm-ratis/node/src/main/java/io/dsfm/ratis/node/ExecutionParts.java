@@ -64,6 +64,7 @@ record ExecutionParts(Execution execution, ReleaseRules rules, LeaderLease lease
         publisher.register(metrics);
         ReleaseAgent release = new ReleaseAgent(
                 instances, feed, rules, alarm, publisher, System::nanoTime, stored.recovery()::acknowledge, fatal);
+        digests.leadsWhile(release::isLeader);
         QueryRunner queries = new QueryRunner(instances, feed, release.cycle(), rules.arbiter(), System::nanoTime);
         LeadLimit leadLimit = new LeadLimit(
                 instances,

@@ -7,6 +7,7 @@ import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.LastCalls;
@@ -16,18 +17,29 @@ import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.VersionedReplicas;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.Wake;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.agrona.LangUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Creates a node's instances, in-process or out-of-process. An instance with a host process or custom settings gets a
- * trial state machine, so that a configuration mistake fails startup.
+ * Creates a node's instances, in-process or out-of-process. A configuration mistake fails startup. A variant that throws or
+ * hangs does so only if no other instance can start.
  */
 final class InstanceFactory {
+    private static final Logger LOG = LoggerFactory.getLogger(InstanceFactory.class);
 
     private record Part(StateMachineProvider provider, InstanceProfile profile, ReplicaStore replicas) {
         void discard() {
@@ -56,6 +68,8 @@ final class InstanceFactory {
         List<Instance> instances = new ArrayList<>();
         List<Part> parts = parts(config, builds, store, digests);
         try {
+            List<CompletableFuture<Replica>> states =
+                    createStates(parts, config.arbiter().stall());
             for (Part part : parts) {
                 Wake wake = new Wake(config.threads().idle().pause());
                 instances.add(new Instance(
@@ -63,20 +77,62 @@ final class InstanceFactory {
                         part.provider(),
                         part.profile(),
                         part.replicas(),
+                        states.get(instances.size()),
                         feed,
                         earlierVotes,
                         lastCalls,
                         wake,
                         fatal));
             }
-        } catch (IsolationError e) {
-            parts.forEach(Part::discard);
-            throw new ConfigException(problem(instances.size(), e));
-        } catch (RuntimeException | Error e) {
+        } catch (ConfigException | RuntimeException | Error e) {
             parts.forEach(Part::discard);
             throw e;
         }
         return List.copyOf(instances);
+    }
+
+    /** Creates the machines one after another. With several, it waits at most {@code stall} for each. */
+    private static List<CompletableFuture<Replica>> createStates(List<Part> parts, Duration stall)
+            throws ConfigException {
+        List<CompletableFuture<Replica>> states = new ArrayList<>();
+        Throwable firstFailure = null;
+        for (Part part : parts) {
+            // A host process has its own timeout.
+            boolean mayHang = parts.size() > 1 && part.profile().process() == null;
+            Executor creator = mayHang ? task -> Daemons.start("create", task) : Runnable::run;
+            CompletableFuture<Replica> state = CompletableFuture.supplyAsync(part.replicas()::create, creator);
+            Throwable failure = state.handle((replica, thrown) -> thrown == null ? null : thrown.getCause())
+                    .completeOnTimeout(
+                            new TimeoutException("create() has not returned"), stall.toNanos(), TimeUnit.NANOSECONDS)
+                    .join();
+            if (failure != null) {
+                requireNoMistake(states.size(), part.profile(), failure);
+            }
+            if (failure != null && parts.size() > 1) {
+                LOG.error(
+                        "cannot create an instance, will retry: instance={}:{}",
+                        states.size(),
+                        part.profile().label(),
+                        failure);
+            }
+            firstFailure = firstFailure == null ? failure : firstFailure;
+            states.add(state);
+        }
+        if (states.stream().allMatch(CompletableFuture::isCompletedExceptionally)) {
+            LangUtil.rethrowUnchecked(Objects.requireNonNull(firstFailure));
+        }
+        return states;
+    }
+
+    private static void requireNoMistake(int ordinal, InstanceProfile profile, Throwable failure)
+            throws ConfigException {
+        if (failure instanceof IsolationError isolation) {
+            throw new ConfigException(problem(ordinal, isolation));
+        }
+        boolean isCustomized = profile.process() != null || !profile.settings().isEmpty();
+        if (isCustomized && (failure instanceof MachineLostException || failure instanceof IllegalArgumentException)) {
+            throw new ConfigException(problem(ordinal, profile, (Exception) failure));
+        }
     }
 
     private static List<Part> parts(
@@ -96,19 +152,7 @@ final class InstanceFactory {
                 problems.add(problem(i, own.profile(), e));
             }
         }
-        for (int i = 0; i < parts.size() && problems.isEmpty(); i++) {
-            Part part = parts.get(i);
-            try {
-                if (part.profile().process() != null
-                        || !part.profile().settings().isEmpty()) {
-                    part.replicas().create();
-                }
-            } catch (MachineLostException | IllegalArgumentException e) {
-                problems.add(problem(i, part.profile(), e));
-            } catch (IsolationError e) {
-                problems.add(problem(i, e));
-            }
-        }
+
         if (!problems.isEmpty()) {
             parts.forEach(Part::discard);
             throw new ConfigException(problems);

@@ -5,6 +5,7 @@ import io.dsfm.ratis.node.monitoring.Housekeeping;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Eraser;
+import io.dsfm.ratis.node.snapshot.NeededRebuild;
 import io.dsfm.ratis.node.snapshot.NodeRebuild;
 import io.dsfm.ratis.node.snapshot.OldestData;
 import io.dsfm.ratis.node.snapshot.PeerSnapshots;
@@ -25,6 +26,7 @@ final class MaintenanceParts {
     private final OldestData oldest;
     private final Eraser eraser;
     private final NodeRebuild rebuild;
+    private final NeededRebuild neededRebuild;
 
     MaintenanceParts(
             PeerNetwork network,
@@ -44,6 +46,8 @@ final class MaintenanceParts {
                 snapshotParts.loader(),
                 peers,
                 group.leadership().rules().arbiter().stall());
+        neededRebuild = new NeededRebuild(group.leadership(), network, store, snapshots, rebuild);
+        snapshots.borrowFrom(new PeerSnapshots(network, storage.log(), group.members(), execution.feed(), store));
         housekeeping = new Housekeeping(
                 execution, rebuild, snapshots, group.leadership(), group.peers().snapshotPolls::executedIndex);
         oldest = new OldestData(store, execution, requests.clock()::now);
@@ -61,6 +65,7 @@ final class MaintenanceParts {
 
     void run() {
         housekeeping.run();
+        neededRebuild.tick();
     }
 
     void stop() throws InterruptedException {

@@ -119,6 +119,11 @@ final class NodeParts {
         execution = executing.execution();
         digests = executing.digests();
         snapshotParts = SnapshotParts.create(stored, storage, execution, builds, fatal);
+        snapshotParts
+                .loader()
+                .replaceRefused(
+                        !stored.members().others(config.node()).isEmpty(),
+                        () -> !archive.changedJar().isEmpty());
         Snapshots snapshots = snapshotParts.snapshots();
         VersionChange change = new VersionChange(
                 execution,

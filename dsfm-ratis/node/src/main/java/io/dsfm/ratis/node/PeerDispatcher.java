@@ -73,6 +73,9 @@ record PeerDispatcher(
                 peers.snapshotPolls.onRead(from, request.getSnapshotRead()).thenApply(reply::setSnapshotChunk);
             case SNAPSHOT_SUPPLY ->
                 peers.snapshotPolls.onSupply(from, request.getSnapshotSupply()).thenApply(reply::setSnapshotEntry);
+            case RELEASED_STATE_POLL ->
+                completedFuture(
+                        reply.setReleasedStateReport(peers.snapshotPolls.onPoll(request.getReleasedStatePoll())));
             case FALLBACK_POLL ->
                 peers.fallbacks.onPoll(request.getFallbackPoll()).thenApply(reply::setFallbackReport);
             case CALL_POLL -> calls.decisions().onPoll(request.getCallPoll()).thenApply(reply::setCallReport);

@@ -89,8 +89,7 @@ final class RequestParts {
                 metrics,
                 fatal);
         inputPath.pauseTimersWhile(() -> group.peers().heapNotices.mustTimersWait()
-                || execution.release().problem() != null
-                || execution.release().checkpoints().awaitsChosenState());
+                || execution.release().problem() != null);
         inputPath.inlineCheckpointsWhile(features::supportsInlineCheckpoints);
         group.disputes().connect(this::decide);
         group.calls().connect(features::whyNoDecisions);

@@ -41,6 +41,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -108,6 +109,7 @@ abstract class ExecutionFixture {
                 PLAIN,
                 InstanceProfile.of(PLAIN.variant()),
                 replicas,
+                CompletableFuture.completedFuture(replicas.create()),
                 feed,
                 EarlierVotes.read(directory),
                 LastCalls.open(directory, 1),

@@ -11,7 +11,7 @@ import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.Owner;
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.core.base.replica.Replica;
-import io.dsfm.ratis.node.instance.InstanceState;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.node.snapshot.DataVersion;
 import io.dsfm.ratis.node.snapshot.LocalSnapshots;
 import io.dsfm.ratis.node.snapshot.SnapshotLoader;
@@ -151,8 +151,8 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         CompletableFuture<Snapshots.Taken> taking = takeUntilWritten(snapshots);
 
         execution.release().onFarBehind(instance);
-        eventually("it has stopped", () -> instance.state() == InstanceState.STOPPED);
-        instance.rebuild(instance.quarantine().unsoundThrough());
+        eventually("it has stopped", () -> instance.state() == State.STOPPED);
+        instance.rebuild(instance.life().unsoundThrough());
         eventually("it is trusted again", instance::isTrusted);
         seals.remove().run();
 

@@ -16,9 +16,9 @@ import io.dsfm.ratis.config.NodeConfig.Dispute;
 import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.proto.InstanceFault;
 import io.dsfm.ratis.proto.SkipStep;
 import java.nio.ByteBuffer;
@@ -216,7 +216,7 @@ final class ProcessInstanceTest {
                 submit(client, "after", 100);
             }
             assertThat(group.digestsAt(600)).hasSize(1);
-            assertThat(last(group, "n1").state()).isEqualTo(InstanceState.TRUSTED);
+            assertThat(last(group, "n1").state()).isEqualTo(State.TRUSTED);
         }
     }
 
@@ -259,7 +259,7 @@ final class ProcessInstanceTest {
             submit(client, "before", 5);
             client.submit(input("take 1500")).get(120, TimeUnit.SECONDS);
             submit(client, "after", 5);
-            assertThat(last(group, "n1").state()).isEqualTo(InstanceState.TRUSTED);
+            assertThat(last(group, "n1").state()).isEqualTo(State.TRUSTED);
         }
     }
 

@@ -10,8 +10,8 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Arbitration;
 import io.dsfm.ratis.config.NodeConfig.Dispute;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.proto.InstanceStatus;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -224,7 +224,7 @@ final class QuarantineTest {
                 eventually("both have caught up", () -> stalled.progress().sequence() == 5);
                 stalled.pause();
                 submit(client, "without it", 5);
-                eventually("it is quarantined", () -> stalled.state() == InstanceState.QUARANTINED);
+                eventually("it is quarantined", () -> stalled.state() == State.QUARANTINED);
                 stalled.resume();
                 submit(client, "after", 5);
             }

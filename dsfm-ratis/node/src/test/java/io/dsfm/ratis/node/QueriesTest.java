@@ -194,11 +194,13 @@ final class QueriesTest {
     private void startLeader(ReleaseLevel level) throws Exception {
         feed.open();
         for (StateMachineProvider provider : List.of(provider(slow, "plain"), provider(fast, "other"))) {
+            Replicas replicas = new Replicas(provider);
             instances.add(new Instance(
                     instances.size(),
                     provider,
                     InstanceProfile.of(provider.variant()),
-                    new Replicas(provider),
+                    replicas,
+                    CompletableFuture.completedFuture(replicas.create()),
                     feed,
                     EarlierVotes.read(directory),
                     LastCalls.open(directory, 2),

@@ -40,7 +40,7 @@ public class Arbiter {
 
     private final OutcomeRing ring;
     private final InstanceTracker tracker;
-    // The tracker's arrays.
+    // The tracker's arrays, which only it writes.
     private final boolean[] isTrusted;
     private final long[] offered;
 
@@ -76,7 +76,7 @@ public class Arbiter {
         isTrusted = tracker.isTrusted;
         offered = tracker.offered;
         truncations = new Truncations(instances);
-        chooser = new OutcomeChooser(policy, isTrusted, effects::waivedThroughIndex);
+        chooser = new OutcomeChooser(policy, isTrusted);
     }
 
     /**
@@ -472,7 +472,7 @@ public class Arbiter {
     }
 
     private void quarantine(int instance, QuarantineReason reason) {
-        isTrusted[instance] = false;
+        tracker.distrust(instance);
         effects.quarantine(instance, reason);
         highest = Math.max(decided, tracker.mostOffered());
         dropAfterHighest();

@@ -23,11 +23,6 @@ public interface ArbiterEffects {
     /** Requests a rebuild of an instance, which then returns through {@link Arbiter#tryReadmit}. */
     void quarantine(int instance, QuarantineReason reason);
 
-    /** Returns the last entry whose outcomes an operator's choice leaves to fewer instances than the policy needs, or 0. */
-    default long waivedThroughIndex() {
-        return 0;
-    }
-
     /** Reports that results are halted: instances disagree at {@code position} and no outcome has a majority. */
     void halted(long position);
 

@@ -48,6 +48,10 @@ final class InstanceTracker {
         isCatchingUp[instance] = position < highest;
     }
 
+    void distrust(int instance) {
+        isTrusted[instance] = false;
+    }
+
     void onOffered(int instance, long position, long highest, long nowNanos) {
         offered[instance] = position;
         if (isCatchingUp[instance]) {

@@ -2,7 +2,6 @@ package io.dsfm.ratis.core.race;
 
 import io.dsfm.ratis.core.base.outcome.OutcomeRun;
 import java.util.Arrays;
-import java.util.function.LongSupplier;
 
 /**
  * Applies the {@link ReleasePolicy} for an {@link Arbiter}, and keeps score of which instance is first.
@@ -12,18 +11,17 @@ import java.util.function.LongSupplier;
 final class OutcomeChooser {
 
     private final ReleasePolicy policy;
-    /** The arbiter's array, which it keeps up to date. */
+    /** The tracker's array, which it keeps up to date. */
     private final boolean[] isTrusted;
 
-    private final LongSupplier waivedThroughIndex;
     private final LeadTimes[] leadTimes;
     /** For {@link ReleasePolicy.Sticky}: how often each instance was first in the current window. */
     private final int[] windowWins;
 
     private int followed;
 
-    OutcomeChooser(ReleasePolicy policy, boolean[] isTrusted, LongSupplier waivedThroughIndex) {
-        this.waivedThroughIndex = waivedThroughIndex;
+    OutcomeChooser(ReleasePolicy policy, boolean[] isTrusted) {
+
         this.policy = policy;
         this.isTrusted = isTrusted;
         leadTimes = new LeadTimes[isTrusted.length];
@@ -72,16 +70,16 @@ final class OutcomeChooser {
                 return i;
             }
         }
-        return isWaived(outcomes, first) ? first : -1;
+        return isUncontested(outcomes, first) ? first : -1;
     }
 
     /**
-     * Whether every trusted instance has computed the outcome, and it needs no others: an operator's choice covers it, or it has no
-     * new output, like a retry's. No checkpoint would decide the latter, so it would hold up the snapshot for a rebuild.
+     * Whether every trusted instance has computed the outcome, and it has no new output, like a retry's. No checkpoint
+     * would decide it, so it would hold up the snapshot for a rebuild.
      */
-    private boolean isWaived(OutcomeSet outcomes, int instance) {
+    private boolean isUncontested(OutcomeSet outcomes, int instance) {
         OutcomeRun outcome = outcomes.byInstance[instance];
-        if (outcome == null || outcome.isNewResult() && outcome.logIndex() > waivedThroughIndex.getAsLong()) {
+        if (outcome == null || outcome.isNewResult()) {
             return false;
         }
         int trusted = 0;

@@ -8,6 +8,7 @@ import io.dsfm.ratis.core.base.outcome.CheckpointAt;
 import io.dsfm.ratis.core.fault.dispute.Hold;
 import io.dsfm.ratis.core.fault.dispute.NodeStance;
 import io.dsfm.ratis.core.fault.dispute.Stance;
+import io.dsfm.ratis.core.fault.recovery.Headway;
 import io.dsfm.ratis.core.race.Arbiter;
 import io.dsfm.ratis.core.race.ReleasePolicy;
 import java.util.Collections;
@@ -32,11 +33,6 @@ public final class CheckpointRule {
         /** See {@link MajorityTracker#agreed}. */
         long decidedIndex();
 
-        /** Returns the last entry whose results need no majority because of an operator's choice, or 0. */
-        default long waivedThroughIndex() {
-            return 0;
-        }
-
         /** Returns the first sequence that an instance contradicts, and that the group has not upheld. */
         OptionalLong firstDissent();
 
@@ -51,6 +47,9 @@ public final class CheckpointRule {
     private record Due(long term, long decisionIndex, Input.Checkpoint checkpoint) {
         static final Due NONE = new Due(0, 0, Input.Checkpoint.NONE);
     }
+
+    /** After this long without a release, the voters compare one result at a time. */
+    private static final long STEPWISE_NANOS = 500_000_000L;
 
     private final ReleaseGate gate;
     private final ResultCheck check;
@@ -73,6 +72,11 @@ public final class CheckpointRule {
 
     /** The last entry of the snapshot from which the instances started. */
     private long restoredIndex;
+
+    private final Headway releases = new Headway();
+
+    /** The last result that was reported on its own, or -1. */
+    private long steppedSequence = -1;
 
     public CheckpointRule(
             ReleaseGate gate, Arbiter arbiter, Instances instances, ReleasePolicy policy, boolean trustsReleased) {
@@ -184,14 +188,7 @@ public final class CheckpointRule {
                     ? CheckpointAt.NONE
                     : Objects.requireNonNullElse(check.resultAt(disputed.orElse(0)), CheckpointAt.NONE);
         }
-        return majority == null || isWaived(check.decided())
-                ? check.decided()
-                : majority.agreed(voters, instances.decidedIndex());
-    }
-
-    private boolean isWaived(CheckpointAt result) {
-        long throughIndex = instances.waivedThroughIndex();
-        return throughIndex > 0 && result.entry().index() <= throughIndex;
+        return majority == null ? check.decided() : majority.agreed(voters, instances.decidedIndex());
     }
 
     /** Returns the checkpoint that this node may write as the leader of {@code term}, after the decision at that index. */
@@ -203,11 +200,12 @@ public final class CheckpointRule {
     /**
      * All instances were restored from the snapshot that ends at this index and sequence.
      *
+     * @param reflectedIndex the state agrees with the choices through this entry, even those that follow it
      * @param implied records a decision that the snapshot implies, and returns all decisions
      */
-    public void restart(long index, long sequence, Function<Input.Decision, Decisions> implied) {
+    public void restart(long index, long sequence, long reflectedIndex, Function<Input.Decision, Decisions> implied) {
         restoredIndex = index;
-        needsReplay = decisions.isRevoked(index, sequence);
+        needsReplay = decisions.isRevoked(Math.max(index, reflectedIndex), sequence);
         isContradicted = false;
         chosenSequence = 0;
         forgetChoices();
@@ -237,7 +235,7 @@ public final class CheckpointRule {
         return !decisions.isHalted();
     }
 
-    public NodeStance stance(List<Stance> stances, boolean isBlocked) {
+    public NodeStance stance(List<Stance> stances, boolean isBlocked, long nowNanos) {
         if (needsReplay) {
             return new NodeStance(
                     decisionIndex(),
@@ -246,7 +244,22 @@ public final class CheckpointRule {
                     false,
                     Collections.nCopies(stances.size(), new Stance(0, null, true)));
         }
-        return new NodeStance(decisionIndex(), check.decided(), check.checked().sequence(), isBlocked, stances);
+        return new NodeStance(
+                decisionIndex(), reportedResult(nowNanos), check.checked().sequence(), isBlocked, stances);
+    }
+
+    /** If two voters are wrong on different inputs, no last result has a majority, although the next one does. */
+    private CheckpointAt reportedResult(long nowNanos) {
+        long released = check.checked().sequence();
+        if (majority == null || check.decided().sequence() <= released + 1) {
+            return check.decided();
+        }
+        boolean isStuck = releases.idleNanos(released, nowNanos) > STEPWISE_NANOS;
+        if (!isStuck && steppedSequence < released) {
+            return check.decided();
+        }
+        steppedSequence = released + 1;
+        return Objects.requireNonNull(check.resultAt(steppedSequence));
     }
 
     /** A node that started from a snapshot reflects the decisions in it, although it has not seen them. */

@@ -20,8 +20,6 @@ final class ArbiterTest implements EachResult {
     private final List<Outcome> results = new ArrayList<>();
     private final Arbiter arbiter = arbiter(3, ReleasePolicy.EARLIEST, DisputePolicy.HALT);
 
-    private long waivedThroughIndex;
-
     private Arbiter arbiter(int instances, ReleasePolicy policy, DisputePolicy disputePolicy) {
         return new Arbiter(instances, LEAD_MAX, policy, disputePolicy, this);
     }
@@ -46,11 +44,6 @@ final class ArbiterTest implements EachResult {
         effects.add("halted " + position);
     }
 
-    @Override
-    public long waivedThroughIndex() {
-        return waivedThroughIndex;
-    }
-
     private List<Long> positions() {
         return results.stream().map(Outcome::position).toList();
     }
@@ -64,19 +57,6 @@ final class ArbiterTest implements EachResult {
 
         arbiter.truncate(6, 9, 7);
         assertThat(arbiter.isTrusted(0)).isTrue();
-    }
-
-    @Test
-    void aChoiceWaivesAgreementOnlyForEarlierEntriesAndOnlyWithoutASecondInstance() {
-        Arbiter agreeing = arbiter(2, new ReleasePolicy.Agree(2), DisputePolicy.HALT);
-        waivedThroughIndex = executed(1).logIndex();
-        agreeing.offer(0, executed(1), 0);
-        agreeing.offer(0, executed(2), 0);
-        assertThat(results).isEmpty();
-
-        agreeing.onUntrusted(1, QuarantineReason.DISAGREED);
-
-        assertThat(positions()).containsExactly(1L);
     }
 
     @Test

@@ -47,7 +47,7 @@ final class SimCheckpoints implements CheckpointRule.Instances, AppendRule.View 
     void restart(SimSnapshot snapshot) {
         dissents.clear();
         long index = snapshot.last().index();
-        rule.restart(index, snapshot.sequence(), implied -> decisions().with(index, implied));
+        rule.restart(index, snapshot.sequence(), 0, implied -> decisions().with(index, implied));
         arbiter.onChoosing(!node.scenario.rules.hasCheckpoints());
     }
 

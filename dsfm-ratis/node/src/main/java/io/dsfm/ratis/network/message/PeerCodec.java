@@ -8,12 +8,24 @@ import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.log.Skips.Skip;
 import io.dsfm.ratis.core.base.outcome.CheckpointAt;
+import io.dsfm.ratis.core.fault.dispute.StateVote;
 import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.proto.Peer;
 
 /** Parses the messages of {@code peer.proto}, and converts the values that several of them share. */
 public final class PeerCodec {
     private PeerCodec() {}
+
+    public static Peer.StateReport.Vote encode(StateVote vote) {
+        return Peer.StateReport.Vote.newBuilder()
+                .setKind(Peer.StateReport.Vote.Kind.valueOf(vote.kind().name()))
+                .setDigest(vote.digest())
+                .build();
+    }
+
+    public static StateVote decode(Peer.StateReport.Vote vote) {
+        return new StateVote(StateVote.Kind.valueOf(vote.getKind().name()), vote.getDigest());
+    }
 
     /**
      * Parses a message, or throws {@link IllegalArgumentException}.

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.instance;
 import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.machine.ExecutionException;
 import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
@@ -186,7 +187,7 @@ final class CallGate {
                 if (skipOf(call) != null
                         || isTruncated(call)
                         || instance.isEnded()
-                        || instance.state() == InstanceState.RESTORING) {
+                        || instance.state() == State.RESTORING) {
                     throw new GivenUp();
                 }
                 if (isKept || System.nanoTime() - startNanos > timeoutNanos || isQuarantinedIn(wait)) {
@@ -211,7 +212,7 @@ final class CallGate {
     }
 
     private boolean isQuarantined() {
-        return instance.state() == InstanceState.QUARANTINED;
+        return instance.life().isQuarantined();
     }
 
     @Nullable

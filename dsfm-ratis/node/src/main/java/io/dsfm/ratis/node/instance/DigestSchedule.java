@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
@@ -13,8 +14,8 @@ import java.util.stream.IntStream;
  * Spaces a node's periodic state digests by their measured cost, so that they take at most 1% of each instance's time.
  *
  * <p>Digests can be compared only at the same sequence. The first instance to reach a sequence therefore decides for
- * all, and skips it unless every instance can afford it. Results would wait for a single instance, so it takes no
- * periodic digests while they are slow.
+ * all, and skips it unless every instance can afford it. Results wait for a leader's only instance, so its slow digests get a
+ * smaller share.
  *
  * <p>Threading: any thread.
  */
@@ -27,6 +28,7 @@ public final class DigestSchedule {
     /** A digest that takes this long is slow even the first time. */
     private static final long VERY_SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private static final int LEADER_COST_FACTOR = 8;
     private static final int CHANGES_MAX = 4_096;
 
     private final List<Cost> costs = new ArrayList<>();
@@ -35,6 +37,7 @@ public final class DigestSchedule {
     /** The sequences from which on digests are taken or skipped. Before the first one, they are taken. */
     private final TreeMap<Long, Boolean> changes = new TreeMap<>();
 
+    private volatile BooleanSupplier isLeader = () -> false;
     private long decidedThrough;
     private long skipped;
 
@@ -61,6 +64,10 @@ public final class DigestSchedule {
         this.nanoClock = nanoClock;
         this.listener = listener;
         IntStream.range(0, instances).forEach(ordinal -> costs.add(new Cost(nanoClock.getAsLong())));
+    }
+
+    public void leadsWhile(BooleanSupplier condition) {
+        isLeader = condition;
     }
 
     /** Returns the schedule as one instance's replicas see it. */
@@ -111,9 +118,7 @@ public final class DigestSchedule {
 
     /** After skipping, waits for a round multiple of the interval, so that nodes with different costs have digests in common. */
     private boolean tryTake(long multiple) {
-        if (costs.size() == 1 && costs.get(0).isSlow) {
-            return false;
-        }
+
         if (!isAffordable()) {
             refused++;
             return false;
@@ -138,7 +143,8 @@ public final class DigestSchedule {
     private synchronized boolean record(Cost cost, long costNanos, long nowNanos) {
         cost.isSlow = costNanos >= VERY_SLOW_NANOS || costNanos >= SLOW_NANOS && cost.lastNanos >= SLOW_NANOS;
         cost.lastNanos = costNanos;
-        cost.budget.charge(costNanos, nowNanos);
+        boolean delaysResults = cost.isSlow && costs.size() == 1 && isLeader.getAsBoolean();
+        cost.budget.charge(delaysResults ? LEADER_COST_FACTOR * costNanos : costNanos, nowNanos);
         return cost.isSlow;
     }
 

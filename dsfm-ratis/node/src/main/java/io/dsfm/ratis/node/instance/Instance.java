@@ -9,6 +9,8 @@ import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.machine.VersionException;
 import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
 import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.node.instance.OutcomeQueue.Failed;
 import io.dsfm.ratis.node.instance.OutcomeQueue.Rebuilt;
@@ -22,14 +24,15 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * One running copy of a variant, with its own thread. It executes log entries as soon as they are appended, rolls back
- * after a truncation, runs tasks between entries, and queues its outcomes for the release thread. {@link InstanceState}
- * shows its lifecycle.
+ * after a truncation, runs tasks between entries, and queues its outcomes for the release thread. {@link InstanceLife} shows its lifecycle.
  *
  * <p>Threading: only the thread in {@link #run} touches the replica. Any thread may call {@link #execute}. The release
  * thread polls {@link #outcomes} and decides whether the instance is trusted.
@@ -61,13 +64,19 @@ public final class Instance implements Runnable {
     private final Fatal fatal;
     private final Wake wake;
     private final TaskQueue tasks = new TaskQueue();
-    private final Quarantine quarantine = new Quarantine();
-    private final OutcomeWriter writer = new OutcomeWriter(this, quarantine, this::reportProgress);
+    private final InstanceLife life = new InstanceLife();
+    private final OutcomeWriter writer = new OutcomeWriter(this, life, this::reportProgress);
     private final InstanceFaults faults = new InstanceFaults();
     private final ProcessReplacement replacement;
     private final Rebuilder rebuilder;
     private final InstanceThread thread;
     private final CallGate gate;
+
+    /** Completes once no other thread uses the store. */
+    private final CompletableFuture<?> created;
+
+    private final AtomicLong taskSteps = new AtomicLong();
+
     final AbandonedThreads abandoned;
     public final StateSamples samples = new StateSamples();
     final RecentCalls sentCalls = new RecentCalls();
@@ -76,6 +85,12 @@ public final class Instance implements Runnable {
     private InstanceListener listener;
 
     private Replica replica;
+
+    /** The entry before the last one that was executed. */
+    private long previousIndex;
+
+    /** After a {@link #rewind}, the entry at which the instance is back where it was; otherwise 0. */
+    private volatile long rewoundFromIndex;
 
     private volatile Progress progress;
     private volatile boolean isStopped;
@@ -89,6 +104,7 @@ public final class Instance implements Runnable {
      *
      * @param ordinal its position in the node's configuration and among the feed's readers, from 0
      * @param store creates and restores its state
+     * @param first its initial state. If that has failed or is late, the instance starts stopped
      * @param earlierVotes what version 1.0 has promised about calls
      * @param lastCalls records its calls
      * @param wake how its thread waits when idle
@@ -99,6 +115,7 @@ public final class Instance implements Runnable {
             StateMachineProvider provider,
             InstanceProfile profile,
             ReplicaStore store,
+            CompletableFuture<Replica> first,
             EntryFeed feed,
             EarlierVotes earlierVotes,
             LastCalls lastCalls,
@@ -113,8 +130,13 @@ public final class Instance implements Runnable {
         this.fatal = fatal;
         this.abandoned = new AbandonedThreads(fatal);
         this.replacement = new ProcessReplacement(store, feed, this::signal, profile.label());
-        this.rebuilder = new Rebuilder(store, feed, quarantine, replacement);
-        this.replica = store.create();
+        this.rebuilder = new Rebuilder(store, feed, life, replacement);
+        this.created = first.handle((made, failure) -> true);
+        boolean hasState = first.isDone() && !first.isCompletedExceptionally();
+        this.replica = hasState ? first.join() : Replica.empty(provider.specificationVersion());
+        if (!hasState) {
+            life.onUnrestored();
+        }
         this.progress = Progress.of(replica);
         this.gate = new CallGate(this, feed, earlierVotes, lastCalls);
         this.thread = new InstanceThread("instance-" + ordinal + "-" + provider.variant(), this, gate, abandoned);
@@ -125,6 +147,9 @@ public final class Instance implements Runnable {
     public void start(LeadLimit limit, InstanceListener events) {
         leadLimit = limit;
         listener = events;
+        if (!isTrusted()) {
+            writer.append(new Failed(QuarantineReason.LOST));
+        }
         thread.start();
     }
 
@@ -134,7 +159,7 @@ public final class Instance implements Runnable {
         if (!thread.isStarted()) {
             store.dispose(); // the node failed to start
         }
-        if (!thread.awaitEnd(state() == InstanceState.RESTORING)) {
+        if (!thread.awaitEnd(state() == State.RESTORING)) {
             LOG.warn("instance did not stop in time, abandoning its thread: instance={}", this);
         }
     }
@@ -179,6 +204,7 @@ public final class Instance implements Runnable {
         CompletableFuture<T> result = new CompletableFuture<>();
         Runnable runnable = () -> {
             try {
+                onTaskStep();
                 calls().attach(replica, result);
                 result.complete(task.run(replica));
             } catch (CallMarker.Abandoned e) {
@@ -204,11 +230,15 @@ public final class Instance implements Runnable {
      * Replaces the instance's state, on its thread. The instance must be paused.
      *
      * @param attempts how many times to try if the host process is lost during the restore
+     * @param tryBegin returns false if the instance is too late
      * @return the progress after the restore; fails with {@link MachineLostException} if every attempt lost the process
      */
     public CompletableFuture<Progress> replaceState(
-            int attempts, Callable<Replica> empty, Task<@Nullable Void> restore) {
+            int attempts, BooleanSupplier tryBegin, Callable<Replica> empty, Task<@Nullable Void> restore) {
         return execute(old -> {
+            if (!tryBegin.getAsBoolean()) {
+                throw new IOException("the node has continued without this instance");
+            }
             samples.forgetAfter(0);
             replacement.cancel();
             for (int left = attempts - 1; ; left--) {
@@ -227,9 +257,67 @@ public final class Instance implements Runnable {
         });
     }
 
+    /** Builds another state with the instance's {@link #store}. */
+    public interface Detour {
+        /** Returns a state within the committed log from which the instance continues, or null for the node's newest snapshot. */
+        @Nullable
+        Replica run() throws IOException;
+    }
+
+    /**
+     * Lends the instance's thread and memory to other work, after which the instance replays its way back. As after a rollback, it stays
+     * trusted, and its repeated outcomes are ignored.
+     */
+    public CompletableFuture<Boolean> rewind(Detour detour) {
+        return execute(old -> {
+            if (isPaused) {
+                throw new IOException("the node's state is being replaced");
+            }
+            long index = Math.min(old.lastIndex(), feed.committed().index());
+            rewoundFromIndex = Math.max(rewoundFromIndex, old.lastIndex());
+            replacement.cancel();
+            samples.onRewinding();
+            replica = Replica.empty(old.version());
+            Replica built = null;
+            try {
+                built = detour.run();
+                return true;
+            } finally {
+                continueWith(built, index);
+            }
+        });
+    }
+
+    private void continueWith(@Nullable Replica built, long index) {
+        try {
+            if (state() != State.STOPPED || built != null) {
+                replica = built == null ? restore(index) : built;
+            }
+        } catch (RuntimeException e) {
+            onFailedBetweenInputs(e);
+        }
+    }
+
+    private Replica restore(long index) {
+        try {
+            return store.restore(index);
+        } catch (MachineLostException | VersionException e) {
+            throw e;
+        } catch (IOException | RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+            throw new ExecutionException("cannot restore the state: index=" + index + ", " + e, e);
+        }
+    }
+
+    /** No output was wrong, so any snapshot will do. */
+    private void onFailedBetweenInputs(RuntimeException e) {
+        LOG.error("instance stopped, it will be restored from a snapshot: instance={}, {}", this, e.getMessage(), e);
+        life.onFailed();
+        fail(QuarantineReason.THREW, life.isFoundWrong() ? progress.index() : InstanceLife.SOUND);
+    }
+
     @Override
     public void run() {
-        run(() -> {});
+        run(created::join);
     }
 
     private void run(Runnable first) {
@@ -275,17 +363,17 @@ public final class Instance implements Runnable {
 
     private void takeOver(MachineCall left) {
         isBusyWithTask = false;
-        boolean isWrong = quarantine.isFoundWrong() && !left.isSkippable();
-        fail(QuarantineReason.ABANDONED, isWrong ? left.index() : Quarantine.SOUND);
+        boolean isWrong = life.isFoundWrong() && !left.isSkippable();
+        fail(QuarantineReason.ABANDONED, isWrong ? left.index() : InstanceLife.SOUND);
         store.forgetLatest();
         replica.unlinkKeys(); // nothing erases them any more
-        replica = store.create(); // for the tasks that run before the rebuild
+        replica = Replica.empty(replica.version()); // for the tasks that run before the rebuild
     }
 
     /** Lets an instance that an input or a missing version has stopped rebuild from an earlier snapshot. */
     public void allowAnySnapshot() {
-        CompletableFuture<?> unused = execute(stopped ->
-                state() == InstanceState.STOPPED && faults.missingVersion() == 0 && quarantine.stop(Quarantine.SOUND));
+        CompletableFuture<?> unused = execute(
+                stopped -> state() == State.STOPPED && faults.missingVersion() == 0 && life.stop(InstanceLife.SOUND));
     }
 
     private boolean doTasks() {
@@ -313,6 +401,9 @@ public final class Instance implements Runnable {
         } catch (VersionException e) {
             onOtherVersion(e);
             return true;
+        } catch (ExecutionException e) {
+            onFailedBetweenInputs(e);
+            return true;
         }
     }
 
@@ -321,11 +412,11 @@ public final class Instance implements Runnable {
         if (store.tryBeginWith(e.version())) {
             LOG.info(
                     "the log starts with another version, switching to it: instance={}, version={}", this, e.version());
-            fail(QuarantineReason.LOST, Quarantine.SOUND);
+            fail(QuarantineReason.LOST, InstanceLife.SOUND);
             return;
         }
         faults.onMissingVersion(this, e.version());
-        fail(QuarantineReason.WITHOUT_VERSION, Quarantine.WITHOUT_VERSION);
+        fail(QuarantineReason.WITHOUT_VERSION, InstanceLife.WITHOUT_VERSION);
     }
 
     public ReplicaStore store() {
@@ -333,8 +424,12 @@ public final class Instance implements Runnable {
     }
 
     private boolean doNext() throws IOException {
-        if (quarantine.isStopped(replica.lastIndex())) {
-            return quarantine.canRebuild() && startRebuild();
+        State state = life.betweenEntries(replica.lastIndex());
+        if (state == State.STOPPED) {
+            return life.canRebuild() && startRebuild();
+        }
+        if (state == State.LAGGING) {
+            return tryEndLag();
         }
         if (store.isLost()) {
             throw new MachineLostException("its host process exited");
@@ -345,12 +440,15 @@ public final class Instance implements Runnable {
         samples.betweenEntries(replica);
         // If no other instance can produce results, rejoin before catching up, since the missing results must come from
         // this one.
-        if (quarantine.isRebuilding()
-                && (replica.lastIndex() >= feed.committed().index() || leadLimit.isNeeded(ordinal))) {
+        if (state == State.REBUILDING
+                && (replica.lastIndex() >= feed.committed().index() || isNeeded() || listener.needsInstances())) {
             offer();
         }
         isHeldBack = isTrusted() && leadLimit.mustWait(ordinal, replica.position());
         isAwaitingStandby = isTrusted() && replacement.mustWait();
+        if (isAwaitingStandby) {
+            onTaskStep();
+        }
         if (isHeldBack) { // check again: slower instances wake this one only after they see the flag
             isHeldBack = leadLimit.mustWait(ordinal, replica.position());
         }
@@ -375,7 +473,8 @@ public final class Instance implements Runnable {
 
     private void execute(InputBatch batch) {
         long committedIndex = feed.committed().index();
-        boolean isReplay = quarantine.isRebuilding() || feed.isReplay(ordinal, batch.index());
+        previousIndex = replica.lastIndex();
+        boolean isReplay = state() == State.REBUILDING || feed.isReplay(ordinal, batch.index());
         replica.replay(isReplay);
         replica.forgetBefore(committedIndex);
         if (batch.index() > committedIndex) {
@@ -394,7 +493,7 @@ public final class Instance implements Runnable {
             }
         } catch (CallGate.GivenUp e) {
             store.abandon("its call was skipped or truncated");
-            fail(QuarantineReason.ABANDONED, Quarantine.SOUND);
+            fail(QuarantineReason.ABANDONED, InstanceLife.SOUND);
             return;
         } catch (MachineLostException e) {
             onLost(e, batch.index());
@@ -408,7 +507,7 @@ public final class Instance implements Runnable {
             return;
         }
         // Before the progress is published, so that it counts for no vote and no acknowledgement.
-        if (mismatch != null && state() != InstanceState.QUARANTINED) {
+        if (mismatch != null && state() != State.QUARANTINED) {
             writer.onContradicted(replica, mismatch);
         }
         publish();
@@ -418,7 +517,7 @@ public final class Instance implements Runnable {
         if (replica.canRevertTo(index)) {
             replica.revertTo(index);
         } else {
-            replica = store.restore(index);
+            replica = restore(index);
         }
         writer.pass(new RolledBack(epoch));
         publish();
@@ -436,10 +535,22 @@ public final class Instance implements Runnable {
     }
 
     private void fail(QuarantineReason reason, long throughIndex) {
-        if (quarantine.stop(throughIndex)) {
+        if (life.stop(throughIndex)) {
             writer.append(new Failed(reason));
         }
         reportProgress();
+    }
+
+    /** A rebuild ignores truncations, so the instance first waits for the commit of what it has executed. */
+    private boolean tryEndLag() {
+        boolean isCommitted = feed.committed().index() >= replica.lastIndex(); // read before the term
+        boolean isInLog = feed.isOpen() && feed.termAt(replica.lastIndex()) == replica.lastTerm();
+        if (isInLog && !isCommitted) {
+            return false;
+        }
+        feed.restartReader(ordinal);
+        life.onLagEnded(isInLog);
+        return true;
     }
 
     private boolean startRebuild() {
@@ -450,7 +561,7 @@ public final class Instance implements Runnable {
         replica = restored;
         samples.forgetAfter(0);
         faults.onRebuilding();
-        quarantine.onRebuilding();
+        life.onRebuilding();
         feed.restartReader(ordinal);
         publish();
         return true;
@@ -459,11 +570,17 @@ public final class Instance implements Runnable {
     /** Asks to be trusted again. A rebuild executes only committed entries, so earlier truncations do not matter. */
     private void offer() {
         long epoch = feed.restartReader(ordinal);
-        quarantine.offer();
+        life.offer();
         writer.append(new Rebuilt(epoch, replica.position(), replica.chainDigest()));
     }
 
     private void publish() {
+        if (rewoundFromIndex > 0) {
+            onTaskStep();
+            if (replica.lastIndex() >= Math.min(rewoundFromIndex, feed.lastIndex())) {
+                rewoundFromIndex = 0;
+            }
+        }
         progress = Progress.of(replica);
         reportProgress();
     }
@@ -500,36 +617,41 @@ public final class Instance implements Runnable {
 
     /** Quarantines the instance, so that its outcomes are ignored. Called by the release thread. */
     public void distrust(QuarantineReason reason) {
-        if (quarantine.tryDistrust(reason)) {
+        // A host process can be replaced, which gets a spare instance out of a call that may never end.
+        if (life.onDistrusted(reason, profile().process() == null || isNeeded())) {
             store.abandon("the instance is quarantined: " + reason); // it may be hung
         }
         wake.signal();
     }
 
-    /** Rejects the rebuilt state because it does not match the other instances, and forces another rebuild. */
-    public void retry() {
-        quarantine.retry(leadLimit.isNeeded(ordinal));
+    /**
+     * Rejects the rebuilt state, and forces another rebuild.
+     *
+     * @param isOnlyAhead whether its only flaw is that it is past the last result
+     */
+    public void retry(boolean isOnlyAhead) {
+        life.retry(isOnlyAhead || isNeeded());
         wake.signal();
     }
 
     /**
      * Lets a stopped instance rebuild from a snapshot.
      *
-     * @param neededIndex the value of {@link Quarantine#unsoundThrough} for which a suitable snapshot was found
+     * @param neededIndex the value of {@link InstanceLife#unsoundThrough} for which a suitable snapshot was found
      */
     public void rebuild(long neededIndex) {
-        quarantine.allowRebuild(neededIndex);
+        life.allowRebuild(neededIndex);
         wake.signal();
     }
 
     /** Whether the instance's outcomes may become results. */
     public boolean isTrusted() {
-        return quarantine.isTrusted();
+        return life.isTrusted();
     }
 
     /** Returns the number of rebuilds. State from before the latest rebuild must not be trusted. */
     public long rebuilds() {
-        return quarantine.rebuilds();
+        return life.rebuilds();
     }
 
     /** Returns the number of inputs, other than replayed ones, for which the running build produced a fallback. */
@@ -542,8 +664,8 @@ public final class Instance implements Runnable {
         return writer.fallbackLog.last();
     }
 
-    public Quarantine quarantine() {
-        return quarantine;
+    public InstanceLife life() {
+        return life;
     }
 
     public InstanceFaults faults() {
@@ -551,13 +673,19 @@ public final class Instance implements Runnable {
     }
 
     /** Whether the node cannot produce results without this instance. */
-    boolean isNeeded() {
-        return leadLimit.isNeeded(ordinal);
+    public boolean isNeeded() {
+        return leadLimit == null || leadLimit.isNeeded(ordinal);
     }
 
     /** Whether another trusted instance has an outcome at this position. */
     boolean isOvertakenAt(long position) {
         return leadLimit != null && leadLimit.isReachedByOther(ordinal, position);
+    }
+
+    /** Whether it is running a query, which has a deadline of its own. */
+    public boolean isInQuery() {
+        CallMarker.Sample sample = calls().sample();
+        return sample != null && sample.call().kind() == MachineCall.Kind.QUERY;
     }
 
     public boolean isCurrentThread() {
@@ -572,8 +700,8 @@ public final class Instance implements Runnable {
         return thread.calls();
     }
 
-    public InstanceState state() {
-        return quarantine.state();
+    public State state() {
+        return life.state();
     }
 
     /** Whether the instance is waiting because it is too far ahead of another. */
@@ -583,7 +711,21 @@ public final class Instance implements Runnable {
 
     /** Whether the instance is busy with possibly slow work other than the log, such as writing a snapshot. */
     public boolean isBusyWithTask() {
-        return isBusyWithTask || isAwaitingStandby;
+        return isBusyWithTask || isAwaitingStandby || rewoundFromIndex > 0;
+    }
+
+    /** Shows that such work is advancing, so that it does not count as a stall. Any thread may call it. */
+    public void onTaskStep() {
+        taskSteps.incrementAndGet();
+    }
+
+    public long taskSteps() {
+        return taskSteps.get();
+    }
+
+    /** Whether the last executed entry is the first at or after {@code index}. Call it in a task. */
+    public boolean hasJustReached(long index) {
+        return replica.lastIndex() == index || previousIndex < index && index < replica.lastIndex();
     }
 
     public Progress progress() {

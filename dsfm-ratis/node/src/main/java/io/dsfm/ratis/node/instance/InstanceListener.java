@@ -11,4 +11,9 @@ public interface InstanceListener {
 
     /** After a truncation, the instance has rolled back to {@code index} or earlier. */
     void onRolledBack(Instance instance, long index);
+
+    /** Whether the trusted instances cannot supply the next result, because they are tied or too few. */
+    default boolean needsInstances() {
+        return false;
+    }
 }

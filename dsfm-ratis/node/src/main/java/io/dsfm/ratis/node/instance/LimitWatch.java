@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.wire.Envelopes;
 import io.dsfm.statemachine.Digest64;
 import java.io.IOError;
@@ -175,7 +176,7 @@ final class LimitWatch {
         } else if (fault.kind() == Fault.Kind.THREW) {
             stopped.isOver = true;
             boolean isDue = nowNanos - stopped.sinceNanos >= RETRY_NANOS;
-            if (isDue && instance.state() == InstanceState.STOPPED && instance.isNeeded()) {
+            if (isDue && instance.state() == State.STOPPED && instance.isNeeded()) {
                 instance.allowAnySnapshot(); // the rebuild is a replay, and so has wider limits
             }
         }

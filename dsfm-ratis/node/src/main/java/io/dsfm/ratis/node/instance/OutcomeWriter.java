@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.base.outcome.OutcomeListener;
 import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
 import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 
@@ -23,13 +24,13 @@ final class OutcomeWriter {
     final FallbackLog fallbackLog = new FallbackLog();
 
     private final Instance instance;
-    private final Quarantine quarantine;
+    private final InstanceLife life;
     private final Runnable onFull;
 
     /** {@code onFull} makes the release thread drain the queue. */
-    OutcomeWriter(Instance instance, Quarantine quarantine, Runnable onFull) {
+    OutcomeWriter(Instance instance, InstanceLife life, Runnable onFull) {
         this.instance = instance;
-        this.quarantine = quarantine;
+        this.life = life;
         this.onFull = onFull;
     }
 
@@ -38,7 +39,7 @@ final class OutcomeWriter {
             @Override
             public void onResult(ResultRun start, long position) {
                 keepSentCalls(replica, start.outputDigestAt(position), start.chainDigestAt(position));
-                if (quarantine.isRebuilding()) {
+                if (life.isCatchingUp()) {
                     return;
                 }
                 boolean isQueued = queue.offer(start, position);
@@ -72,7 +73,7 @@ final class OutcomeWriter {
         if (isReplay) {
             fallbackLog.onReplayed(replica.sequence(), replica.fallbackCause());
         }
-        if (quarantine.isRebuilding()) {
+        if (life.isCatchingUp()) {
             append(new OutcomeQueue.Replayed(fallback));
             return;
         }
@@ -86,15 +87,15 @@ final class OutcomeWriter {
 
     /** Stops the instance, because it contradicts the checkpoint in its last entry. */
     void onContradicted(Replica replica, CheckpointMismatch mismatch) {
-        boolean wasRebuilding = quarantine.isRebuilding();
-        quarantine.stop(Quarantine.DISSENTING);
+        boolean wasRebuilding = life.isCatchingUp();
+        life.stop(InstanceLife.DISSENTING);
         EntryId entry = new EntryId(replica.lastTerm(), replica.lastIndex());
         append(new OutcomeQueue.Contradicted(entry, mismatch, replica.matchedSequence(), wasRebuilding));
     }
 
     /** Queues an outcome or a marker, unless the instance is rebuilding. */
     void pass(Object element) {
-        if (!quarantine.isRebuilding()) {
+        if (!life.isCatchingUp()) {
             append(element);
         }
     }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.instance;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.machine.VersionException;
 import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
@@ -25,17 +26,17 @@ final class Rebuilder {
 
     private final ReplicaStore store;
     private final EntryFeed feed;
-    private final Quarantine quarantine;
+    private final InstanceLife life;
     private final ProcessReplacement replacement;
     private final RateLimitedWarning warning = new RateLimitedWarning();
 
     /** The entry that was being executed when the host process was last lost. */
     private long lostAtIndex = IDLE;
 
-    Rebuilder(ReplicaStore store, EntryFeed feed, Quarantine quarantine, ProcessReplacement replacement) {
+    Rebuilder(ReplicaStore store, EntryFeed feed, InstanceLife life, ProcessReplacement replacement) {
         this.store = store;
         this.feed = feed;
-        this.quarantine = quarantine;
+        this.life = life;
         this.replacement = replacement;
     }
 
@@ -46,36 +47,38 @@ final class Rebuilder {
      * timeout.
      *
      * @param isNeeded whether the node cannot produce results without this instance
-     * @return the index that the snapshot must reach, or {@link Quarantine#SOUND} for any snapshot
+     * @return the index that the snapshot must reach, or {@link InstanceLife#SOUND} for any snapshot
      */
     long onLost(long atIndex, long lastIndex, boolean isNeeded) {
-        boolean isWrong = quarantine.isFoundWrong();
+        boolean isWrong = life.isFoundWrong();
         boolean isAgain = atIndex != IDLE && atIndex == lostAtIndex;
         if (isAgain && isNeeded) {
             store.allowMoreTime();
         }
         lostAtIndex = atIndex;
-        return isWrong || isAgain && !isNeeded ? lastIndex : Quarantine.SOUND;
+        return isWrong || isAgain && !isNeeded ? lastIndex : InstanceLife.SOUND;
     }
 
     /** Returns the new replica, or null if the instance must try again later. */
     @Nullable
     Replica tryRestore(Instance instance) {
-        if (quarantine.unsoundThrough() != Quarantine.SOUND) {
+        if (life.unsoundThrough() != InstanceLife.SOUND) {
             replacement.cancel(); // the standby may have the same bug
         }
         if (replacement.isInProgress()) {
             return null; // the standby wakes this thread when it is done
         }
-        quarantine.onRebuildTried();
+        life.onRebuildTried();
         try {
             Replica standby = replacement.inherit();
             return standby == null ? store.restore(feed.committed().index()) : standby;
         } catch (VersionException e) {
             throw e; // the instance reports it
-        } catch (IOException | RuntimeException | LinkageError e) {
+        } catch (IOException | RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
             if (e instanceof MachineLostException) {
                 store.allowMoreTime();
+            } else {
+                life.onFailed();
             }
             // The snapshot may have been pruned. The next attempt finds the newer one.
             String text = "instance rebuild failed, will retry: instance=" + instance + ", " + e;

@@ -27,6 +27,11 @@ public interface ReplicaStore {
      */
     Replica restore(long index) throws IOException;
 
+    /** Returns an independent store with the same builds, which the caller disposes of; or null. Any thread. */
+    default @Nullable ReplicaStore spare() {
+        return null;
+    }
+
     /** Whether the current replica's host process has exited. */
     default boolean isLost() {
         ProcessReplicas host = process();

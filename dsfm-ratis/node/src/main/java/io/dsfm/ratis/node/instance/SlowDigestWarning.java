@@ -24,15 +24,13 @@ public final class SlowDigestWarning implements DigestSchedule.Listener {
     @Override
     public void onSlow(int ordinal, long costNanos) {
         String instance = ordinal + ":" + instances.get(ordinal).label();
-        String consequence = instances.size() == 1
-                ? "periodic digests are suspended"
-                : "the instances' states are compared less often";
+
         warning.log(
                 LOG,
                 Level.WARN,
                 instance,
                 "slow digest: instance=" + instance + ", millis=" + TimeUnit.NANOSECONDS.toMillis(costNanos)
-                        + "; the instance executes nothing during digest(), so " + consequence
-                        + ". Maintain the digest incrementally, for example with Digest64");
+                        + "; the instance executes nothing during digest(), so states are compared less often."
+                        + " Maintain the digest incrementally, for example with Digest64");
     }
 }

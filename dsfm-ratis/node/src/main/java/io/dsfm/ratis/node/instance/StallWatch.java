@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.support.thread.Runaways;
 import io.dsfm.statemachine.internal.MachineInternals;
 import java.time.Duration;
@@ -96,7 +97,10 @@ public final class StallWatch {
     }
 
     private boolean isBlockingRestore(MachineCall call) {
-        return instance.state() == InstanceState.RESTORING && call.isSkippable() && watchedNanos >= stallNanos;
+        return call.kind() != MachineCall.Kind.QUERY
+                && watchedNanos >= stallNanos
+                && (instance.state() == State.RESTORING && call.isSkippable()
+                        || instance.life().isCallGivenUp());
     }
 
     /** The call may be filling the heap, so this process may end before the call notices that it is aborted. */
@@ -146,7 +150,7 @@ public final class StallWatch {
             return;
         }
         boolean isOverdue = watchedNanos >= stallNanos || isOverLimit(call);
-        boolean isLeftBehind = isOverdue && canAbort(call) && instance.state() == InstanceState.QUARANTINED;
+        boolean isLeftBehind = isOverdue && canAbort(call) && isUnwanted();
         boolean isObsolete = gate.skipOf(call) != null || (isOverdue && gate.isTruncated(call));
         if (isObsolete) {
             end(sample);
@@ -155,6 +159,13 @@ public final class StallWatch {
         } else if (isOverdue && !isReported) {
             report(sample);
         }
+    }
+
+    /** A lagging instance may finish any call that is within the service's time limit. */
+    private boolean isUnwanted() {
+        return instance.state() == State.QUARANTINED
+                || instance.state() == State.LAGGING
+                        && watchedNanos >= instance.provider().callTimeLimit().toNanos();
     }
 
     private boolean isOverLimit(MachineCall call) {
@@ -216,7 +227,7 @@ public final class StallWatch {
             // A call such as a query leaves no progress behind. It is over when the reported call is no longer sampled.
             return sample == null || !isReported;
         }
-        return instance.progress().index() >= fault.call().index() && instance.state() != InstanceState.STOPPED;
+        return instance.progress().index() >= fault.call().index() && instance.state() != State.STOPPED;
     }
 
     private void report(CallMarker.Sample sample) {
@@ -235,7 +246,7 @@ public final class StallWatch {
     }
 
     private String advice(MachineCall call) {
-        if (!call.isSkippable()) {
+        if (!call.isSkippable() || instance.isOvertakenAt(call.position())) {
             return "";
         }
         return instance.provider().callTimeLimit().isZero()

@@ -13,14 +13,11 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An instance's recent state digests, and the requests for more.
- *
- * <p>A snapshot's last entry is known only once the state is captured, and by then other instances may be past it. So they
- * first {@link #watch}: for a moment, they take a digest after every entry.
  *
  * <p>Threading: any thread. Digests are taken on the instance's thread, outside the lock.
  */
@@ -28,60 +25,48 @@ public final class StateSamples {
     private static final int KEPT = 4_096;
     private static final int REQUESTS_MAX = 64;
 
-    // A watch normally ends after one round trip. These bound its cost if the requester is slow or gone.
-    private static final int WATCHED_ENTRIES_MAX = 1_024;
-    private static final long WATCH_COST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
-
-    /** An instance that gets no entry for this long counts as idle. */
-    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
-    /** When an instance takes a requested digest although its digests are slow. */
-    public enum IfSlow {
-        NEVER,
-        WHEN_IDLE,
-        ALWAYS
+    private enum Request {
+        IF_QUICK,
+        EVEN_IF_SLOW,
+        DONE
     }
-
-    private record Request(IfSlow ifSlow, long sinceNanos) {}
-
-    private static final Request DONE = new Request(IfSlow.NEVER, 0);
 
     private final Map<StatePoint, Long> digests = new LinkedHashMap<>();
 
     /** By the index of the entry after which the digest is wanted. */
     private final NavigableMap<Long, Request> requests = new TreeMap<>();
 
-    /** By requesting node: the first entry to watch. */
-    private final Map<String, Long> watches = new HashMap<>();
+    /** By requesting node: a digest is wanted after the first entry from this index on. */
+    private final Map<String, Long> appointments = new HashMap<>();
 
     /** The periodic points since the last {@link #drainPeriodic}. */
     private final List<StatePoint> periodic = new ArrayList<>();
 
-    private int watchedEntries;
-    private long watchCostNanos;
     private volatile @Nullable StateHistory history;
     private volatile boolean isAsked;
     private volatile long reachedIndex;
+    private volatile BooleanSupplier isSlow = () -> false;
 
     private CompletableFuture<StatePoint> next = new CompletableFuture<>();
 
-    /** Takes a digest after each entry from {@code fromIndex} on, unless digests are slow. */
-    public synchronized void watch(String node, long fromIndex) {
-        watches.put(node, fromIndex);
-        watchedEntries = 0;
-        watchCostNanos = 0;
+    /** Replaces a node's appointment, and returns whether the instance accepts it. Signal the instance afterwards. */
+    public synchronized boolean tryAppoint(String node, long index, boolean evenIfSlow) {
+        if (!evenIfSlow && isSlow.getAsBoolean()) {
+            return false;
+        }
+        appointments.put(node, index);
         isAsked = true;
+        return true;
     }
 
-    /** Ends the watch of a node, unless it starts after {@code index}, and so belongs to a later snapshot. */
-    public synchronized void unwatch(String node, long index) {
-        watches.computeIfPresent(node, (key, fromIndex) -> fromIndex > index ? fromIndex : null);
+    public synchronized void cancel(String node) {
+        appointments.remove(node);
     }
 
     /** Asks for a digest after the entry at {@code index}. Signal the instance afterwards. */
-    public synchronized void request(long index, IfSlow ifSlow) {
-        if (ifSlow == IfSlow.ALWAYS || !requests.containsKey(index)) {
-            requests.put(index, new Request(ifSlow, System.nanoTime()));
+    public synchronized void request(long index, boolean evenIfSlow) {
+        if (requests.getOrDefault(index, Request.IF_QUICK) == Request.IF_QUICK || evenIfSlow && isSlow.getAsBoolean()) {
+            requests.put(index, evenIfSlow ? Request.EVEN_IF_SLOW : Request.IF_QUICK);
         }
         if (requests.size() > REQUESTS_MAX) {
             requests.pollFirstEntry();
@@ -94,49 +79,41 @@ public final class StateSamples {
         if (!replica.states.equals(history)) {
             history = replica.states;
             replica.states.listen(this::onTaken);
+            isSlow = replica.slowDigests();
         }
         if (replica.lastIndex() < reachedIndex) {
             forgetAfter(replica.lastIndex());
         }
         reachedIndex = replica.lastIndex();
-        if (!isAsked || !isWanted(StatePoint.of(replica, false), replica.isDigestSlow())) {
+        if (!isAsked || !isWanted(StatePoint.of(replica, false))) {
             return;
         }
-        long startNanos = System.nanoTime();
+
         try {
             replica.states.take(false);
         } catch (ExecutionException e) {
             // The instance does not vote. The next periodic digest reports the fault.
         }
-        charge(System.nanoTime() - startNanos);
+        onDone();
     }
 
-    private synchronized boolean isWanted(StatePoint point, boolean isSlow) {
+    private synchronized boolean isWanted(StatePoint point) {
         requests.headMap(point.index()).clear();
-        if (isSlow || watchedEntries >= WATCHED_ENTRIES_MAX || watchCostNanos >= WATCH_COST_NANOS_MAX) {
-            watches.clear();
+        if (appointments.values().removeIf(index -> index <= point.index())) {
+            requests.put(point.index(), Request.EVEN_IF_SLOW);
         }
-        isAsked = !requests.isEmpty() || !watches.isEmpty();
-        Request request = requests.get(point.index());
-        if (digests.containsKey(point) || request != null && isSlow && request.ifSlow == IfSlow.NEVER) {
+        isAsked = !requests.isEmpty() || !appointments.isEmpty();
+        Request request = requests.getOrDefault(point.index(), Request.DONE);
+        if (digests.containsKey(point) || request == Request.IF_QUICK && isSlow.getAsBoolean()) {
             onDone();
             return false;
         }
-        if (request == null || request.equals(DONE)) {
-            return watches.values().stream().anyMatch(fromIndex -> fromIndex <= point.index());
-        }
-        return !isSlow || request.ifSlow == IfSlow.ALWAYS || System.nanoTime() - request.sinceNanos >= IDLE_NANOS;
+        return request != Request.DONE;
     }
 
     /** No further digest of the current state will follow. The request stays, so that its repetition changes nothing. */
     private synchronized void onDone() {
-        requests.computeIfPresent(reachedIndex, (index, request) -> DONE);
-    }
-
-    private synchronized void charge(long costNanos) {
-        watchedEntries++;
-        watchCostNanos += costNanos;
-        onDone();
+        requests.computeIfPresent(reachedIndex, (index, request) -> Request.DONE);
     }
 
     /** Completes with the point of the next digest. Call it on the instance's thread. */
@@ -164,8 +141,14 @@ public final class StateSamples {
     synchronized void forgetAfter(long index) {
         digests.keySet().removeIf(point -> point.index() > index);
         periodic.removeIf(point -> point.index() > index);
-        requests.values().removeIf(DONE::equals);
+        requests.values().removeIf(Request.DONE::equals);
         history = null; // it would keep a replaced state in memory
+    }
+
+    /** The state is about to be replaced by an earlier one, but its digests stay valid. */
+    void onRewinding() {
+        reachedIndex = 0;
+        history = null;
     }
 
     /** Returns the points of the periodic digests since the last call. */
@@ -186,7 +169,7 @@ public final class StateSamples {
             return StateVote.of(digest);
         }
         boolean isRequested = !point.isPeriodic()
-                && !requests.getOrDefault(point.index(), DONE).equals(DONE);
+                && !requests.getOrDefault(point.index(), Request.DONE).equals(Request.DONE);
         return reachedIndex < point.index() || isRequested && reachedIndex == point.index()
                 ? StateVote.PENDING
                 : StateVote.MISSING;

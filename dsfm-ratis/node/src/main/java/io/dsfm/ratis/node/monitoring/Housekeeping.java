@@ -1,16 +1,20 @@
 package io.dsfm.ratis.node.monitoring;
 
 import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.fault.recovery.Headway;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.instance.InstanceState;
-import io.dsfm.ratis.node.instance.Quarantine;
 import io.dsfm.ratis.node.release.CheckpointAgent;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.NodeRebuild;
+import io.dsfm.ratis.node.snapshot.RebuildBackoff;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.wire.RateLimitedWarning;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -38,6 +42,8 @@ public final class Housekeeping implements Runnable {
 
     private long transferredNanos = System.nanoTime() - RETRY_NANOS;
     private int transfers;
+    private final Map<Instance, RebuildBackoff> retries = new HashMap<>();
+    private final Headway executing = new Headway();
     private volatile boolean isSnapshotRequested;
 
     public Housekeeping(
@@ -56,7 +62,7 @@ public final class Housekeeping implements Runnable {
     @Override
     public void run() {
         for (Instance instance : execution.instances()) {
-            if (instance.state() == InstanceState.STOPPED && mayRebuild(instance)) {
+            if (instance.state() == State.STOPPED && mayRebuild(instance)) {
                 rebuild(instance);
             }
         }
@@ -72,7 +78,19 @@ public final class Housekeeping implements Runnable {
             // A node without a healthy instance reports index 0, and a caretaker gains nothing from another.
             boolean isCaretaker = execution.release().dissents().hasLostAll();
             transferLeadership(node -> !isCaretaker || executedIndex.applyAsLong(node) > 0);
+        } else if (isHung()) {
+            transferLeadership(node -> executedIndex.applyAsLong(node) > execution.executedOfLog());
         }
+    }
+
+    /** Whether entries wait for instances that make no progress outside an input, for example in a digest or a snapshot. */
+    private boolean isHung() {
+        long nowNanos = System.nanoTime();
+        long executed = execution.executedOfLog();
+        boolean hasWork = execution.isFit() && executed < execution.feed().lastIndex();
+        long steps = hasWork ? executed + execution.mostAdvanced().taskSteps() : nowNanos;
+        return executing.idleNanos(steps, nowNanos) > execution.release().stallNanos()
+                && !execution.mostAdvanced().isInQuery();
     }
 
     /**
@@ -83,7 +101,7 @@ public final class Housekeeping implements Runnable {
         long settled = execution.feed().decisions().settledSequence();
         // Read first: the release thread opens the dissent before it replaces this value.
         boolean isOpening = execution.instances().stream()
-                .anyMatch(each -> each.quarantine().unsoundThrough() == Quarantine.DISSENTING);
+                .anyMatch(each -> each.life().unsoundThrough() == InstanceLife.DISSENTING);
         return settled > 0 && isOpening
                 || execution.release().dissents().open().stream()
                         .anyMatch(each -> each.result().sequence() <= settled);
@@ -102,10 +120,29 @@ public final class Housekeeping implements Runnable {
         if (!nodeRebuild.tryKeepEvidence()) {
             return;
         }
-        long neededIndex = instance.quarantine().unsoundThrough();
-        if (nodeRebuild.ownIndex() >= neededIndex) {
+        long neededIndex = instance.life().unsoundThrough();
+        switch (instance.life().need(nodeRebuild.ownIndex())) {
+            case RESTORE -> instance.rebuild(neededIndex);
+            case RETRY -> retry(instance, neededIndex);
+            case LATER_STATE -> requestSnapshot(neededIndex);
+            case NOTHING, VERDICT, VERSION -> {}
+        }
+    }
+
+    private void retry(Instance instance, long neededIndex) {
+        RebuildBackoff backoff = retries.computeIfAbsent(instance, key -> new RebuildBackoff());
+        long nowNanos = System.nanoTime();
+        if (backoff.isDue(nowNanos)) {
+            backoff.onAttempt(nowNanos, nowNanos);
+            if (instance.life().failures() > 1) {
+                requestSnapshot(neededIndex); // the last one may be at fault
+            }
             instance.rebuild(neededIndex);
-        } else if (execution.isFit() && execution.feed().committed().index() >= neededIndex && !isSnapshotRequested) {
+        }
+    }
+
+    private void requestSnapshot(long neededIndex) {
+        if (execution.isFit() && execution.feed().committed().index() >= neededIndex && !isSnapshotRequested) {
             isSnapshotRequested = true;
             snapshots.take().whenComplete((taken, failure) -> isSnapshotRequested = false);
         }

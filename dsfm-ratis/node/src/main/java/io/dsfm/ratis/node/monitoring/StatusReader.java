@@ -1,10 +1,10 @@
 package io.dsfm.ratis.node.monitoring;
 
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.core.race.InstanceScore;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.instance.StatusDigest;
 import io.dsfm.ratis.node.release.Execution;
@@ -127,7 +127,7 @@ public final class StatusReader {
     }
 
     private InstanceStatus.Builder describe(Instance instance) {
-        InstanceState state = execution.isLoading() ? InstanceState.RESTORING : instance.state();
+        State state = execution.isLoading() ? State.RESTORING : instance.state();
         InstanceStatus.Builder status = InstanceStatus.newBuilder();
         Optional.ofNullable(instance.faults().current()).map(Fault::toStatus).ifPresent(status::setStuck);
         Optional.ofNullable(instance.lastFallback()).map(Fault::toStatus).ifPresent(status::setLastFallback);
@@ -136,7 +136,9 @@ public final class StatusReader {
                 .setName(instance.profile().label())
                 .setSpecificationVersion(instance.provider().specificationVersion())
                 .setProcessId(instance.processId())
-                .setState(state.name().toLowerCase(Locale.ROOT))
+                .setState((state == State.LAGGING ? State.QUARANTINED : state)
+                        .name()
+                        .toLowerCase(Locale.ROOT))
                 .setAppliedIndex(instance.progress().index())
                 .setSequence(instance.progress().sequence())
                 .setBehindInputs(execution.behind(instance))

@@ -8,6 +8,9 @@ import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.core.base.outcome.OutcomeRun;
 import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
+import io.dsfm.ratis.core.fault.recovery.Headway;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.core.race.Arbiter;
 import io.dsfm.ratis.core.race.ArbiterEffects;
 import io.dsfm.ratis.core.race.Divergence;
@@ -20,10 +23,8 @@ import io.dsfm.ratis.core.release.ReleaseGate;
 import io.dsfm.ratis.core.release.ResultCheck;
 import io.dsfm.ratis.core.release.SkipFilter;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.OutcomeQueue;
 import io.dsfm.ratis.node.instance.Progress;
-import io.dsfm.ratis.node.instance.Quarantine;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.query.PendingQueries;
 import io.dsfm.statemachine.Digest64;
@@ -45,6 +46,9 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
     private static final int OUTCOMES_PER_TURN = 1_024;
 
+    /** A task may show no progress for this many stall timeouts more than an input. */
+    private static final int TASK_STALLS = 2;
+
     final Arbiter arbiter;
     final FallbackAgent fallbacks;
     final Dissents dissents;
@@ -57,16 +61,15 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
     private final SkipFilter skips;
     private final PendingQueries pendingQueries;
     private final ReleaseLevel level;
-    private final long stallNanos;
+    final long stallNanos;
     /** By instance: whether its current rebuild has failed on an input that has an ordinary result, or may have missed a skip. */
     private final boolean[] isRebuildWrong;
 
+    private final List<Headway> tasks;
+
     /** By instance: a contradiction that waits for the ruling on a fallback, which may explain it. */
     private final OutcomeQueue.@Nullable Contradicted[] contradictions;
-    /** By instance: why it was last quarantined. */
-    private final @Nullable QuarantineReason[] reasons;
 
-    final ChoiceRecovery recovery;
     /** Not under the majority policy: one voter's success would quarantine the others, and could never get a majority. */
     private final boolean pollsOnFallback;
 
@@ -93,11 +96,11 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         this.fallbacks = new FallbackAgent(arbiter, releaseCycle);
         this.skips = new SkipFilter(instances.size(), arbiter, gate);
         this.isRebuildWrong = new boolean[instances.size()];
+        this.tasks = instances.stream().map(instance -> new Headway()).toList();
         this.dissents = new Dissents(instances, feed, arbiter, gate.check());
         this.states = new LocalStates(instances, this, alarm, releaseCycle);
         this.contradictions = new OutcomeQueue.Contradicted[instances.size()];
-        this.reasons = new QuarantineReason[instances.size()];
-        this.recovery = new ChoiceRecovery(instances, rules.policy());
+
         this.pollsOnFallback = !(rules.policy() instanceof ReleasePolicy.Majority);
     }
 
@@ -119,9 +122,9 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         if (skips.onSkips(feed.skips(), termAt)) {
             for (Instance instance : instances) {
                 // The outcomes of a rebuild are not seen here, so it may have executed the call.
-                InstanceState state = instance.state();
+
                 isRebuildWrong[instance.ordinal()] |=
-                        state == InstanceState.REBUILDING || state == InstanceState.OFFERED;
+                        instance.life().isCatchingUp() || instance.state() == State.OFFERED;
             }
         }
     }
@@ -134,12 +137,16 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
             isBusy |= takeOutcomes(instance, nowNanos);
         }
         for (Instance instance : instances) {
-            if (instance.isBusyWithTask()) { // for example, writing a snapshot
+            if (instance.isBusyWithTask() && isAdvancing(instance, nowNanos)) { // for example, writing a snapshot
                 arbiter.excuse(instance.ordinal(), nowNanos);
             }
         }
         arbiter.tick(nowNanos, stallNanos);
         return isBusy;
+    }
+
+    private boolean isAdvancing(Instance instance, long nowNanos) {
+        return tasks.get(instance.ordinal()).idleNanos(instance.taskSteps(), nowNanos) / TASK_STALLS <= stallNanos;
     }
 
     /** Draws the consequences of the results that this turn has decided. */
@@ -164,7 +171,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         contradictions[ordinal] = null;
         boolean isVoid = isTrusted
                 ? arbiter.isTruncated(ordinal, found.entry().index())
-                : !found.wasRebuilding() && reasons[ordinal] == QuarantineReason.SKIPPED;
+                : !found.wasRebuilding() && instance.life().isDistrustedFor(QuarantineReason.SKIPPED);
         boolean isDissent = isTrusted ? !isVoid : found.wasRebuilding() && !isRebuildWrong[ordinal];
         isRebuildWrong[ordinal] = false;
         if (isDissent) {
@@ -179,8 +186,8 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
             }
         }
         arbiter.onUntrusted(ordinal, QuarantineReason.DISAGREED);
-        instance.quarantine()
-                .onContradicted(isVoid ? Quarantine.SOUND : found.entry().index());
+        instance.life()
+                .onContradicted(isVoid ? InstanceLife.SOUND : found.entry().index());
     }
 
     private boolean hasUndecidedFallback(int instance, long throughSequence) {
@@ -293,11 +300,11 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         if (!isWrong
                 && !arbiter.isContradicted(rebuilt.position(), rebuilt.chainDigest())
                 && arbiter.tryReadmit(instance.ordinal(), rebuilt.position(), rebuilt.epoch())) {
-            instance.quarantine().readmit();
+            instance.life().readmit();
             dissents.onReadmitted(instance);
             alarm.onReadmitted(instance.ordinal());
         } else {
-            instance.retry();
+            instance.retry(!isWrong && rebuilt.position() > arbiter.decidedPosition());
         }
     }
 
@@ -334,13 +341,8 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
     }
 
     @Override
-    public long waivedThroughIndex() {
-        return recovery.waivedThroughIndex();
-    }
-
-    @Override
     public void quarantine(int instance, QuarantineReason reason) {
-        reasons[instance] = reason;
+
         dissents.onQuarantined();
         // An instance that stopped itself may already have been rebuilt.
         if (!reason.isReported()) {
@@ -412,7 +414,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
     /** The position of the instance's last outcome, or -1 if it cannot answer queries. */
     long offeredBy(Instance instance) {
-        boolean canAnswer = arbiter.isTrusted(instance.ordinal()) && instance.state() != InstanceState.RESTORING;
+        boolean canAnswer = arbiter.isTrusted(instance.ordinal()) && instance.state() != State.RESTORING;
         return canAnswer ? arbiter.offeredPosition(instance.ordinal()) : -1;
     }
 

@@ -6,11 +6,11 @@ import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.core.fault.call.CallAnswer;
 import io.dsfm.ratis.core.fault.call.CallAnswer.Standing;
 import io.dsfm.ratis.core.fault.call.CallAnswer.Trace;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.instance.InstanceState;
-import io.dsfm.ratis.node.instance.Quarantine;
 import io.dsfm.ratis.node.instance.StallWatch;
 import io.dsfm.ratis.node.instance.Trouble;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
@@ -75,12 +75,12 @@ public record CallStandings(
         boolean willBeRebuilt = false;
         for (StallWatch watch : watches) {
             MachineCall obstacle = obstacleOf(watch);
-            InstanceState state = watch.instance().state();
+            State state = watch.instance().state();
             if (obstacle != null) {
                 isStuck |= call.isOf(obstacle);
-            } else if (state == InstanceState.STOPPED) {
-                willBeRebuilt |= watch.instance().quarantine().unsoundThrough() == Quarantine.SOUND;
-            } else if (state != InstanceState.QUARANTINED) {
+            } else if (state == State.STOPPED) {
+                willBeRebuilt |= watch.instance().life().unsoundThrough() == InstanceLife.SOUND;
+            } else if (!watch.instance().life().isQuarantined()) {
                 return Standing.RUNNING;
             }
         }

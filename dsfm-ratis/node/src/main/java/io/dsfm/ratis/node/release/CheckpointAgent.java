@@ -66,7 +66,7 @@ public final class CheckpointAgent {
     public void onCommitted(EntryId id, byte[] entry) {
         Input.Decision decision = InputBatchCodec.decision(entry);
         if (decision != null) {
-            arbitration.recovery.onCommitted(id.index(), decision.kind());
+
             feed.onDecision(id.index(), decision);
         }
         Input.Checkpoint checkpoint = decision == null ? InputBatchCodec.checkpoint(entry) : Input.Checkpoint.NONE;
@@ -112,9 +112,6 @@ public final class CheckpointAgent {
     /** Follows the arbitration of a turn. */
     void follow() {
         rule.follow();
-        if (!rule.needsReplay()) {
-            arbitration.recovery.onTurn(rule.decisions(), check.checked().sequence(), arbitration.arbiter);
-        }
     }
 
     /** Ends a turn. */
@@ -132,9 +129,8 @@ public final class CheckpointAgent {
     }
 
     /** All instances were restored from a snapshot. */
-    void restart(Progress restored) {
-        arbitration.recovery.restart();
-        rule.restart(restored.index(), restored.sequence(), implied -> {
+    void restart(Progress restored, long reflectedIndex) {
+        rule.restart(restored.index(), restored.sequence(), reflectedIndex, implied -> {
             feed.onDecision(restored.index(), implied);
             return feed.decisions();
         });
@@ -164,8 +160,8 @@ public final class CheckpointAgent {
     }
 
     NodeStance stance() {
-        boolean lacksChosenState = needsMajority && arbitration.recovery.isPending();
-        return rule.stance(arbitration.dissents.stances(), arbitration.isBlocked() || lacksChosenState);
+
+        return rule.stance(arbitration.dissents.stances(), arbitration.isBlocked(), System.nanoTime());
     }
 
     long decisionIndex() {
@@ -192,10 +188,18 @@ public final class CheckpointAgent {
         return sequence <= committedSequence;
     }
 
-    /** Looks up the sequence of the last committed checkpoint, whether or not this node has computed it. */
-    public CompletableFuture<Long> lastSequence() {
+    /** Looks up the last committed checkpoint, whether or not this node has computed it. */
+    public CompletableFuture<Input.Checkpoint> lastReleased() {
         return CompletableFuture.supplyAsync(
-                () -> Math.max(check.lastCommitted().sequence(), check.checked().sequence()), releaseCycle);
+                () -> (check.lastCommitted().sequence() > check.checked().sequence()
+                                ? check.lastCommitted()
+                                : check.checked())
+                        .checkpoint(),
+                releaseCycle);
+    }
+
+    public CompletableFuture<Long> lastSequence() {
+        return lastReleased().thenApply(Input.Checkpoint::sequence);
     }
 
     /** Finds out whether this node's results match a checkpoint in its log, even an uncommitted one. */
@@ -227,6 +231,11 @@ public final class CheckpointAgent {
         return needsMajority && decided.sequence() > finalSequence;
     }
 
+    /** Whether the leader has found that no majority of the voters computes its next output. */
+    public boolean lacksMajority() {
+        return needsMajority && rule.hold().kind() == Hold.Kind.NO_AGREEMENT;
+    }
+
     /** Whether all instances must replay from a snapshot that is not revoked, because other outputs were chosen. */
     public boolean needsReplay() {
         return rule.needsReplay();
@@ -240,16 +249,6 @@ public final class CheckpointAgent {
     /** Whether the node's instances are tied, or too few for the release policy. */
     public boolean isBlocked() {
         return arbitration.isBlocked();
-    }
-
-    /** For a leader: whether an operator has chosen, and too few instances for the release policy have that state yet. */
-    public boolean awaitsChosenState() {
-        return arbitration.recovery.isPending() || arbitration.recovery.awaitsVoters();
-    }
-
-    /** Most voters have the state that the decisions through this entry have chosen. */
-    public void onMajorityRecovered(long decisionIndex) {
-        releaseCycle.execute(() -> arbitration.recovery.onMajorityRecovered(decisionIndex));
     }
 
     /** Whether an output is disputed, or the group has halted. */
@@ -284,8 +283,6 @@ public final class CheckpointAgent {
         if (arbitration.isHalted()) {
             return "halted: instances disagree and none has a majority" + REMEDY;
         }
-        String problem = verdict.refusesRequests() ? verdict.reason() + REMEDY : arbitration.states.problem();
-        boolean isRecovering = rule.isLeader() ? awaitsChosenState() : arbitration.recovery.isPending();
-        return problem == null && isRecovering ? "waiting until enough instances have the chosen state" : problem;
+        return verdict.refusesRequests() ? verdict.reason() + REMEDY : arbitration.states.problem();
     }
 }

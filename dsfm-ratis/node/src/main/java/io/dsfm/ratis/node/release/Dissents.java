@@ -56,7 +56,7 @@ public final class Dissents {
     public boolean hasLostAll() {
         return hasLostAll
                 || instances.stream().noneMatch(Instance::isTrusted)
-                        && instances.stream().anyMatch(each -> each.quarantine().isDissenting());
+                        && instances.stream().anyMatch(each -> each.life().isDissenting());
     }
 
     private @Nullable Dissent of(int instance) {

@@ -3,28 +3,20 @@ package io.dsfm.ratis.node.release;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.machine.MachineCall;
-import io.dsfm.ratis.core.base.machine.MachineLostException;
-import io.dsfm.ratis.core.base.machine.VersionException;
-import io.dsfm.ratis.core.base.machine.WatchedInput;
-import io.dsfm.ratis.core.base.replica.Replica;
-import io.dsfm.ratis.core.base.replica.SnapshotHeader;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceListener;
-import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.LeadLimit;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.instance.feed.FlushDelay;
 import io.dsfm.ratis.node.query.QueryRunner;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
-import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -55,11 +47,6 @@ public final class Execution implements InstanceListener {
     private static final int REPORT_EVERY = 16;
     /** During a burst of commits, release runs at least once per this many entries. */
     private static final int COMMIT_BATCH_MAX = 32;
-
-    /** Attempts to restore a snapshot if the host process keeps getting lost and the node has no other instance. */
-    private static final int ATTEMPTS_ALONE = 6;
-
-    static final int ATTEMPTS_WITH_OTHERS = 2;
 
     /** How often a waiting thread checks that the instance or release thread is still alive. */
     private static final long CHECK_MILLIS = 100;
@@ -218,7 +205,7 @@ public final class Execution implements InstanceListener {
     }
 
     /**
-     * Restores all instances from a snapshot and waits for them. An instance whose host process is lost is skipped and
+     * Restores all instances from a snapshot and waits for them. An instance that fails is skipped and
      * rebuilt later. If this node lacks the snapshot's application version, it continues with no running instance.
      *
      * @param id the snapshot's last entry
@@ -240,7 +227,7 @@ public final class Execution implements InstanceListener {
     public void deferRestore(EntryId id) throws IOException {
         isRestoring = true;
         pauseAt(id);
-        instances.forEach(instance -> instance.quarantine().onRestoring());
+        instances.forEach(instance -> instance.life().onRestoring());
     }
 
     /** Whether the node has yet to restore the state with which it started. */
@@ -253,37 +240,29 @@ public final class Execution implements InstanceListener {
         return isLoading;
     }
 
-    /** Whether a {@link Reload} has failed, so that all instances wait for another restore. */
+    /** Whether a {@link Restore} has failed, so that all instances wait for another restore. */
     public boolean isUnloaded() {
         return isUnloaded;
     }
 
-    void onUnloaded() {
+    public void onUnloaded() {
         isUnloaded = true;
         for (Instance instance : instances) {
-            instance.quarantine().onUnrestored();
+            instance.life().onUnrestored();
             release.distrust(instance.ordinal(), QuarantineReason.LOST);
         }
+        isRestoring = false;
         isLoading = false;
     }
 
-    void pause() throws ExecutionException, InterruptedException {
+    void pause() throws IOException {
         isLoading = true;
         instances.forEach(Instance::pause);
-        await(release.suspend(), release::isEnded, "the release thread");
+        await(release.suspend());
     }
 
     private void pauseAt(EntryId id) throws IOException {
-
-        try {
-            // Before the feed's commit index moves: it is unknown whether the pending outcomes are committed.
-            pause();
-        } catch (ExecutionException e) {
-            throw new IOException("cannot restore the snapshot: entry=" + id + ", " + e.getCause(), e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while restoring a snapshot: entry=" + id, e);
-        }
+        pause(); // before the feed's commit index moves: it is unknown whether the pending outcomes are committed
         feed.restart(id);
     }
 
@@ -295,49 +274,16 @@ public final class Execution implements InstanceListener {
      */
     public Progress load(@Nullable Path file, SnapshotFile.Identity identity, BooleanSupplier isCancelled)
             throws IOException {
-        List<CompletableFuture<Progress>> restored = new ArrayList<>();
-        try {
-            int attempts = instances.size() > 1 ? ATTEMPTS_WITH_OTHERS : ATTEMPTS_ALONE;
-            for (Instance instance : instances) {
-                BooleanSupplier isOver = () -> instance.isEnded() || isCancelled.getAsBoolean();
-                restored.add(instance.replaceState(attempts, () -> createEmpty(instance), replica -> {
-                    if (file != null) {
-                        SnapshotFile.read(
-                                file, identity, (version, in) -> restoreVerified(replica, version, in, isOver));
-                    }
-                    return null;
-                }));
-            }
-            List<Instance> lost = new ArrayList<>();
-            Progress first = awaitRestored(file, identity, restored, lost);
-            resumeAt(first, lost);
-            return first;
-        } catch (ExecutionException e) {
-            Object why = e.getCause() instanceof RefusedSnapshotException refused ? refused.getMessage() : e.getCause();
-            throw new IOException("cannot restore the snapshot: file=" + file + ", " + why, e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while restoring a snapshot: file=" + file, e);
-        }
+        return new Restore(this, isCancelled).load(file, identity);
     }
 
-    private static Replica createEmpty(Instance instance) throws MachineCreationException {
-        try {
-            return instance.store().create();
-        } catch (VersionException | MachineLostException e) {
-            throw e;
-        } catch (RuntimeException | LinkageError e) {
-            throw new MachineCreationException(e);
-        }
-    }
-
-    void resumeAt(Progress restored, List<Instance> lost) throws ExecutionException, InterruptedException {
-        await(release.restart(restored, lost), release::isEnded, "the release thread");
+    void resumeAt(Progress restored, long reflectedIndex, List<Instance> lost) throws IOException {
+        await(release.restart(restored, reflectedIndex, lost));
         for (Instance instance : instances) {
             if (lost.contains(instance)) {
-                instance.quarantine().onUnrestored();
+                instance.life().onUnrestored();
             } else {
-                instance.quarantine().onRestored();
+                instance.life().onRestored();
             }
         }
         isRestoring = false;
@@ -346,76 +292,24 @@ public final class Execution implements InstanceListener {
         instances.forEach(Instance::resume);
     }
 
-    static void restoreVerified(Replica replica, int version, InputStream in, BooleanSupplier isOver)
-            throws IOException {
-        try {
-            replica.restoreSnapshot(version, new WatchedInput(in, bytes -> {
-                if (isOver.getAsBoolean()) {
-                    throw new IOException("the restore was cancelled");
-                }
-            }));
-        } catch (VersionException | MachineLostException e) {
-            throw e;
-        } catch (IOException | RuntimeException | LinkageError e) {
-            if (isOver.getAsBoolean()) {
-                throw e;
-            }
-            throw new RefusedSnapshotException(version, e);
-        }
-    }
-
-    /** Returns the restored progress and collects failed instances in {@code lost}. Throws if every host is lost. */
-    private Progress awaitRestored(
-            @Nullable Path file,
-            SnapshotFile.Identity identity,
-            List<CompletableFuture<Progress>> restored,
-            List<Instance> lost)
-            throws IOException, ExecutionException, InterruptedException {
-        Progress first = null;
-        for (Instance instance : instances) {
-            Progress progress;
-            try {
-                progress = await(restored.get(instance.ordinal()), instance::isEnded, "instance=" + instance);
-            } catch (ExecutionException e) {
-                lost.add(instance);
-                boolean isWithoutVersion = e.getCause() instanceof VersionException;
-                boolean isOneOfMany = e.getCause() instanceof MachineLostException && lost.size() < instances.size();
-                if (!isWithoutVersion && !isOneOfMany) {
-                    throw e;
-                }
-                LOG.warn("an instance failed to restore the snapshot: instance={}, {}", instance, e.getMessage());
-                continue;
-            }
-            if (first != null && !progress.equals(first)) {
-                throw new IOException("instances differ after restoring the same snapshot: file=" + file + ", first="
-                        + first + ", other=" + progress);
-            }
-            first = progress;
-        }
-        return first == null ? withoutVersion(Objects.requireNonNull(file), identity) : first;
-    }
-
-    static Progress withoutVersion(Path file, SnapshotFile.Identity identity) throws IOException {
-        Progress[] progress = new Progress[1];
-        SnapshotFile.read(
-                file,
-                identity,
-                (version, content) -> progress[0] = Progress.of(SnapshotHeader.readFrom(content), version));
-        return progress[0];
-    }
-
-    /** Waits for {@code answer}, and gives up once the thread that would complete it has stopped. */
-    static <T> T await(CompletableFuture<T> answer, BooleanSupplier isEnded, Object whose)
-            throws ExecutionException, InterruptedException {
+    /** Waits for the release thread's answer, and gives up once that thread has stopped. */
+    private void await(CompletableFuture<?> answer) throws IOException {
         while (true) {
-            boolean wasEnded = isEnded.getAsBoolean(); // read first: the thread may answer just before it stops
+            boolean wasEnded = release.isEnded(); // read first: the thread may answer just before it stops
             try {
-                return answer.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                answer.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                return;
             } catch (TimeoutException e) {
                 if (wasEnded) {
-                    throw new ExecutionException(new IllegalStateException(
-                            "no reply, because the thread has stopped or the node is shutting down: " + whose));
+                    throw new IOException(
+                            "cannot restore the snapshot, because the release thread has stopped or the node is shutting down",
+                            e);
                 }
+            } catch (ExecutionException e) {
+                throw new IOException("cannot restore the snapshot: " + e.getCause(), e.getCause());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted while restoring a snapshot", e);
             }
         }
     }
@@ -555,7 +449,7 @@ public final class Execution implements InstanceListener {
 
     @Override
     public void onProgress(Instance instance) {
-        boolean isIdle = instance.progress().index() >= feed.lastIndex() || instance.state() == InstanceState.STOPPED;
+        boolean isIdle = instance.progress().index() >= feed.lastIndex() || instance.state() == State.STOPPED;
         boolean shouldReport = isIdle || instance.progress().index() % REPORT_EVERY == 0;
         if (shouldReport) {
             listener.onExecuted(instance.progress()); // first, because the leader is waiting for it
@@ -570,6 +464,11 @@ public final class Execution implements InstanceListener {
                 other.signal();
             }
         }
+    }
+
+    @Override
+    public boolean needsInstances() {
+        return release.checkpoints().isBlocked();
     }
 
     @Override

@@ -4,10 +4,10 @@ import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.replica.StatePoint;
 import io.dsfm.ratis.core.fault.dispute.Hold;
 import io.dsfm.ratis.core.fault.dispute.StateVote;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.core.race.Divergence;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.instance.InstanceState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,9 +44,12 @@ public final class LocalStates {
 
     private StateVote vote(Instance instance, StatePoint point) {
         if (instance.isTrusted()) {
-            return instance.samples.vote(point);
+            StateVote vote = instance.samples.vote(point);
+            return vote.isCast() || instance.faults().current() == null ? vote : StateVote.MISSING;
         }
-        boolean mayBeRight = instance.state() == InstanceState.RESTORING || arbitration.dissents.isOpen(instance);
+        // An instance that the node can spare may never return, for example from a call that hangs.
+        boolean isAwaited = instance.life().mayBeRight() && instance.isNeeded();
+        boolean mayBeRight = isAwaited || instance.state() == State.RESTORING || arbitration.dissents.isOpen(instance);
         return mayBeRight ? StateVote.MISSING : StateVote.NO_SAY;
     }
 

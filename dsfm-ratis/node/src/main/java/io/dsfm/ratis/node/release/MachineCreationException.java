@@ -1,9 +1,10 @@
 package io.dsfm.ratis.node.release;
 
 import io.dsfm.ratis.support.disk.DiskFault;
+import java.io.IOException;
 
 /** The application failed to create the state machine for a restore. That says nothing about the stored data. */
-public final class MachineCreationException extends Exception {
+public final class MachineCreationException extends IOException {
 
     private static final long serialVersionUID = 1;
 

@@ -387,7 +387,7 @@ public final class ReleaseAgent {
     }
 
     /** Resumes from a restored snapshot, without the {@code lost} instances. */
-    CompletableFuture<Void> restart(Progress restored, List<Instance> lost) {
+    CompletableFuture<Void> restart(Progress restored, long reflectedIndex, List<Instance> lost) {
         return ask(() -> {
             isSuspended = false;
             pendingQueries.failAll(); // their answers may reflect rolled-back state
@@ -397,7 +397,7 @@ public final class ReleaseAgent {
                     restored.sequence(),
                     restored.position(),
                     restored.chainDigest());
-            checkpoints.restart(restored);
+            checkpoints.restart(restored, reflectedIndex);
             publisher.restart(restored.sequence(), restored.chainDigest());
             lost.forEach(instance -> arbitration.distrust(instance.ordinal(), QuarantineReason.LOST));
             publish();
@@ -412,6 +412,11 @@ public final class ReleaseAgent {
     /** Runs a function between two turns, on the last decision's index and the last position that is decided or offered. */
     <T> CompletableFuture<T> withPosition(BiFunction<Long, Long, T> function) {
         return ask(() -> function.apply(checkpoints.decisionIndex(), arbitration.arbiter.highestPosition()));
+    }
+
+    /** The value of {@code arbiter.stall}. */
+    public long stallNanos() {
+        return arbitration.stallNanos;
     }
 
     public ReleaseCycle cycle() {

@@ -88,8 +88,7 @@ final class Evidence {
     }
 
     private boolean isOutvoted(Instance instance) {
-        return instance.quarantine().hasDisagreed()
-                && !execution.release().dissents().isOpen(instance);
+        return instance.life().hasDisagreed() && !execution.release().dissents().isOpen(instance);
     }
 
     private boolean isChosen(Instance instance) {

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.snapshot;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.base.replica.StatePoint;
+import io.dsfm.ratis.core.fault.recovery.Headway;
 import io.dsfm.ratis.node.group.state.StatePoll;
 import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.instance.Instance;
@@ -11,11 +12,15 @@ import io.dsfm.ratis.proto.CommandProgress;
 import io.dsfm.ratis.stored.snapshot.WriteControl;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +32,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Instances execute speculatively, but a snapshot must contain only committed entries. It may therefore be published
  * only when its last entry and the checkpoint of its results are committed, all trusted instances agree up to that
- * entry, its state has been compared with theirs and the voters', and no dispute is open.
+ * entry, and no dispute is open. A portable snapshot also needs a
+ * {@link Confirmation}. For a local one, it is enough that no instance contradicts it.
  *
  * <p>Threading: a dedicated thread runs the job and blocks in it. Any thread may cancel it or ask for its progress.
  */
@@ -43,14 +49,16 @@ final class JobSteps {
 
     private static final long CHECK_MILLIS = 5;
 
-    /** Bounds the wait of a lagging instance for the entries at which the other nodes can compare. */
-    private static final long WATCH_NANOS = 1_000_000_000L;
-
     private final Execution execution;
     private final @Nullable StateProtocol states;
     private final WriteControl control;
     private final long neededIndex;
-    private volatile CompletableFuture<@Nullable StatePoll> lastPoll = CompletableFuture.completedFuture(null);
+
+    /** The instances whose application code is running for this job. */
+    private final Set<Instance> called = ConcurrentHashMap.newKeySet();
+
+    private final AtomicLong steps = new AtomicLong();
+    private final Headway headway = new Headway();
     private volatile Supplier<CommandProgress> progress = () -> working("starting a snapshot");
 
     /** The attempt has been overtaken by events. Nothing is wrong with this node, and another attempt can succeed. */
@@ -107,30 +115,61 @@ final class JobSteps {
         return control.isCancelled();
     }
 
+    long neededIndex() {
+        return Math.min(neededIndex, execution.feed().lastIndex());
+    }
+
+    interface Work<T, E extends Exception> {
+        T run() throws E;
+    }
+
+    /** Runs application code, for which {@link #hungIn} may blame the instance. */
+    <T, E extends Exception> T inCodeOf(Instance instance, Work<T, E> work) throws E {
+        onStep();
+        called.add(instance);
+        try {
+            return work.run();
+        } finally {
+            called.remove(instance);
+        }
+    }
+
+    void onStep() {
+        steps.incrementAndGet();
+    }
+
+    /** Returns the instances whose code has read and written nothing for this long. One thread calls it periodically. */
+    List<Instance> hungIn(long patienceNanos) {
+        List<Instance> running = List.copyOf(called); // read before the steps
+        long idleNanos = headway.idleNanos(steps.get() + control.bytes(), System.nanoTime());
+        if (idleNanos == 0) {
+            running.forEach(Instance::onTaskStep);
+        }
+        return idleNanos > patienceNanos ? running : List.of();
+    }
+
+    /** Describes a state that stays with its instance. Call it on the instance's thread, before the snapshot takes its digest. */
     Origin origin(Instance instance, Replica replica) throws IOException {
-        if (replica.lastIndex() == 0) {
-            throw new ObsoleteException("the instance is in the initial state");
+        return origin(instance, replica, compare(instance, StatePoint.of(replica, false)));
+    }
+
+    Origin origin(Instance instance, Replica replica, Supplier<Standing> comparison) throws IOException {
+        if (replica.lastIndex() == 0 || replica.isSuspended()) {
+            throw new ObsoleteException("the instance is in the initial state, or in the middle of an entry");
         }
         // If the instance has a rollback pending, this value keeps the snapshot from being published.
         long truncations = execution.feed().truncationsUndoneBy(instance.ordinal());
         long rebuilds = instance.rebuilds();
-        Supplier<Standing> comparison = compare(instance, StatePoint.of(replica, false));
         return new Origin(
                 new EntryId(replica.lastTerm(), replica.lastIndex()),
                 replica.version(),
                 replica.sequence(),
                 replica.position(),
                 () -> execution.feed().truncations() == truncations
-                                && instance.isTrusted()
+                                && instance.life().keepsState()
                                 && instance.rebuilds() == rebuilds
                         ? comparison.get()
                         : Standing.VOID);
-    }
-
-    /** Returns the comparison of the state that was last written, or null if there is none. */
-    @Nullable
-    StatePoll lastPoll() {
-        return lastPoll.getNow(null);
     }
 
     /** The comparison starts with the digest that the snapshot takes anyway, because a second one could be slow. */
@@ -141,7 +180,7 @@ final class JobSteps {
         }
         CompletableFuture<@Nullable StatePoll> started =
                 instance.samples.nextDigest().thenApply(taken -> taken.equals(point) ? protocol.compare(point) : null);
-        lastPoll = started;
+
         return () -> {
             StatePoll poll = started.getNow(null);
             if (poll != null
@@ -152,38 +191,11 @@ final class JobSteps {
         };
     }
 
-    /**
-     * Whether another node's state at this entry is contradicted. It may have published its snapshot while the others were down.
-     * They can still vote if the group has been idle since.
-     */
-    boolean isContradicted(String node, EntryId entry) throws IOException {
-        StatePoint point = execution.mostAdvanced().progress().point();
-        if (states == null || !point.entry().equals(entry)) {
-            return false;
-        }
-        StatePoll poll = states.compare(point);
-        while (!poll.isComplete() || poll.awaits(node)) {
-            sleep();
-        }
-        return poll.contradicts(node);
-    }
-
-    /** Like {@link #call}, for a task that takes an {@link #origin}, while the group's instances are ready to compare it. */
-    <T> T capture(Instance instance, Instance.Task<T> task) throws IOException {
-        StateProtocol protocol = states;
-        if (protocol == null) {
-            return call(instance, task);
-        }
-        try {
-            long firstIndex = await(protocol.watch(), this::isCancelled);
-            long sinceNanos = System.nanoTime();
-            while (instance.progress().index() < firstIndex && System.nanoTime() - sinceNanos < WATCH_NANOS) {
-                sleep();
-            }
-            return call(instance, task);
-        } finally {
-            protocol.unwatch();
-        }
+    /** Captures an instance's state at an entry where a majority can confirm it. */
+    <T> T capture(Instance instance, boolean followsSettlement, Capture.Task<T> task) throws IOException {
+        return states == null
+                ? call(instance, replica -> task.run(replica, origin(instance, replica)))
+                : new Capture(execution, this, instance, states.confirm(instance, followsSettlement)).run(task);
     }
 
     /**
@@ -286,8 +298,7 @@ final class JobSteps {
         while (true) {
             requireState();
             Instance instance = choice.get();
-            long behind = Math.min(neededIndex, execution.feed().lastIndex())
-                    - instance.progress().index();
+            long behind = neededIndex() - instance.progress().index();
             if (!instance.isTrusted()) {
                 throw new ObsoleteException("the instance was quarantined");
             }
@@ -311,15 +322,19 @@ final class JobSteps {
 
     /** Starts a {@link #call} that runs once the instance has executed {@code index}. A truncation or a halt may withdraw it. */
     <T> Call<T> start(Instance instance, long index, Instance.Task<T> task) {
+        return start(instance, index, () -> index > execution.feed().lastIndex(), task);
+    }
+
+    <T> Call<T> start(Instance instance, long index, BooleanSupplier isLogShort, Instance.Task<T> task) {
         AtomicBoolean isClaimed = new AtomicBoolean();
         CompletableFuture<T> result = instance.execute(index, replica -> {
             if (isClaimed.getAndSet(true)) {
                 throw new ObsoleteException("withdrawn");
             }
-            return task.run(replica);
+            return inCodeOf(instance, () -> task.run(replica));
         });
         BooleanSupplier isOutOfReach = () -> index > instance.progress().index()
-                && (index > execution.feed().lastIndex() || execution.release().isHalted());
+                && (isLogShort.getAsBoolean() || execution.release().isHalted());
         BooleanSupplier isUnwanted = () -> !instance.isTrusted() || isCancelled() || isOutOfReach.getAsBoolean();
         return () -> await(result, () -> instance.isEnded() || isUnwanted.getAsBoolean() && !isClaimed.getAndSet(true));
     }
@@ -342,7 +357,7 @@ final class JobSteps {
         }
     }
 
-    private void sleep() throws IOException {
+    void sleep() throws IOException {
         if (isCancelled()) {
             throw new ObsoleteException("the snapshot was cancelled");
         }

@@ -140,12 +140,7 @@ final class LocalSnapshotJob {
         }
         for (int left = CAPTURES_MAX; left > 0; left--) {
             Instance first = steps.awaitExecuted(execution::mostAdvanced);
-            // A watch makes every voter take digests, which is too costly for frequent snapshots. Without one, the
-            // voters that have passed the entry are not compared.
-            collect(
-                    plan.isDurable()
-                            ? steps.capture(first, replica -> startAll(first))
-                            : steps.call(first, replica -> startAll(first)));
+            collect(steps.call(first, replica -> startAll(first)));
             if (parts.size() < execution.instances().size()) {
                 return false;
             }

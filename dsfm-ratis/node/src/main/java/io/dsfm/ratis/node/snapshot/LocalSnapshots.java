@@ -6,7 +6,7 @@ import io.dsfm.ratis.core.base.replica.LocalSnapshot;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.node.release.LocalRestore;
+import io.dsfm.ratis.node.release.Restore;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotDirectory;
 import io.dsfm.ratis.stored.snapshot.LocalSnapshotStore;
@@ -58,7 +58,7 @@ public final class LocalSnapshots {
     private final Execution execution;
     private final SnapshotStore portable;
     private final LocalSnapshotStore store;
-    private final IntToLongFunction buildOfVersion;
+    final IntToLongFunction buildOfVersion;
     private final Conditions conditions;
     private final ReplayCost replay = new ReplayCost(System.nanoTime());
     private final RateLimitedWarning warning = new RateLimitedWarning();
@@ -336,7 +336,7 @@ public final class LocalSnapshots {
             long portableSequence = newest == null ? 0 : SnapshotFile.sequenceOf(newest.file(), portable.identity());
             long portableBytes = portable.latestBytes();
             AtomicInteger incremental = new AtomicInteger();
-            LocalRestore.run(execution, instance -> replica -> {
+            new Restore(execution, isCancelled).loadLocal(instance -> replica -> {
                 restore(current.ofInstance(instance.ordinal()), version, replica);
                 if (replica.sequence() != portableSequence) { // otherwise a full restore would recompute no result
                     requireResultsThrough(replica.sequence());

@@ -1,14 +1,15 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.instance.InstanceState;
-import io.dsfm.ratis.node.instance.Quarantine;
 import io.dsfm.ratis.node.release.CheckpointAgent;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.stored.snapshot.WriteControl;
 import io.dsfm.ratis.support.thread.Daemons;
@@ -33,6 +34,9 @@ public final class NodeRebuild {
     private static final long NOT_NEEDED = Long.MAX_VALUE;
     /** Stands for an index when neither a snapshot nor the initial state connects to the log. */
     private static final long NO_STATE = Long.MIN_VALUE;
+
+    /** After this many failed restores of an instance, the node's snapshot may be at fault. */
+    private static final int OWN_ATTEMPTS = 2;
 
     private static final long STOP_MILLIS = 2_000;
     private static final long GRACE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
@@ -109,10 +113,10 @@ public final class NodeRebuild {
         }
     }
 
-    /** Until a snapshot follows a choice, each restart repeats the replay, and a new member may get no snapshot. */
+    /** Until a snapshot follows a choice or a refused one, each restart repeats the replay, and a new member may get no snapshot. */
     private void renewSnapshot() {
         long nowNanos = System.nanoTime();
-        boolean isOutdated = choiceIndex > Math.max(0, store.latestIndex());
+        boolean isOutdated = choiceIndex > Math.max(0, store.latestIndex()) || store.isLatestRefused();
         if (isOutdated
                 && execution.executedOfLog() >= choiceIndex
                 && !execution.release().isDisputed()
@@ -148,19 +152,19 @@ public final class NodeRebuild {
         }
     }
 
-    /** Whether all instances lost at this very entry. A snapshot that no node could compare then has the losing state. */
+    /** Whether all instances lost at this very entry. An unconfirmed snapshot of version 1.1 then has the losing state. */
     private boolean isOutvotedAt(long index) {
         return index > 0
                 && !checkpoints.needsReplay()
                 && execution.instances().stream()
-                        .map(Instance::quarantine)
+                        .map(Instance::life)
                         .allMatch(each -> each.hasDisagreed() && each.unsoundThrough() == index);
     }
 
     /** Returns the entry that a snapshot must include for all instances to be restored from it, or {@link #NOT_NEEDED}. */
     private long neededIndex() {
         if (checkpoints.needsReplay()) {
-            return Quarantine.SOUND;
+            return InstanceLife.SOUND;
         }
         if (execution.isUnloaded()) {
             return attemptedIndex;
@@ -170,15 +174,15 @@ public final class NodeRebuild {
         }
         long needed = NO_STATE;
         for (Instance instance : execution.instances()) {
-            InstanceState state = instance.state();
-            long unsound = instance.quarantine().unsoundThrough();
-            if (state == InstanceState.QUARANTINED) {
+            State state = instance.state();
+            long unsound = instance.life().unsoundThrough();
+            if (instance.life().isQuarantined()) {
                 continue; // it is still in a call
             }
-            if (state != InstanceState.STOPPED || unsound == Quarantine.DISSENTING) {
+            if (state != State.STOPPED || unsound == InstanceLife.DISSENTING) {
                 return NOT_NEEDED;
             }
-            if (unsound <= ownIndex() && !checkpoints.isContradicted()) {
+            if (unsound <= ownIndex() && instance.life().failures() < OWN_ATTEMPTS && !checkpoints.isContradicted()) {
                 return NOT_NEEDED; // it is rebuilt on its own
             }
             if (instance.faults().missingVersion() == 0 && instance.faults().storageFault() == null) {
@@ -242,6 +246,7 @@ public final class NodeRebuild {
                         Level.WARN,
                         "no source",
                         "waiting for a healthy member to rebuild this node from: neededIndex=" + index);
+                store.forgetRefusals();
             }
         } catch (IOException | RuntimeException e) {
             rebuilds.onAttempt(startNanos, System.nanoTime());
@@ -249,15 +254,25 @@ public final class NodeRebuild {
                 warning.log(LOG, Level.WARN, "failed", "cannot rebuild this node, will retry: " + e.getMessage());
             }
         }
+        loader.onRebuildAttempted();
     }
 
     private void restoreOwn() throws IOException {
         hasOwnFailed = true;
-        loader.reload(() -> isStopped, reload -> {
+        loader.reload(() -> isStopped, restore -> {
             if (!isPointless()) {
                 SnapshotName own =
-                        store.newestThrough(execution.feed().committed().index());
-                reload.run(own == null ? null : own.file(), () -> {});
+                        store.newestStateThrough(execution.feed().committed().index());
+                SnapshotStore.ReleasedState released = store.releasedState();
+                long reflectedIndex = released != null && released.name().equals(own) ? released.choiceIndex() : 0;
+                try {
+                    restore.reload(own == null ? null : own.file(), store.identity(), reflectedIndex, () -> {});
+                } catch (IOException e) {
+                    if (own != null && e.getCause() instanceof RefusedSnapshotException) {
+                        store.refuse(own);
+                    }
+                    throw e;
+                }
                 LOG.info("restored all instances, replaying the log: afterIndex={}", own == null ? 0 : own.index());
             }
         });
@@ -270,10 +285,10 @@ public final class NodeRebuild {
         SnapshotStore.Temporary copy = peers.fetch(source, index, transfer, this::isPointless);
         try {
             SnapshotHandle sealed = store.seal(copy);
-            loader.reload(() -> isStopped, reload -> {
+            loader.reload(() -> isStopped, restore -> {
                 if (!isPointless() && copy.stored().index() >= store.latestIndex()) {
                     boolean hasLost = execution.release().dissents().hasLostAll();
-                    reload.run(copy.file(), () -> snapshots.adopt(copy, sealed, null));
+                    restore.reload(copy.file(), store.identity(), 0, () -> snapshots.adopt(copy, sealed));
                     if (hasLost) {
                         snapshots.deleteSuspect(copy.stored().index());
                     }
@@ -286,6 +301,27 @@ public final class NodeRebuild {
             });
         } finally {
             store.discard(copy); // already gone if it was stored
+        }
+    }
+
+    /** Restores all instances from another voter's released state, unless a snapshot has arrived first. Any thread; it blocks. */
+    void restore(SnapshotStore.ReleasedState state, String source) throws IOException {
+        evidence.keep().join();
+        try {
+            loader.reload(() -> isStopped, restore -> {
+                if (needsPeer && (!execution.isFit() || execution.isStalled() || checkpoints.needsReplay())) {
+                    restore.reload(state.name().file(), store.identity(), state.choiceIndex(), () -> store.keep(state));
+                    needsPeer = false;
+                    LOG.info(
+                            "rebuilt this node from another member: source={}, sequence={}",
+                            source,
+                            state.result().sequence());
+                }
+            });
+        } finally {
+            if (!state.equals(store.releasedState())) {
+                store.discard(state.name().file());
+            }
         }
     }
 

@@ -81,9 +81,8 @@ public final class PeerSnapshots {
                 isPointless);
     }
 
-    /** Waits until the member has its snapshot and this node knows it to be committed. The caller discards the copy. */
-    SnapshotStore.Temporary fetch(String node, long index, WriteControl control, BooleanSupplier isPointless)
-            throws IOException {
+    /** Waits until the member has its snapshot and this node knows it to be committed. */
+    SnapshotFetch await(String node, long index, BooleanSupplier isPointless) throws IOException {
         long startNanos = System.nanoTime();
         EntryId entry = ask(node, index, isPointless);
         while (entry.index() < index || feed.committed().index() < entry.index()) {
@@ -93,8 +92,14 @@ public final class PeerSnapshots {
             LockSupport.parkNanos(this, POLL_NANOS);
             entry = ask(node, index, isPointless);
         }
-        SnapshotFetch source = new SnapshotFetch(
+        return new SnapshotFetch(
                 new SnapshotTurns.Source(node, entry), request -> PeerRequests.ask(network, node, request), () -> {});
+    }
+
+    /** Waits for the member's snapshot, and copies it. The caller discards the copy. */
+    SnapshotStore.Temporary fetch(String node, long index, WriteControl control, BooleanSupplier isPointless)
+            throws IOException {
+        SnapshotFetch source = await(node, index, isPointless);
         SnapshotStore.Temporary copy = store.copyTemporary(source, control);
         try {
             SnapshotFile.read(

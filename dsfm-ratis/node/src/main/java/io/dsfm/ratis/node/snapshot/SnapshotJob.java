@@ -24,6 +24,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,11 @@ final class SnapshotJob {
     private final JobSteps steps;
     private final long startNanos = System.nanoTime();
 
+    private final SnapshotWriters writers;
+    private final TrialRestores trials;
+    private final TrialRestores.Kind trial;
     private volatile boolean isPausing;
+    private volatile @Nullable Instance writer;
 
     /**
      * A complete file that has not been fsynced.
@@ -66,7 +71,16 @@ final class SnapshotJob {
 
     private record Frozen(Origin origin, FrozenReplica state, Thread owner) {}
 
-    SnapshotJob(Execution execution, SnapshotStore store, JobSteps steps, boolean isPausing) {
+    SnapshotJob(
+            Execution execution,
+            SnapshotStore store,
+            JobSteps steps,
+            SnapshotWriters writers,
+            TrialRestores trials,
+            boolean isPausing) {
+        this.writers = writers;
+        this.trials = trials;
+        this.trial = trials.next();
         this.execution = execution;
         this.store = store;
         this.control = steps.control();
@@ -96,11 +110,15 @@ final class SnapshotJob {
     @Nullable
     Draft freeze() throws IOException {
         steps.requireState();
-        for (Instance instance : execution.instances()) {
-            if (instance.isTrusted() && steps.call(instance, SnapshotJob::freezesQuickly)) {
+        if (trial == TrialRestores.Kind.IN_PLACE) {
+            return null;
+        }
+        for (Instance instance : writers.candidates()) {
+            if (steps.call(instance, SnapshotJob::freezesQuickly)) {
                 steps.awaitExecuted(() -> instance);
-                Frozen frozen = steps.capture(instance, replica -> freeze(instance, replica, JobSteps.COPY_BYTES_MAX));
-                return frozen == null ? null : write(instance, frozen);
+                Frozen frozen =
+                        capture(instance, (replica, origin) -> freeze(origin, replica, JobSteps.COPY_BYTES_MAX));
+                return frozen == null ? null : tried(write(instance, frozen));
             }
         }
         return null;
@@ -110,20 +128,58 @@ final class SnapshotJob {
         return FrozenReplica.isSupported(replica) && !replica.isDigestSlow();
     }
 
-    /** Writes the state of the slowest trusted instance, which executes nothing meanwhile unless it can freeze. */
+    /** Writes the state of one trusted instance, which executes nothing meanwhile unless it can freeze. */
     Draft pause() throws IOException {
         try {
-            Instance instance = steps.awaitExecuted(execution::leastAdvanced);
-            Frozen frozen = steps.capture(instance, replica -> freeze(instance, replica, copyBytesInTurn()));
-            if (frozen != null || instance.progress().keys().bytes() <= JobSteps.COPY_BYTES_MAX) {
-                return writeInTurn(instance, frozen);
-            }
-            Path file = Files.createTempFile(store.directory().temporary(), "state", ".tmp");
-            try (FileChannel spool = FileChannel.open(file, READ, WRITE, DELETE_ON_CLOSE)) {
-                return writeInTurn(instance, steps.capture(instance, replica -> spool(instance, replica, spool)));
-            }
+            trials.requireHope(trial);
+            return tried(writeInTurn(steps.awaitExecuted(writers::toPause)));
         } finally {
             isPausing = false;
+        }
+    }
+
+    private Draft writeInTurn(Instance instance) throws IOException {
+        Frozen frozen = steps.call(instance, FrozenReplica::isSupported)
+                ? capture(instance, (replica, origin) -> freeze(origin, replica, copyBytesInTurn()))
+                : null;
+        if (frozen != null || instance.progress().keys().bytes() <= JobSteps.COPY_BYTES_MAX) {
+            return writeInTurn(instance, frozen);
+        }
+        Path file = Files.createTempFile(store.directory().temporary(), "state", ".tmp");
+        try (FileChannel spool = FileChannel.open(file, READ, WRITE, DELETE_ON_CLOSE)) {
+            return writeInTurn(instance, capture(instance, (replica, origin) -> spool(origin, replica, spool)));
+        }
+    }
+
+    private <T> T capture(Instance instance, Capture.Task<T> task) throws IOException {
+        return steps.capture(instance, store.precedesSettlement(), (replica, origin) -> {
+            writer = instance;
+            return task.run(replica, origin);
+        });
+    }
+
+    /** Returns the instance whose state was captured, or null. */
+    @Nullable
+    Instance writer() {
+        return writer;
+    }
+
+    /** The trial follows the confirmation, because an instance must keep a state that may be disputed. */
+    private Draft tried(Draft draft) throws IOException {
+        isPausing = trial == TrialRestores.Kind.IN_PLACE;
+        if (trial == TrialRestores.Kind.NONE) {
+            if (trials.hasSeveralVariants()) {
+                writers.demote(Objects.requireNonNull(writer)); // so that the retained snapshots have different writers
+            }
+            return draft;
+        }
+        try {
+            steps.awaitCommitted(draft.file().stored().index(), draft.sequence(), draft.position(), draft.standing());
+            trials.run(trial, draft.file().file(), writer, steps);
+            return draft;
+        } catch (IOException | RuntimeException | Error e) {
+            store.discard(draft.file());
+            throw e;
         }
     }
 
@@ -143,15 +199,15 @@ final class SnapshotJob {
 
     private Draft writeInTurn(Instance instance, @Nullable Frozen frozen) throws IOException {
         if (frozen == null) {
-            return steps.capture(instance, replica -> write(steps.origin(instance, replica), replica::writeSnapshot));
+            return capture(instance, (replica, origin) -> write(origin, replica::writeSnapshot, "paused instance"));
         }
-        isPausing = false;
+        isPausing = trial == TrialRestores.Kind.IN_PLACE;
         return write(instance, frozen);
     }
 
     /** Writes only the state machine's part, so that the pause does not grow with the idempotency keys. */
-    private @Nullable Frozen spool(Instance instance, Replica replica, FileChannel spool) throws IOException {
-        Origin origin = steps.origin(instance, replica);
+    private @Nullable Frozen spool(Origin origin, Replica replica, FileChannel spool) throws IOException {
+
         FrozenReplica state = FrozenReplica.of(replica, copyBytesInTurn(), () -> {
             var out = new BufferedOutputStream(control.to(spool));
             replica.machine().writeSnapshot(out);
@@ -161,8 +217,8 @@ final class SnapshotJob {
         return state == null ? null : new Frozen(origin, state, Thread.currentThread());
     }
 
-    private @Nullable Frozen freeze(Instance instance, Replica replica, int copyBytesMax) throws IOException {
-        Origin origin = steps.origin(instance, replica);
+    private @Nullable Frozen freeze(Origin origin, Replica replica, int copyBytesMax) throws IOException {
+
         FrozenReplica state = FrozenReplica.of(replica, copyBytesMax);
         return state == null ? null : new Frozen(origin, state, Thread.currentThread());
     }
@@ -170,7 +226,8 @@ final class SnapshotJob {
     private Draft write(Instance instance, Frozen frozen) throws IOException {
         Draft draft = null;
         try {
-            draft = write(frozen.origin(), frozen.state()::writeSnapshot);
+            draft = steps.inCodeOf(
+                    instance, () -> write(frozen.origin(), frozen.state()::writeSnapshot, "frozen view"));
             return draft;
         } finally {
             release(instance, frozen, draft);
@@ -188,14 +245,14 @@ final class SnapshotJob {
         }
     }
 
-    private Draft write(Origin origin, SnapshotFile.Writer content) throws IOException {
+    private Draft write(Origin origin, SnapshotFile.Writer content, String source) throws IOException {
         steps.report(() -> String.format(
                 Locale.ROOT,
                 "writing a snapshot: %,d MB in %d s",
                 control.bytes() / 1_000_000,
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos)));
         SnapshotStore.Temporary file = store.writeTemporary(origin.entry(), origin.version(), content, control);
-        String source = isPausing ? "paused instance" : "frozen view";
+
         return new Draft(file, origin.sequence(), origin.position(), source, origin.standing());
     }
 
@@ -227,10 +284,24 @@ final class SnapshotJob {
             if (difference != null) {
                 throw rejected(source, difference);
             }
+            tryFetched(file, source);
             return draft;
         } catch (IOException | RuntimeException | Error e) {
             store.discard(file);
             throw e;
+        }
+    }
+
+    /** The source has tried the file as far as its own variants can. A trial in place would pause the leader. */
+    private void tryFetched(SnapshotStore.Temporary file, SnapshotSource source) throws IOException {
+        try {
+            if (trial == TrialRestores.Kind.BESIDE) {
+                trials.run(trial, file.file(), null, steps);
+            }
+        } catch (IOException e) {
+            throw e instanceof ObsoleteException || isCancelled()
+                    ? e
+                    : rejected(source, String.valueOf(e.getMessage()));
         }
     }
 
@@ -257,9 +328,7 @@ final class SnapshotJob {
         if (header.index() != entry.index() || header.term() != entry.term() || term != entry.term()) {
             return "its last entry is not in this node's log";
         }
-        if (steps.isContradicted(source.node(), entry)) {
-            return "its state differs from that of other nodes";
-        }
+
         Long chainDigest = JobSteps.await(execution.stream().chainDigest(header.sequence()), this::isCancelled);
         return chainDigest == null || chainDigest == header.chainDigest()
                 ? null

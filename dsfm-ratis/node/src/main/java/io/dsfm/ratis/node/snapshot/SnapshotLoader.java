@@ -4,10 +4,11 @@ import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.node.release.Reload;
+import io.dsfm.ratis.node.release.Restore;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.storage.InterruptedPurge;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
 import io.dsfm.ratis.support.thread.Daemons;
@@ -30,7 +31,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Ratis needs only the snapshot's last entry, which is in the file's name. The content is verified and loaded in the
  * background, while the node already stores entries and votes. If the content is damaged, the instances restore an
- * older snapshot and replay the log from there. Ratis need not know, because those entries are committed.
+ * older snapshot and replay the log from there. Ratis need not know, because those entries are committed. The same holds for an intact
+ * snapshot that does not restore. If no older state connects to the log, {@link NodeRebuild} then gets a moment to fetch another.
  *
  * <p>If there is a usable {@linkplain LocalSnapshots local snapshot}, the instances start from that instead, and the
  * portable one is verified afterwards.
@@ -49,6 +51,9 @@ public final class SnapshotLoader {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotLoader.class);
 
+    /** How long a starting node looks for another member's snapshot before it fails. */
+    private static final long REPAIR_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final Execution execution;
     private final SnapshotStore store;
     private final LocalSnapshots local;
@@ -61,6 +66,15 @@ public final class SnapshotLoader {
     /** The newest portable snapshot at that point, or null. */
     private volatile @Nullable SnapshotName deferred;
 
+    /** Whether the build has changed under its version, so that another snapshot would not help. */
+    private volatile BooleanSupplier hasBuildChanged = () -> false;
+
+    private volatile boolean hasOtherMembers;
+
+    /** Why the node has started without a state, or null. */
+    private volatile @Nullable Throwable startFailure;
+
+    private volatile long startFailedNanos;
     private volatile boolean isSuperseded;
     private volatile boolean isInstalling;
 
@@ -122,6 +136,12 @@ public final class SnapshotLoader {
                 && SegmentName.in(segments).stream().anyMatch(segment -> segment.firstIndex() == 0);
     }
 
+    /** Says what may replace a stored snapshot that does not restore. Call it before {@link #start}. */
+    public void replaceRefused(boolean fromMembers, BooleanSupplier unlessBuildHasChanged) {
+        hasOtherMembers = fromMembers;
+        hasBuildChanged = unlessBuildHasChanged;
+    }
+
     /** Starts the deferred restore, if there is one. The log must be open. */
     public void start() {
         SnapshotName assumed = deferred;
@@ -157,6 +177,11 @@ public final class SnapshotLoader {
         } catch (IOException | RuntimeException | Error e) {
             if (isSuperseded) {
                 LOG.info("abandoned the restore, because the leader has sent a newer snapshot");
+            } else if (hasOtherMembers && isReplaceable(e)) {
+                LOG.error("asking the other members for a snapshot: {}", e.getMessage());
+                startFailedNanos = System.nanoTime();
+                startFailure = e;
+                execution.onUnloaded();
             } else {
                 outcome.completeExceptionally(e);
             }
@@ -170,8 +195,42 @@ public final class SnapshotLoader {
         if (intact != null && assumed != null && intact.index() < assumed.index()) {
             requireLogAfter(intact);
         }
-        execution.load(intact == null ? null : intact.file(), store.identity(), () -> isSuperseded);
-        return intact == null ? 0 : intact.index();
+        while (true) {
+            try {
+                execution.load(intact == null ? null : intact.file(), store.identity(), () -> isSuperseded);
+                return intact == null ? 0 : intact.index();
+            } catch (IOException e) {
+                intact = olderThan(intact, e);
+            }
+        }
+    }
+
+    /** Returns the state before a snapshot that does not restore, which is null for the initial one. Throws if that cannot help. */
+    private @Nullable SnapshotName olderThan(@Nullable SnapshotName refused, IOException failure) throws IOException {
+        if (refused == null || !isReplaceable(failure)) {
+            throw failure;
+        }
+        store.refuse(refused);
+        SnapshotName older = store.newestThrough(refused.index());
+        if (!execution.feed().continuesFrom(older == null ? 0 : older.index())) {
+            throw failure;
+        }
+        LOG.error("falling back to an earlier state and the log: {}", failure.getMessage());
+        return older;
+    }
+
+    private boolean isReplaceable(Throwable failure) {
+        return failure.getCause() instanceof RefusedSnapshotException && !hasBuildChanged.getAsBoolean();
+    }
+
+    /** Ends a start that has been waiting for another member's snapshot. */
+    void onRebuildAttempted() {
+        Throwable failure = startFailure;
+        if (failure != null && execution.isFit()) {
+            outcome.complete(null);
+        } else if (failure != null && !execution.isLoading() && System.nanoTime() - startFailedNanos > REPAIR_NANOS) {
+            outcome.completeExceptionally(failure);
+        }
     }
 
     /** Damage would otherwise go unnoticed until a new member, a backup or a full restore needs the file. */
@@ -194,14 +253,15 @@ public final class SnapshotLoader {
     }
 
     interface Reloading {
-        void run(Reload reload) throws IOException;
+        void run(Restore restore) throws IOException;
     }
 
     /** Lets a running node restore its instances, unless a snapshot from the leader is replacing them. */
     synchronized void reload(BooleanSupplier isCancelled, Reloading task) throws IOException {
         if (!isInstalling) {
             local.distrust("the node's state is being replaced");
-            task.run(new Reload(execution, store.identity(), () -> isInstalling || isCancelled.getAsBoolean()));
+            task.run(new Restore(execution, () -> isInstalling || isCancelled.getAsBoolean()));
+            onRebuildAttempted();
         }
     }
 
@@ -229,7 +289,12 @@ public final class SnapshotLoader {
             if (e.getCause() instanceof MachineLostException) {
                 fatal.onFatal("no instance could restore the received snapshot: " + e.getMessage(), e);
             }
-            throw e;
+            if (!(e.getCause() instanceof RefusedSnapshotException)) {
+                throw e;
+            }
+            LOG.error("asking the other members for another snapshot: {}", e.getMessage());
+            store.refuse(installed);
+            execution.onUnloaded();
         }
         onLoaded.accept(installed);
         execution.open();

@@ -48,6 +48,7 @@ public final class SnapshotProtocol implements AutoCloseable {
     private final FollowerTracker followers;
     private final SnapshotServer server;
     private final SnapshotSupply supply;
+    private final SnapshotServer releasedStateServer;
     private final Queue<Runnable> updates = new ConcurrentLinkedQueue<>();
     private volatile Map<String, Long> executedIndices = Map.of();
 
@@ -73,6 +74,7 @@ public final class SnapshotProtocol implements AutoCloseable {
         this.followers = followers;
         this.supply = new SnapshotSupply(execution, snapshots);
         this.server = new SnapshotServer(snapshots::fileOf);
+        this.releasedStateServer = new SnapshotServer(snapshots.releasedStates::fileOf);
     }
 
     /**
@@ -157,7 +159,10 @@ public final class SnapshotProtocol implements AutoCloseable {
 
     private void send(SnapshotTurns schedule, long term, SnapshotTurns.Poll poll) {
         String node = poll.node();
-        var request = Peer.SnapshotPoll.newBuilder().setTerm(term).setGrantIndex(poll.grantIndex());
+        var request = Peer.SnapshotPoll.newBuilder()
+                .setTerm(term)
+                .setGrantIndex(poll.grantIndex())
+                .setTrials(snapshots.trials.describe());
         CompletableFuture<?> unused = PeerRequests.ask(
                         network, node, Peer.Request.newBuilder().setSnapshotPoll(request))
                 .thenApply(this::reportOf)
@@ -174,6 +179,7 @@ public final class SnapshotProtocol implements AutoCloseable {
 
     private SnapshotTurns.Report reportOf(Peer.Reply reply) {
         Peer.SnapshotReport report = reply.getSnapshotReport();
+        snapshots.trials.learn(report.getTrials());
         Phase phase = report.getPhase() == Peer.SnapshotReport.Phase.UNRECOGNIZED
                 ? Phase.UNABLE
                 : Phase.valueOf(report.getPhase().name());
@@ -206,7 +212,7 @@ public final class SnapshotProtocol implements AutoCloseable {
             return CompletableFuture.completedFuture(
                     Peer.SnapshotChunk.newBuilder().setError(refusal).build());
         }
-        return server.read(request);
+        return (request.getReleasedState() ? releasedStateServer : server).read(request);
     }
 
     public CompletableFuture<Peer.EntryId> onSupply(String from, Peer.SnapshotSupply request) {
@@ -218,7 +224,12 @@ public final class SnapshotProtocol implements AutoCloseable {
         return supply.onRequest(request.getIndex()).thenApply(PeerCodec::encode);
     }
 
+    public Peer.ReleasedStateReport onPoll(Peer.ReleasedStatePoll poll) {
+        return snapshots.releasedStates.onPoll(poll);
+    }
+
     public synchronized Peer.SnapshotReport onPoll(Peer.SnapshotPoll poll) {
+        snapshots.trials.learn(poll.getTrials());
         if (poll.getTerm() >= log.term()) {
             scheduledNanos = System.nanoTime();
             if (poll.getGrantIndex() != SnapshotTurns.NONE && !log.isLeader()) {
@@ -230,7 +241,8 @@ public final class SnapshotProtocol implements AutoCloseable {
                 .setPhase(Peer.SnapshotReport.Phase.valueOf(phase().name()))
                 .setExecutedIndex(execution.executed().index())
                 .setNewest(PeerCodec.encode(snapshots.newest()))
-                .setFailures(snapshots.failures());
+                .setFailures(snapshots.failures())
+                .setTrials(snapshots.trials.describe());
         StateDigests.Sample state = execution.stream().stateDigests().newest();
         return report.setStateSequence(state.sequence())
                 .setStateDigest(state.digest())
@@ -279,5 +291,6 @@ public final class SnapshotProtocol implements AutoCloseable {
     @Override
     public void close() {
         server.close();
+        releasedStateServer.close();
     }
 }

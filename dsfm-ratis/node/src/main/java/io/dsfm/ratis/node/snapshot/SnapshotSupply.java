@@ -30,8 +30,11 @@ final class SnapshotSupply {
         }
         boolean isIdle = taking.isDone(); // read first, so that its snapshot is visible below
         EntryId newest = snapshots.newest();
-        if (newest.index() >= index) {
-            return CompletableFuture.completedFuture(snapshots.maySend(newest) ? newest : EntryId.NONE);
+        if (newest.index() >= index && snapshots.maySend(newest)) {
+            return CompletableFuture.completedFuture(newest);
+        }
+        if (snapshots.isBorrowing()) {
+            return refuse("its instances cannot write a snapshot");
         }
         if (execution.isStalled()) {
             return refuse("its instances are stalled");

@@ -2,7 +2,6 @@ package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.EntryId;
-import io.dsfm.ratis.node.group.state.StatePoll;
 import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
@@ -13,6 +12,7 @@ import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import io.dsfm.ratis.stored.snapshot.SnapshotSource;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.stored.snapshot.WriteControl;
+import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOError;
@@ -22,7 +22,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,8 @@ public final class Snapshots {
     /** Short, because a job may be stuck in the application's code, where it creates no file. */
     private static final long STOP_MILLIS = 1_000;
 
+    private static final int HANG_STALLS = 3;
+
     private final NodeConfig.Snapshots policy;
     private final SnapshotStore store;
     private final LocalSnapshots local;
@@ -59,6 +63,9 @@ public final class Snapshots {
     private final LongConsumer purge;
     private final SnapshotProblems problems;
     private final Runnable beforeSeal;
+    private final SnapshotWriters writers;
+    final TrialRestores trials;
+    final ReleasedStates releasedStates;
     private final RateLimitedWarning warning = new RateLimitedWarning();
     /** Held while the data directory is changed, so that it does not change after {@link #close}. */
     private final Object directoryLock = new Object();
@@ -75,6 +82,17 @@ public final class Snapshots {
 
     private boolean followsReplayCost = true;
     private long failures;
+
+    /** How long a variant may show no progress before another takes over. It doubles each time, since the first may only be slow. */
+    private long patienceNanos;
+
+    /** Why the last writer has failed, until the needs are settled. */
+    private volatile @Nullable Throwable writeFailure;
+
+    /** Whether no instance can write the needed snapshot, so that this node has asked for another member's. */
+    private volatile boolean isBorrowing;
+
+    private volatile @Nullable PeerSnapshots peers;
     private volatile boolean isClosed;
     private volatile @Nullable StateProtocol states;
     private volatile String waitingFor = "starting a snapshot";
@@ -116,12 +134,25 @@ public final class Snapshots {
         this.purge = purge;
         this.problems = problems;
         this.beforeSeal = beforeSeal;
+        this.releasedStates = new ReleasedStates(execution, store);
+        this.writers = new SnapshotWriters(execution);
+        this.trials = new TrialRestores(execution, store, writers, local.buildOfVersion);
+        this.patienceNanos = HANG_STALLS * execution.release().stallNanos();
     }
 
-    /** Makes each later snapshot wait for a comparison of its state. */
+    /** Makes each later snapshot wait for a majority to confirm its state. */
     public void compareWith(StateProtocol protocol) {
-        store.sendIf(protocol::maySend);
+
         states = protocol;
+    }
+
+    /** Lets this node use another member's snapshot if its own variants cannot write one. */
+    public void borrowFrom(PeerSnapshots members) {
+        peers = members;
+    }
+
+    boolean isBorrowing() {
+        return isBorrowing;
     }
 
     boolean maySend(EntryId snapshot) {
@@ -179,7 +210,10 @@ public final class Snapshots {
             return;
         }
         local.check();
-        if (wantsOnlyLocal()) {
+        abandonIfHung();
+        if (!needs.isEmpty() && execution.isFit() && writers.candidates().isEmpty()) {
+            start(new WriteControl(true), leastNeeded(), false, this::borrow);
+        } else if (wantsOnlyLocal() && !writers.isAnyHung()) {
             startLocal(false);
         } else if (needs.isEmpty()) {
             if (followsReplayCost && local.isWorthTaking() && !problems.isOwnFailing()) {
@@ -191,6 +225,37 @@ public final class Snapshots {
         }
     }
 
+    /** The job's thread cleans up after itself if the call ever returns. */
+    private void abandonIfHung() {
+        List<Instance> hung = job == null ? List.of() : job.steps().hungIn(patienceNanos);
+        if (job == null || hung.isEmpty() || !trials.hasSeveralVariants()) {
+            return;
+        }
+        LOG.warn(
+                "a snapshot makes no progress, trying another variant: instances={}, millis={}",
+                hung,
+                TimeUnit.NANOSECONDS.toMillis(patienceNanos));
+        hung.forEach(instance -> writers.onHung(instance, Objects.requireNonNull(jobThread)));
+        patienceNanos *= 2;
+        job.cancel();
+        job = null;
+        jobThread = null;
+        isWaiting = false;
+    }
+
+    /** Makes one attempt, after which the writer's failure counts. */
+    private SnapshotJob.Draft borrow(SnapshotJob running) throws IOException {
+        PeerSnapshots members = isBorrowing ? null : peers;
+        isBorrowing = true;
+        long index = Math.max(1, Math.max(store.latestIndex(), running.steps().neededIndex()));
+        String source = members == null ? null : members.findSource(index, running::isCancelled);
+        if (members == null || source == null) {
+            throw new IOException("no instance can write a snapshot, and no member can supply one: "
+                    + Objects.toString(writeFailure, "the writer hangs"));
+        }
+        return running.fetch(members.await(source, index, running::isCancelled));
+    }
+
     /** Whether to call {@link #shortenReplay} when it pays. That depends on time, so tests that count calls turn it off. */
     public synchronized void followReplayCost(boolean isOn) {
         followsReplayCost = isOn;
@@ -198,7 +263,7 @@ public final class Snapshots {
 
     /** Attempts an optional local snapshot, unless another job is running. */
     public synchronized void shortenReplay() {
-        if (job == null && !isRestoring()) {
+        if (job == null && !isRestoring() && !writers.isAnyHung()) {
             startLocal(true);
         }
     }
@@ -242,6 +307,10 @@ public final class Snapshots {
      */
     public synchronized boolean pause(long index, boolean areResultsWaiting) {
         long needed = needs.stream().mapToLong(this::indexOf).reduce(Math.max(0, index), Math::max);
+        if (execution.isFit() && writers.candidates().isEmpty()) {
+            failures++; // so that the leader asks another member
+            return false;
+        }
         boolean isFree = job == null;
         start(new WriteControl(!areResultsWaiting), needed, true, SnapshotJob::pause);
         return isFree;
@@ -319,8 +388,8 @@ public final class Snapshots {
         if (job != null || isClosed) {
             return;
         }
-        SnapshotJob started =
-                new SnapshotJob(execution, store, new JobSteps(execution, states, control, neededIndex), isPausing);
+        SnapshotJob started = new SnapshotJob(
+                execution, store, new JobSteps(execution, states, control, neededIndex), writers, trials, isPausing);
         startThread(() -> run(started, drafting));
         job = started;
         isJobLocal = false;
@@ -334,7 +403,7 @@ public final class Snapshots {
         }
         JobSteps steps = new JobSteps(execution, states, new WriteControl(true), leastNeeded());
         startThread(() -> runLocal(steps, isOptional));
-        job = new SnapshotJob(execution, store, steps, false);
+        job = new SnapshotJob(execution, store, steps, writers, trials, false);
         isJobLocal = true;
         isJobOptional = isOptional;
         if (!isOptional) {
@@ -376,16 +445,53 @@ public final class Snapshots {
             Taken taken = publish(running, draft);
             problems.onSucceeded(SnapshotProblems.OWN);
             local.onPortable(false);
+            onSettled();
             end(false, need -> indexOf(need) <= taken.stored().index())
                     .forEach(need -> need.taken().complete(taken));
         } catch (IOException | RuntimeException | Error e) { // a frozen view runs application code on this thread
             if (e instanceof JobSteps.ObsoleteException || running.isCancelled()) {
                 LOG.debug("snapshot abandoned, will retry: {}", e.getMessage());
                 end(false, need -> false);
+            } else if (tryOtherWriter(running.writer(), e)) {
+                end(false, need -> false);
             } else {
+                onSettled();
                 onFailed(e);
             }
         }
+    }
+
+    /** Returns whether another variant, on any node, may succeed where this writer has failed. */
+    private boolean tryOtherWriter(@Nullable Instance writer, Throwable failure) {
+        boolean isOfStorage = failure instanceof IOError
+                || failure instanceof UncheckedIOException
+                || DiskFault.isEnvironmental(failure);
+        if (writer == null
+                || isOfStorage
+                || failure instanceof JobSteps.NothingToTakeException
+                || !trials.hasSeveralVariants()) {
+            return false;
+        }
+        writers.onFailed(writer);
+        writeFailure = failure;
+        problems.onFailed(SnapshotProblems.OWN, failure.toString());
+        warning.log(
+                LOG,
+                Level.ERROR,
+                "writer " + writer,
+                "snapshot failed, trying another variant: instance=" + writer + ", " + failure);
+        synchronized (this) {
+            if (needs.isEmpty()) { // the leader has ordered it
+                var unused = need(execution.feed().committed().index(), false);
+            }
+        }
+        return true;
+    }
+
+    private void onSettled() {
+        writers.onSettled();
+        writeFailure = null;
+        isBorrowing = false;
     }
 
     private void onFailed(Throwable failure) {
@@ -406,6 +512,9 @@ public final class Snapshots {
 
     /** Ends the job, and removes and returns the needs that it has settled. */
     private synchronized List<Need> end(boolean mustWait, Predicate<Need> isSettled) {
+        if (!Thread.currentThread().equals(jobThread)) {
+            return List.of(); // it was abandoned
+        }
         job = null;
         isWaiting = mustWait;
         List<Need> settled = needs.stream().filter(isSettled).toList();
@@ -414,7 +523,7 @@ public final class Snapshots {
     }
 
     private Taken publish(SnapshotJob running, SnapshotJob.Draft draft) throws IOException {
-        StatePoll comparison = running.steps().lastPoll(); // before the local snapshot starts its own
+
         Taken taken;
         try {
             // First, so that the node is never left with a local snapshot that this one has made stale.
@@ -425,7 +534,7 @@ public final class Snapshots {
             beforeSeal.run();
             var sealed = running.seal(draft);
             synchronized (directoryLock) {
-                SnapshotName stored = adopt(draft.file(), sealed, comparison);
+                SnapshotName stored = adopt(draft.file(), sealed);
                 taken = new Taken(stored, draft.sequence(), Files.size(stored.file()), false);
             }
         } finally {
@@ -442,17 +551,13 @@ public final class Snapshots {
         return taken;
     }
 
-    /** Makes a sealed file one of this node's snapshots. A fetched file has no comparison. */
-    SnapshotName adopt(SnapshotStore.Temporary file, SnapshotHandle sealed, @Nullable StatePoll comparison)
-            throws IOException {
+    /** Makes a sealed file one of this node's snapshots.  */
+    SnapshotName adopt(SnapshotStore.Temporary file, SnapshotHandle sealed) throws IOException {
         synchronized (directoryLock) {
             if (isClosed) {
                 throw new JobSteps.ObsoleteException("the node is shutting down");
             }
-            StateProtocol protocol = states;
-            if (protocol != null) {
-                protocol.onSnapshot(comparison);
-            }
+
             SnapshotName stored = store.publish(file, sealed);
             version.update();
             return stored;
@@ -463,7 +568,7 @@ public final class Snapshots {
         try {
             synchronized (directoryLock) {
                 if (!isClosed) {
-                    store.deleteRevoked();
+                    store.deleteUnusable();
                 }
             }
             List<SnapshotName> all = store.list();

@@ -163,6 +163,13 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         return copy;
     }
 
+    @Override
+    public ReplicaStore spare() {
+        VersionedReplicas spare = copy(build());
+        spare.current = current;
+        return spare;
+    }
+
     BuildStore of(int version) {
         BuildStore known = ran.get(version); // first, since this runs for every entry and the lambda is an allocation
         if (known != null) {
@@ -254,7 +261,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
 
     /** Like {@link #restore(long)}, reading the snapshot through {@code filter}. */
     Replica restore(long index, UnaryOperator<InputStream> filter) throws IOException {
-        SnapshotName newest = snapshots.newestThrough(index);
+        SnapshotName newest = snapshots.newestStateThrough(index);
         int version = newest == null ? first : SnapshotFile.versionOf(newest.file());
         if (first(builds, version).isPresent()) {
             current = version;

@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.log.Decisions;
 import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.ratis.raft.segment.SegmentName;
@@ -26,7 +27,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongPredicate;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +59,21 @@ public final class SnapshotStore {
     private volatile @Nullable SnapshotName knownDamaged;
 
     private volatile Supplier<Decisions> decisions = () -> Decisions.NONE;
-    private volatile LongPredicate isSendable = index -> true;
+
+    /** The snapshots that are intact, but that no instance could restore. */
+    private final Set<EntryId> refused = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable ReleasedState releasedState;
 
     public record Temporary(Path file, SnapshotName stored) {}
+
+    /**
+     * The state directly after a released result, in a temporary file.
+     *
+     * @param name has the entry of that result, which the state may not include completely
+     * @param choiceIndex the last choice that the state agrees with
+     */
+    public record ReleasedState(SnapshotName name, Input.Checkpoint result, long digest, long choiceIndex) {}
 
     public SnapshotStore(RaftDirectory directory, SnapshotFile.Identity identity) {
         this.directory = directory;
@@ -224,6 +239,7 @@ public final class SnapshotStore {
                 latest = handle.renamed();
             }
         }
+        refused.remove(stored.entry());
         SnapshotName damaged = knownDamaged;
         if (damaged != null && damaged.index() <= stored.index()) {
             knownDamaged = null;
@@ -235,10 +251,14 @@ public final class SnapshotStore {
     }
 
     public void discard(Temporary written) {
+        discard(written.file());
+    }
+
+    public void discard(Path temporary) {
         try {
-            Files.deleteIfExists(written.file());
+            Files.deleteIfExists(temporary);
         } catch (IOException e) {
-            LOG.warn("cannot delete file: file={}, {}", written.file(), e.toString());
+            LOG.warn("cannot delete file: file={}, {}", temporary, e.toString());
         }
     }
 
@@ -247,18 +267,16 @@ public final class SnapshotStore {
         decisions = committed;
     }
 
-    /** Sets a further condition for {@link #maySend}, on the snapshot's last index. */
-    public void sendIf(LongPredicate condition) {
-        isSendable = condition;
-    }
-
     /** Whether another node may take its state from this snapshot now. */
     public boolean maySend(EntryId snapshot) {
-        return !isRevoked(directory.snapshot(snapshot)) && isSendable.test(snapshot.index());
+        return !isUnusable(directory.snapshot(snapshot));
     }
 
-    /** Whether a snapshot may hold revoked results. It can still be the {@link #latest}, since the log continues from it. */
-    boolean isRevoked(SnapshotName snapshot) {
+    /** Whether a snapshot is refused, or may hold revoked results. It can still be the {@link #latest}, since the log continues from it. */
+    boolean isUnusable(SnapshotName snapshot) {
+        if (refused.contains(snapshot.entry())) {
+            return true;
+        }
         Decisions known = decisions.get();
         if (snapshot.index() >= known.lastChoiceIndex()) {
             return false;
@@ -271,35 +289,35 @@ public final class SnapshotStore {
         }
     }
 
-    /** Returns the last index in the newest snapshot that is not revoked, or -1. */
+    /** Returns the last index in the newest usable snapshot, or -1. */
     public long newestValidIndex() throws IOException {
         SnapshotHandle newest = latest;
-        if (newest == null || !isRevoked(newest.name())) {
+        if (newest == null || !isUnusable(newest.name())) {
             return latestIndex();
         }
         return list().stream()
-                .filter(each -> !isRevoked(each))
+                .filter(each -> !isUnusable(each))
                 .mapToLong(SnapshotName::index)
                 .max()
                 .orElse(-1);
     }
 
-    /** Returns the last index in the newest unrevoked snapshot from before a sequence, or -1. */
+    /** Returns the last index in the newest usable snapshot from before a sequence, or -1. */
     public long newestIndexBefore(long sequence) throws IOException {
         for (SnapshotName stored : list()) {
             SnapshotHeader header = SnapshotFile.headerOf(stored.file(), identity);
-            if (header != null && header.sequence() < sequence && !isRevoked(stored)) {
+            if (header != null && header.sequence() < sequence && !isUnusable(stored)) {
                 return stored.index();
             }
         }
         return -1;
     }
 
-    /** Returns the newest unrevoked snapshot at or below {@code index} after verifying it, or null if there is none. */
+    /** Returns the newest usable snapshot at or below {@code index} after verifying it, or null if there is none. */
     @Nullable
     public SnapshotName newestThrough(long index) throws IOException {
         for (SnapshotName stored : list()) {
-            if (stored.index() <= index && !isRevoked(stored)) {
+            if (stored.index() <= index && !isUnusable(stored)) {
                 SnapshotFile.verify(stored.file());
                 return stored;
             }
@@ -307,12 +325,77 @@ public final class SnapshotStore {
         return null;
     }
 
+    /** Like {@link #newestThrough}, but returns the {@link #releasedState} if that is newer. Only a replica can read it. */
+    public @Nullable SnapshotName newestStateThrough(long index) throws IOException {
+        ReleasedState released = releasedState();
+        SnapshotName newest = newestThrough(index);
+        if (released == null || released.name().index() > index) {
+            return newest;
+        }
+        return newest == null || newest.index() < released.name().index() ? released.name() : newest;
+    }
+
+    /** Returns the last released state that was kept, unless a choice has revoked it; or null. */
+    public @Nullable ReleasedState releasedState() {
+        ReleasedState last = releasedState;
+        return last == null
+                        || decisions
+                                .get()
+                                .isRevoked(last.choiceIndex(), last.result().sequence())
+                ? null
+                : last;
+    }
+
+    /** Returns an unused name for a released state. The next start deletes the file. */
+    public Path newReleasedStateFile() {
+        return directory.temporary().resolve("snapshot.released-" + UUID.randomUUID());
+    }
+
+    /** Replaces the released state, and deletes the previous one. */
+    public synchronized void keep(@Nullable ReleasedState next) throws IOException {
+        ReleasedState previous = releasedState;
+        releasedState = next;
+        if (previous != null) {
+            Files.deleteIfExists(previous.name().file());
+        }
+    }
+
+    /** Keeps a snapshot that does not restore from being used or sent. */
+    public void refuse(SnapshotName snapshot) {
+        refused.add(snapshot.entry());
+    }
+
+    /** Gives the refused snapshots another chance, because the failure may have been the instance's. */
+    public void forgetRefusals() {
+        refused.clear();
+    }
+
+    public boolean isLatestRefused() {
+        return refused.contains(latestEntry());
+    }
+
+    /** Whether an operator has settled a dispute, and no snapshot has a later result. */
+    public boolean precedesSettlement() throws IOException {
+        Decisions known = decisions.get();
+        SnapshotHandle newest = latest;
+        if (known.settledSequence() == 0 || known.lastIndex() <= latestIndex()) {
+            return false;
+        }
+        return newest == null
+                || known.lastChoiceIndex() > latestIndex()
+                || SnapshotFile.sequenceOf(newest.name().file(), identity) <= known.settledSequence();
+    }
+
     public void deleteBefore(long index) throws IOException {
         delete(each -> each.index() < index);
     }
 
-    public void deleteRevoked() throws IOException {
-        delete(each -> each.index() < latestIndex() && isRevoked(each));
+    public void deleteUnusable() throws IOException {
+        delete(each -> each.index() < latestIndex() && isUnusable(each));
+        ReleasedState last = releasedState;
+        if (last != null && last.name().index() <= latestIndex()) {
+            keep(null);
+        }
     }
 
     private void delete(Predicate<SnapshotName> isObsolete) throws IOException {
@@ -341,6 +424,7 @@ public final class SnapshotStore {
         if (installed == null) {
             throw new IOException("no snapshot found after installation: directory=" + directory.snapshots());
         }
+        refused.remove(installed.entry());
         DurableFile.force(installed.file());
         DurableFile.force(directory.snapshots());
         DurableFile.force(directory.path());

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** An instance whose thread never starts, so that a test can play its calls and its clock. */
 public final class IdleInstance {
@@ -47,6 +48,7 @@ public final class IdleInstance {
                 new Provider(variant, callTimeLimit),
                 InstanceProfile.of(variant),
                 store,
+                CompletableFuture.completedFuture(store.create()),
                 feed,
                 EarlierVotes.read(directory),
                 LastCalls.open(directory, 1),

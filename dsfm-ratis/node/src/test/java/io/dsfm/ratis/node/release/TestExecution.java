@@ -27,6 +27,7 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** One running instance and its release thread, over a log in memory. It has no Raft, no network and no tick. */
@@ -50,7 +51,17 @@ public final class TestExecution implements AutoCloseable {
         lastCalls = LastCalls.open(directory, 1);
         Fatal fatal = (what, cause) -> fatalErrors.add(what);
         InstanceProfile profile = InstanceProfile.of(provider.variant());
-        instance = new Instance(0, provider, profile, replicas, feed, earlierVotes, lastCalls, new Wake(), fatal);
+        instance = new Instance(
+                0,
+                provider,
+                profile,
+                replicas,
+                CompletableFuture.completedFuture(replicas.create()),
+                feed,
+                earlierVotes,
+                lastCalls,
+                new Wake(),
+                fatal);
         List<Instance> instances = List.of(instance);
         DivergenceAlarm alarm = new DivergenceAlarm("n1", 1, ordinal -> provider.variant());
         StreamAgent stream = new StreamAgent(

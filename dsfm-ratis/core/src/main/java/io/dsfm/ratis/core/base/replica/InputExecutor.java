@@ -3,6 +3,7 @@ package io.dsfm.ratis.core.base.replica;
 import io.dsfm.ratis.core.base.key.KeyRecord;
 import io.dsfm.ratis.core.base.key.KeyTable;
 import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.InputReader;
 import io.dsfm.ratis.core.base.log.Owner;
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
@@ -353,9 +354,7 @@ final class InputExecutor {
 
     /** Call after anything that may change {@link StateMachine#hasBackgroundWork}. */
     void askForWork() {
-        stepNanos = slot.machine().hasBackgroundWork()
-                ? cursor.timestampNanos() + STEP_INTERVAL_NANOS
-                : TimerTable.NO_DEADLINE;
+        stepNanos = slot.hasBackgroundWork() ? cursor.timestampNanos() + STEP_INTERVAL_NANOS : TimerTable.NO_DEADLINE;
     }
 
     long nextStepNanos() {
@@ -367,6 +366,21 @@ final class InputExecutor {
         timersFired = 0;
         timersLimit = limit;
         resumeTimers(throughSequence, listener);
+    }
+
+    EntryRest suspend(int inputsLeft) {
+        return new EntryRest(inputsLeft, timersFired, timersLimit);
+    }
+
+    /** Moves a new reader past the inputs that were executed before {@link #suspend}. */
+    void seek(EntryRest rest, InputBatch batch, InputReader reader) {
+        for (int left = EntryRest.count(batch.reader()); left > rest.inputs() && reader.next(); left--) {
+            if (!reader.isSubmit() && reader.input() instanceof Input.Skip skip) {
+                skip(skip);
+            }
+        }
+        timersFired = rest.timersFired();
+        timersLimit = rest.timersLimit();
     }
 
     /** Fires the timers that the last {@link #fireTimers} has left because of its last sequence. */

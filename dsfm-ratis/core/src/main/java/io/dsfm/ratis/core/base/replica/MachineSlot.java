@@ -243,7 +243,11 @@ final class MachineSlot {
         boolean isSwitchedBack = switchedBack == machine;
         switchedBack = null;
         closeDropped();
-        Objects.requireNonNull(revertible).revertTo(point);
+        try {
+            Objects.requireNonNull(revertible).revertTo(point);
+        } catch (Throwable e) {
+            throw failure("the state machine threw in revertTo(" + point + ")", e);
+        }
         if (isSwitchedBack) {
             announceVersion();
         }
@@ -301,6 +305,14 @@ final class MachineSlot {
             return machine.digest();
         } catch (Throwable e) {
             throw failure("the state machine threw in digest(): " + at(context), e);
+        }
+    }
+
+    boolean hasBackgroundWork() {
+        try {
+            return machine.hasBackgroundWork();
+        } catch (Throwable e) {
+            throw failure("the state machine threw in hasBackgroundWork()", e);
         }
     }
 

@@ -28,8 +28,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +67,9 @@ public final class Replica implements AutoCloseable {
     private long activationSequence;
     /** The rest of the entry in which execution has stopped at a sequence. */
     private @Nullable InputReader rest;
+
+    /** What is left of the next entry, if the state is {@linkplain #suspendEntry in the middle} of it. */
+    private @Nullable EntryRest suspended;
 
     /** Creates a replica in the initial state, which accepts {@code outputBytesMax} of output per input. */
     public Replica(StateMachine machine, int outputBytesMax) {
@@ -162,6 +167,14 @@ public final class Replica implements AutoCloseable {
         }
         undo.onExecute(batch.index());
         cursor.nextEntry(batch);
+        if (suspended != null) {
+            InputReader reader = batch.reader();
+            inputs.onEntry();
+            inputs.seek(suspended, batch, reader);
+            suspended = null;
+            inputs.resumeTimers(throughSequence, listener);
+            return executeInputs(batch, reader, throughSequence, listener);
+        }
         slot.onEntry(batch, undo);
         sessions.expire(cursor.timestampNanos(), settings.sessionTimeoutNanos());
         keys.expire(cursor.timestampNanos());
@@ -173,6 +186,23 @@ public final class Replica implements AutoCloseable {
     public @Nullable CheckpointMismatch resume(InputBatch batch, long throughSequence, Consumer<Outcome> outcomes) {
         inputs.resumeTimers(throughSequence, OutcomeListener.of(outcomes));
         return rest == null ? null : executeInputs(batch, rest, throughSequence, OutcomeListener.of(outcomes));
+    }
+
+    /**
+     * Leaves the rest of an entry in which execution has stopped at a sequence to the next {@code execute}, on this replica or on one
+     * that restores its snapshot. The entry must be committed, and does not count for {@link #lastIndex} until then.
+     */
+    public void suspendEntry() {
+        if (rest != null) {
+            suspended = inputs.suspend(EntryRest.count(rest));
+            rest = null;
+            cursor.reopenEntry();
+        }
+    }
+
+    /** Whether the state is in the middle of an entry, so that its snapshot cannot replace the log. */
+    public boolean isSuspended() {
+        return suspended != null;
     }
 
     /** Compares recent outputs with a checkpoint from an entry that is not executed. */
@@ -243,7 +273,11 @@ public final class Replica implements AutoCloseable {
         Revertible revertible = slot.revertible();
         if (revertible != null && undo.mark(cursor.index())) {
             recordMarked();
-            revertible.mark(cursor.index());
+            try {
+                revertible.mark(cursor.index());
+            } catch (Throwable e) {
+                throw MachineSlot.failure("the state machine threw in mark(" + cursor.index() + ")", e);
+            }
         }
     }
 
@@ -284,7 +318,11 @@ public final class Replica implements AutoCloseable {
         long oldest = undo.forgetBefore(index);
         Revertible revertible = slot.revertible();
         if (revertible != null) {
-            revertible.forgetBefore(oldest);
+            try {
+                revertible.forgetBefore(oldest);
+            } catch (Throwable e) {
+                throw MachineSlot.failure("the state machine threw in forgetBefore(" + oldest + ")", e);
+            }
         }
         slot.forgetBefore(oldest);
     }
@@ -363,6 +401,11 @@ public final class Replica implements AutoCloseable {
         return digests.areSlow();
     }
 
+    /** Like {@link #isDigestSlow}, for other threads. It does not keep the state in memory. */
+    public BooleanSupplier slowDigests() {
+        return digests::areSlow;
+    }
+
     public void writeSnapshot(OutputStream stream) throws IOException {
         DataOutputStream out = new DataOutputStream(stream);
         writePreamble(out);
@@ -375,6 +418,9 @@ public final class Replica implements AutoCloseable {
 
     /** Writes the part of a snapshot that precedes the idempotency keys and the state machine's part. */
     void writePreamble(DataOutputStream out) throws IOException {
+        if (suspended != null) {
+            suspended.writeTo(out);
+        }
         SnapshotFormat format = SnapshotFormat.oldestFor(sessions.hasOwners(), keys.isUsed(), keys.limits());
         slot.jars().writeTo(out);
         format.writeTo(out, cursor.flags());
@@ -405,7 +451,9 @@ public final class Replica implements AutoCloseable {
      * @throws VersionException if that version is not installed
      */
     public void restoreSnapshot(int writtenBy, InputStream stream) throws IOException {
-        DataInputStream in = new DataInputStream(stream);
+        PushbackInputStream start = new PushbackInputStream(stream, EntryRest.MARKER_BYTES);
+        suspended = EntryRest.readFrom(start);
+        DataInputStream in = new DataInputStream(start);
         restore(writtenBy, in, format -> {
             keys.readFrom(in, format, cursor.timestampNanos());
             slot.machine().restoreSnapshot(in);
@@ -441,6 +489,11 @@ public final class Replica implements AutoCloseable {
      */
     public void restoreSnapshot(InputStream stream) throws IOException {
         restoreSnapshot(version(), stream);
+    }
+
+    /** Returns a stand-in for an instance that has no state machine. */
+    public static Replica empty(int version) {
+        return new Replica(new ClosedMachine(), version, Versions.NONE, 1 << 10, KeyStorage.HEAP);
     }
 
     /** Reads a snapshot up to the state machine's part. Returns a closed replica, whose getters work. */

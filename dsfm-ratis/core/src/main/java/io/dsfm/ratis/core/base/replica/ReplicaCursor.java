@@ -59,6 +59,11 @@ final class ReplicaCursor implements InputContext, ResultWriter.Cursor {
         timestampNanos = Math.max(timestampNanos, batch.timestampNanos());
     }
 
+    /** Counts the current entry as not executed. The one before it has the same term, since no term starts with inputs. */
+    void reopenEntry() {
+        index--;
+    }
+
     /** Moves to the next input that the state machine executes. */
     void nextInput(long client, String name) {
         caller = name;

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * The count of the voters' instances at one {@code StatePoint}.
@@ -26,6 +27,28 @@ public record StateCount(long digest, int agreeing, int dissenting, int missing)
         int agreeing = Collections.frequency(cast, common);
         int missing = votes.size() - cast.size() + (voters - reported.size()) * largest;
         return new StateCount(common.digest(), agreeing, cast.size() - agreeing, missing);
+    }
+
+    /**
+     * Returns the state that may be stored and copied, if there is one.
+     *
+     * @param ignoresAbsent whether the reports of a quorum suffice, because an operator has decided without the other voters
+     */
+    public static OptionalLong confirmed(Collection<List<StateVote>> reported, int voters, boolean ignoresAbsent) {
+        StateCount count = of(reported, ignoresAbsent && 2 * reported.size() > voters ? reported.size() : voters);
+        return count.hasMajority() || count.winsMostVoters(reported, voters)
+                ? OptionalLong.of(count.digest)
+                : OptionalLong.empty();
+    }
+
+    /** Whether a state would be {@link #confirmed} if all pending votes agreed with the others. */
+    public static boolean couldConfirm(Collection<List<StateVote>> reported, int voters, boolean ignoresAbsent) {
+        List<List<StateVote>> agreeing = reported.stream()
+                .map(node -> node.stream()
+                        .map(vote -> vote.isCast() || vote.equals(StateVote.PENDING) ? StateVote.of(0) : vote)
+                        .toList())
+                .toList();
+        return confirmed(agreeing, voters, ignoresAbsent).isPresent();
     }
 
     /** Whether {@link #digest} has a majority, whatever the missing instances say. */

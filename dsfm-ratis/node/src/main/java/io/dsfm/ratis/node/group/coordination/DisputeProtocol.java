@@ -23,7 +23,6 @@ import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -116,7 +115,7 @@ public final class DisputeProtocol {
         long nowNanos = System.nanoTime();
         CheckpointAgent checkpoints = release.checkpoints();
         boolean hasDissent = !release.dissents().open().isEmpty();
-        if (hasDissent || checkpoints.isBlocked() || checkpoints.awaitsMajority() || checkpoints.awaitsChosenState()) {
+        if (hasDissent || checkpoints.isBlocked() || checkpoints.awaitsMajority()) {
             troubleNanos = nowNanos;
         }
         if (leaderTerm >= 0 && nowNanos - troubleNanos < LINGER_NANOS) {
@@ -183,9 +182,7 @@ public final class DisputeProtocol {
         }
         Map<String, Report> current = new HashMap<>(reports);
         current.values().removeIf(report -> report.stance().decisionIndex() < decisions.lastIndex());
-        if (release.checkpoints().awaitsChosenState() && hasMajorityRecovered(current, decisions)) {
-            release.checkpoints().onMajorityRecovered(decisions.lastIndex());
-        }
+
         Report own = current.get(self);
         Hold hold = own == null
                 ? Hold.NONE
@@ -203,15 +200,6 @@ public final class DisputeProtocol {
         if (action.isDone()) {
             act(judge, hold);
         }
-    }
-
-    private boolean hasMajorityRecovered(Map<String, Report> current, Decisions decisions) {
-        List<String> voters = leadership.members().voters();
-        long recovered = voters.stream()
-                .map(voter -> current.getOrDefault(voter, Report.UNABLE).stance())
-                .filter(stance -> !stance.isBlocked() && stance.checkedSequence() >= decisions.settledSequence())
-                .count();
-        return 2 * recovered > voters.size();
     }
 
     private void act(DisputeJudge verdict, Hold hold) {

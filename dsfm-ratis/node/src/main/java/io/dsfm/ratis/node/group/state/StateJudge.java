@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +52,7 @@ final class StateJudge {
     private final Execution execution;
     private final LocalStates states;
     private final BiFunction<Purpose, StatePoint, StatePoll> polls;
-    private final BooleanSupplier withholdsSnapshot;
+
     private final DisputeProtocol.DecisionLog decisionLog;
     private final RateLimitedWarning warning = new RateLimitedWarning();
 
@@ -78,13 +77,12 @@ final class StateJudge {
     StateJudge(
             Leadership leadership,
             BiFunction<Purpose, StatePoint, StatePoll> polls,
-            BooleanSupplier withholdsSnapshot,
             DisputeProtocol.DecisionLog decisionLog) {
         this.leadership = leadership;
         this.execution = leadership.execution();
         this.states = execution.release().states();
         this.polls = polls;
-        this.withholdsSnapshot = withholdsSnapshot;
+
         this.decisionLog = decisionLog;
     }
 
@@ -210,11 +208,10 @@ final class StateJudge {
             isAlarmRaised = true;
             states.onUndecided(point, current.digests());
         }
-        // A voter that needs the disputed state in order to catch up cannot break the tie.
-        boolean isTie = count.isTie() || count.dissenting() > 0 && withholdsSnapshot.getAsBoolean();
+
         // A halt names a sequence. Before the first input, the dispute itself keeps the node from serving.
         if (!trustsLeader
-                && isTie
+                && count.isTie()
                 && point.sequence() > 0
                 && execution.release().isLeader()
                 && halt.isDone()) {

@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.base.replica.StatePoint;
 import io.dsfm.ratis.core.fault.dispute.StateVote;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.proto.Peer;
+import io.dsfm.ratis.proto.Peer.StatePoll.Effort;
 import io.dsfm.ratis.proto.Peer.StatePoll.Purpose;
 import java.util.List;
 
@@ -11,10 +12,11 @@ import java.util.List;
 final class StateMessages {
     private StateMessages() {}
 
-    record Request(Purpose purpose, StatePoint point) {
+    record Request(Purpose purpose, StatePoint point, Effort effort) {
         Peer.StatePoll encode() {
             return Peer.StatePoll.newBuilder()
                     .setPurpose(purpose)
+                    .setEffort(effort)
                     .setEntry(PeerCodec.encode(point.entry()))
                     .setSequence(point.sequence())
                     .setPosition(point.position())
@@ -32,29 +34,25 @@ final class StateMessages {
                     poll.getChainDigest(),
                     poll.getVersion(),
                     poll.getPeriodic());
-            return new Request(poll.getPurpose(), point);
+            return new Request(poll.getPurpose(), point, poll.getEffort());
         }
     }
 
     /** A node's votes. None of its instances was past {@code lastIndex} when the request took effect. */
-    record Reply(long lastIndex, List<StateVote> votes) {
+    record Reply(long lastIndex, List<StateVote> votes, boolean isForecast) {
         /** Stands for a node of an earlier version, which has no say. */
-        static final Reply UNABLE = new Reply(0, List.of());
+        static final Reply UNABLE = new Reply(0, List.of(), false);
 
         Peer.StateReport encode() {
-            var report = Peer.StateReport.newBuilder().setLastIndex(lastIndex);
-            votes.forEach(vote -> report.addVotesBuilder()
-                    .setKind(Peer.StateReport.Vote.Kind.valueOf(vote.kind().name()))
-                    .setDigest(vote.digest()));
+            var report = Peer.StateReport.newBuilder().setLastIndex(lastIndex).setForecast(isForecast);
+            votes.forEach(vote -> report.addVotes(PeerCodec.encode(vote)));
             return report.build();
         }
 
         static Reply decode(Peer.StateReport report) {
-            List<StateVote> votes = report.getVotesList().stream()
-                    .map(vote ->
-                            new StateVote(StateVote.Kind.valueOf(vote.getKind().name()), vote.getDigest()))
-                    .toList();
-            return new Reply(report.getLastIndex(), votes);
+            List<StateVote> votes =
+                    report.getVotesList().stream().map(PeerCodec::decode).toList();
+            return new Reply(report.getLastIndex(), votes, report.getForecast());
         }
     }
 }

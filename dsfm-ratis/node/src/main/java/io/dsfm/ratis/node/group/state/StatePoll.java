@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.fault.dispute.StateVote;
 import io.dsfm.ratis.node.group.state.StateMessages.Reply;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,7 +63,8 @@ public final class StatePoll {
 
     /** Whether this node's instances have answered, and waiting for other nodes is needless or has taken too long. */
     public boolean isComplete() {
-        return !awaited.contains(self) && (awaited.isEmpty() || count().hasMajority() || isOverdue());
+        return (!awaited.contains(self) || isOverdue() && count().hasMajority())
+                && (awaited.isEmpty() || count().hasMajority() || isOverdue());
     }
 
     boolean isOverdue() {
@@ -71,28 +73,7 @@ public final class StatePoll {
 
     /** Whether the state of one of this node's instances is the majority's, or nobody contradicts it. */
     public boolean supports(int instance) {
-        return supports(votesOf(self).get(instance));
-    }
-
-    /** Whether there are other voters, but none has voted. */
-    boolean lacksOthers() {
-        List<String> others = voters.stream().filter(node -> !node.equals(self)).toList();
-        return !others.isEmpty()
-                && others.stream().flatMap(node -> votesOf(node).stream()).noneMatch(StateVote::isCast);
-    }
-
-    /** Whether a node's reply is on its way, and not yet overdue. */
-    public boolean awaits(String node) {
-        return inFlight.contains(node) && !isOverdue();
-    }
-
-    /** Whether a node has voted, but only for states without support. */
-    public boolean contradicts(String node) {
-        List<StateVote> cast = votesOf(node).stream().filter(StateVote::isCast).toList();
-        return !cast.isEmpty() && cast.stream().noneMatch(this::supports);
-    }
-
-    private boolean supports(StateVote own) {
+        StateVote own = votesOf(self).get(instance);
         StateCount count = count();
         return own.isCast()
                 && (count.hasMajority()
@@ -100,10 +81,25 @@ public final class StatePoll {
                         : digests().size() == 1);
     }
 
+    /** Whether any node may still add a vote. */
+    boolean isOpen() {
+        return !awaited.isEmpty();
+    }
+
+    OptionalLong confirmed(boolean ignoresAbsent) {
+        boolean hasWaited = awaited.isEmpty() || isOverdue(); // read before the votes
+        return hasWaited || count().hasMajority()
+                ? StateCount.confirmed(reported(), voters.size(), ignoresAbsent)
+                : OptionalLong.empty();
+    }
+
+    private List<List<StateVote>> reported() {
+        return voters.stream().filter(votes::containsKey).map(this::votesOf).toList();
+    }
+
     StateCount count() {
         boolean hasWaited = awaited.isEmpty() || isOverdue(); // read before the votes
-        List<List<StateVote>> reported =
-                voters.stream().filter(votes::containsKey).map(this::votesOf).toList();
+        List<List<StateVote>> reported = reported();
         StateCount all = StateCount.of(reported, voters.size());
         return hasWaited && all.winsMostVoters(reported, voters.size())
                 ? StateCount.of(reported, reported.size())

@@ -152,11 +152,6 @@ final class CheckpointWriter {
         }
     }
 
-    /** See {@link AppendRule#decisionIndex}. */
-    long decisionIndex() {
-        return rule.decisionIndex();
-    }
-
     void onDecisionLogged(long index) {
         rule.onDecisionLogged(index);
     }

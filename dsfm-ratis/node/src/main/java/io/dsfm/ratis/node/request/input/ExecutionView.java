@@ -36,11 +36,6 @@ public interface ExecutionView extends AppendRule.View {
         return null;
     }
 
-    /** Whether a request would block the rebuild after an operator's choice, which may be the uncommitted decision at this index. */
-    default boolean awaitsChosenState(long loggedDecisionIndex) {
-        return false;
-    }
-
     /** Whether this thread can wait for an entry's checkpoint without delaying it. */
     boolean canAwaitDecided();
 
@@ -96,16 +91,6 @@ public interface ExecutionView extends AppendRule.View {
             @Override
             public boolean admits(Skips.Skip skip) {
                 return execution.feed().admits(skip);
-            }
-
-            @Override
-            public boolean awaitsChosenState(long loggedDecisionIndex) {
-                boolean needsAgreement =
-                        ReleasePolicy.instancesNeeded(policy) > 1 || policy instanceof ReleasePolicy.Majority;
-                boolean isChoosing = needsAgreement
-                        && loggedDecisionIndex > decisionIndex()
-                        && execution.release().problem() != null;
-                return isChoosing || checkpoints.awaitsChosenState();
             }
 
             @Override

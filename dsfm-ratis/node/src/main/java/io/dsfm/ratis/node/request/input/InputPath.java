@@ -303,7 +303,7 @@ public final class InputPath {
             return false;
         }
         leaderInputs.addDue(own);
-        WaitingEntry clients = hasClientInputs ? pollAdmissible() : null;
+        WaitingEntry clients = hasClientInputs ? waiting.poll() : null;
         boolean recordsKeyText = leaderInputs.addKeyLimits(own, clients != null && clients.hasKey());
         // Not decided on arrival: before the barrier, a new leader may not have executed the log's limits yet.
         if (clients != null && !recordsKeyText) {
@@ -443,18 +443,6 @@ public final class InputPath {
         for (WaitingEntry clients = waiting.poll(); clients != null; clients = waiting.poll()) {
             refuse(clients);
         }
-    }
-
-    /** Refuses requests that were queued before this node knew of an operator's choice, as happens on a new leader. */
-    private @Nullable WaitingEntry pollAdmissible() {
-        WaitingEntry clients = waiting.poll();
-        while (clients != null
-                && execution.awaitsChosenState(checkpoints.decisionIndex())
-                && clients.senders().isAnyWaiting()) {
-            refuse(clients);
-            clients = waiting.poll();
-        }
-        return clients;
     }
 
     private void refuse(WaitingEntry clients) {

@@ -32,7 +32,6 @@ abstract class InputPathFixture implements LogWriter {
     final RecordingSink sink = new RecordingSink();
     NodeConfig.Limits limits = NodeConfig.Limits.DEFAULT;
     boolean isLeader = true;
-    boolean awaitsChosenState;
     boolean wasUrgent;
     Runnable afterProgress = () -> {};
     long underWayBytes;
@@ -139,11 +138,6 @@ abstract class InputPathFixture implements LogWriter {
             @Override
             public long decisionIndex() {
                 return 0;
-            }
-
-            @Override
-            public boolean awaitsChosenState(long loggedDecisionIndex) {
-                return awaitsChosenState;
             }
 
             @Override

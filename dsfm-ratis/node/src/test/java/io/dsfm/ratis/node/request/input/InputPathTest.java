@@ -71,21 +71,6 @@ final class InputPathTest extends InputPathFixture {
     }
 
     @Test
-    void onlyInputsWithoutAnOutcomeAreAppendedUntilInstancesHaveTheChosenState() {
-        InputPath path = path();
-        offer(path, input(1, 1));
-        awaitsChosenState = true;
-        assertThat(path.doWork()).isFalse();
-        assertThat(sink.refusals).hasSize(1);
-
-        Input keepAlive = new Input.KeepAlive(1, 1, Owner.NONE);
-        path.offer(keepAlive, null);
-
-        assertThat(path.doWork()).isTrue();
-        assertThat(withoutCheckpoint()).containsExactly(keepAlive);
-    }
-
-    @Test
     void aSingleInputDoesNotWaitForTheEntryInFlight() {
         InputPath path = path();
         releasableIndex = lastIndex;

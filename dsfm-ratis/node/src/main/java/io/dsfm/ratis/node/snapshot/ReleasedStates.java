@@ -1,0 +1,188 @@
+package io.dsfm.ratis.node.snapshot;
+
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.fault.dispute.StateVote;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife;
+import io.dsfm.ratis.network.message.PeerCodec;
+import io.dsfm.ratis.node.instance.Fault;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.feed.EntryFeed;
+import io.dsfm.ratis.node.instance.feed.LogPins;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.proto.Peer;
+import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore.ReleasedState;
+import io.dsfm.ratis.stored.snapshot.WriteControl;
+import io.dsfm.ratis.support.thread.Daemons;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Computes the state directly after a released result, although the instances have executed past it. Each instance that can reach
+ * the result replays up to it, and all must arrive at the same digest.
+ *
+ * <p>Threading: any thread. Nothing blocks; each computation has its own thread.
+ */
+final class ReleasedStates {
+    private static final Logger LOG = LoggerFactory.getLogger(ReleasedStates.class);
+
+    private final Execution execution;
+    private final SnapshotStore store;
+    private final RebuildBackoff retries = new RebuildBackoff();
+    private CompletableFuture<?> computing = CompletableFuture.completedFuture(null);
+    private Input.Checkpoint attempted = Input.Checkpoint.NONE;
+
+    ReleasedStates(Execution execution, SnapshotStore store) {
+        this.execution = execution;
+        this.store = store;
+    }
+
+    /** Returns the state after this result if the node has it, or null. */
+    @Nullable
+    ReleasedState find(Input.Checkpoint result) {
+        ReleasedState kept = store.releasedState();
+        return kept != null && kept.result().equals(result) ? kept : null;
+    }
+
+    /** The file does not exist if the node has no such state. */
+    Path fileOf(EntryId entry) {
+        ReleasedState kept = store.releasedState();
+        return kept != null && kept.name().entry().equals(entry) ? kept.name().file() : store.newReleasedStateFile();
+    }
+
+    /** Starts to compute the state, unless that is in progress or has just failed. */
+    synchronized void request(Input.Checkpoint result) {
+        long nowNanos = System.nanoTime();
+        if (!computing.isDone() || find(result) != null) {
+            return;
+        }
+        if (!result.equals(attempted)) {
+            attempted = result;
+            retries.reset();
+        }
+        if (retries.isDue(nowNanos)) {
+            retries.onAttempt(nowNanos, nowNanos);
+            computing =
+                    CompletableFuture.runAsync(() -> tryCompute(result), task -> Daemons.start("released-state", task));
+        }
+    }
+
+    /** Answers a voter under the majority policy, where each node has one instance. */
+    synchronized Peer.ReleasedStateReport onPoll(Peer.ReleasedStatePoll poll) {
+        Input.Checkpoint result = new Input.Checkpoint(poll.getSequence(), poll.getChainDigest());
+        boolean isComputing = !computing.isDone(); // read first, so that its state is visible below
+        ReleasedState kept = find(result);
+        var report = Peer.ReleasedStateReport.newBuilder();
+        if (kept != null) {
+            return report.setVote(PeerCodec.encode(StateVote.of(kept.digest())))
+                    .setEntry(PeerCodec.encode(kept.name().entry()))
+                    .build();
+        }
+        StateVote vote = isComputing ? StateVote.PENDING : prospect(result);
+        if (poll.getStart() && vote.equals(StateVote.PENDING)) {
+            request(result);
+        }
+        return report.setVote(PeerCodec.encode(vote)).build();
+    }
+
+    /** A node that is still executing may yet complete the majority, which is cheaper than a replay. */
+    private StateVote prospect(Input.Checkpoint result) {
+        if (execution.isLoading() || execution.release().checkpoints().needsReplay()) {
+            return StateVote.MISSING;
+        }
+        if (witnesses(result).isEmpty()) {
+            boolean isFaulty = execution.isStalled()
+                    || execution.instances().stream()
+                            .noneMatch(each -> each.life().mayBeRight());
+            return isFaulty ? StateVote.NO_SAY : StateVote.MISSING;
+        }
+        boolean isAtResult = execution.release().checkpoints().finalSequence() == result.sequence();
+        return isAtResult && (!execution.isFit() || execution.executedAll() != null)
+                ? StateVote.PENDING
+                : StateVote.MISSING;
+    }
+
+    /** Whether the instance has thrown or hangs in a call after this result. */
+    static boolean failsAfter(Instance instance, Input.Checkpoint result) {
+        Fault fault = instance.faults().current();
+        return fault != null && fault.call().isSkippable() && fault.call().sequence() > result.sequence();
+    }
+
+    /** Returns the instances that have computed the result and are not stuck, the trusted ones first. */
+    List<Instance> witnesses(Input.Checkpoint result) {
+        return execution.instances().stream()
+                .filter(each -> each.isTrusted()
+                        ? each.faults().current() == null && each.progress().sequence() >= result.sequence()
+                        : each.state() == InstanceLife.State.STOPPED && failsAfter(each, result))
+                .sorted(Comparator.comparing(each -> !each.isTrusted()))
+                .toList();
+    }
+
+    private void tryCompute(Input.Checkpoint result) {
+        Path file = store.newReleasedStateFile();
+        try (LogPins.Pin pin = execution.feed().pins().pin()) {
+            List<Instance> witnesses = witnesses(result);
+            List<ReleasedState> states = new CopyOnWriteArrayList<>();
+            for (Instance witness : witnesses) {
+                JobSteps.await(witness.rewind(() -> replay(witness, result, file, states)), witness::isEnded);
+            }
+            if (states.stream().distinct().count() != 1) {
+                throw new IOException("the instances do not agree on it: instances=" + witnesses);
+            }
+            store.keep(states.get(0));
+            LOG.info(
+                    "computed the state after the last released result: sequence={}, instances={}",
+                    result.sequence(),
+                    witnesses);
+        } catch (IOException | RuntimeException e) {
+            LOG.warn(
+                    "cannot compute the state after the last released result, will retry: sequence={}, {}",
+                    result.sequence(),
+                    e.getMessage());
+            store.discard(file);
+        }
+    }
+
+    /** Runs on the witness's thread, and adds its state to {@code states}. The first witness writes the file. */
+    private Replica replay(Instance witness, Input.Checkpoint result, Path file, List<ReleasedState> states)
+            throws IOException {
+        EntryFeed feed = execution.feed();
+        long choiceIndex = feed.decisions().lastChoiceIndex();
+        Replica replica = witness.store().restore(feed.committed().index());
+        while (replica.sequence() < result.sequence()) {
+            InputBatch batch = witness.isEnded()
+                    ? null
+                    : feed.read(replica.lastIndex(), feed.committed().index());
+            if (batch == null || replica.execute(batch, result.sequence(), outcome -> {}) != null) {
+                throw new IOException(
+                        "a replay has stopped early: instance=" + witness + ", index=" + replica.lastIndex());
+            }
+            witness.onTaskStep();
+        }
+        if (!result.equals(new Input.Checkpoint(replica.sequence(), replica.chainDigest()))) {
+            throw new IOException(
+                    "a replay gives other results: instance=" + witness + ", sequence=" + replica.sequence());
+        }
+        replica.suspendEntry();
+        if (states.isEmpty()) {
+            SnapshotFile.writeUnforced(
+                    file, store.identity().with(replica.version()), replica::writeSnapshot, new WriteControl(false));
+        }
+        SnapshotName name =
+                new SnapshotName(file, replica.lastTerm(), replica.lastIndex() + (replica.isSuspended() ? 1 : 0));
+        states.add(new ReleasedState(name, result, replica.resultDigest(), choiceIndex));
+        return replica;
+    }
+}

@@ -1,0 +1,195 @@
+package io.dsfm.ratis.node.snapshot;
+
+import io.dsfm.ratis.application.jar.jvm.IsolationError;
+import io.dsfm.ratis.core.base.machine.RestoreFailure;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.ReplicaStore;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.MachineCreationException;
+import io.dsfm.ratis.node.release.Restore;
+import io.dsfm.ratis.proto.Peer;
+import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.statemachine.Digest64;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a snapshot is restored before it is published, and does so. A restore checks the digest that a majority has confirmed,
+ * so it finds whatever the writer has left out or garbled.
+ *
+ * <p>Threading: {@link #run} on the thread of a {@link JobSteps job}, which blocks; the rest on any thread.
+ */
+final class TrialRestores {
+    private static final Logger LOG = LoggerFactory.getLogger(TrialRestores.class);
+
+    /** With a spare machine, the heap must stay below the occupancy at which a node warns. */
+    private static final int HEAP_PERCENT_MAX = 60;
+
+    /** A trial in place costs a replay, so a build that has failed this often is not tried again. */
+    private static final int FAILURES_MAX = 2;
+
+    enum Kind {
+        NONE,
+        /** On a spare machine, while all instances continue. */
+        BESIDE,
+        /** On an instance, which then replays its way back. It needs a turn. */
+        IN_PLACE
+    }
+
+    private final Execution execution;
+    private final SnapshotStore store;
+    private final SnapshotWriters writers;
+    private final IntToLongFunction buildOfVersion;
+    private final Set<String> variants = ConcurrentHashMap.newKeySet();
+    private final Set<Long> triedBuilds = ConcurrentHashMap.newKeySet();
+    private final Map<Long, Integer> failures = new ConcurrentHashMap<>();
+    private volatile String lastFailure = "";
+
+    /** False once a spare machine has clashed with an instance, for example over a lock. */
+    private volatile boolean allowsSpare = true;
+
+    TrialRestores(Execution execution, SnapshotStore store, SnapshotWriters writers, IntToLongFunction buildOfVersion) {
+        this.execution = execution;
+        this.store = store;
+        this.writers = writers;
+        this.buildOfVersion = buildOfVersion;
+        execution
+                .instances()
+                .forEach(instance -> variants.add(instance.provider().variant()));
+    }
+
+    Peer.Trials describe() {
+        Peer.Trials.Builder known = Peer.Trials.newBuilder().addAllVariants(variants);
+        long build = build();
+        return (triedBuilds.contains(build) ? known.setTriedBuild(build) : known).build();
+    }
+
+    void learn(Peer.Trials other) {
+        variants.addAll(other.getVariantsList());
+        if (other.hasTriedBuild()) {
+            triedBuilds.add(other.getTriedBuild());
+        }
+    }
+
+    /** Whether the group is known to run, or to have run, more than one variant. */
+    boolean hasSeveralVariants() {
+        Instance first = execution.instances().get(0);
+        return variants.size() > 1
+                || execution.instances().stream().anyMatch(each -> SnapshotWriters.differ(each, first));
+    }
+
+    private long build() {
+        int version = execution.mostAdvanced().progress().version();
+        return Digest64.append(buildOfVersion.applyAsLong(version), version);
+    }
+
+    /** Returns the trial that this node's next snapshot needs. */
+    Kind next() {
+        if (hasSeveralVariants() && allowsSpare && hasRoom()) {
+            return Kind.BESIDE;
+        }
+        boolean areServices = execution.instances().stream()
+                .noneMatch(each -> each.provider().callTimeLimit().isZero());
+        return areServices || triedBuilds.contains(build()) ? Kind.NONE : Kind.IN_PLACE;
+    }
+
+    /** Only the old generation counts, since the young one is mostly garbage. A host process's memory is unknown. */
+    private boolean hasRoom() {
+        long usedBytes = ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+                .mapToLong(pool -> pool.getUsage().getUsed())
+                .sum();
+        long spareBytes = Math.max(usedBytes / execution.instances().size(), store.latestBytes());
+        return execution.instances().stream().allMatch(each -> each.profile().process() == null)
+                && usedBytes + spareBytes < Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT_MAX;
+    }
+
+    /** Fails early if this build's snapshots are known not to restore. */
+    void requireHope(Kind kind) throws IOException {
+        if (kind == Kind.IN_PLACE
+                && failures.getOrDefault(build(), 0)
+                        >= FAILURES_MAX * execution.instances().size()) {
+            throw new IOException(lastFailure);
+        }
+    }
+
+    /**
+     * Returns once an instance's variant has restored the file.
+     *
+     * @param writer null if the file is another node's
+     */
+    void run(Kind kind, Path file, @Nullable Instance writer, JobSteps steps) throws IOException {
+        if (kind == Kind.NONE) {
+            return;
+        }
+        steps.report(() -> "trying to restore the snapshot");
+        long build = build();
+        List<String> refusals = new ArrayList<>();
+        for (Instance reader : writers.readersOf(writer)) {
+            try {
+                steps.inCodeOf(
+                        reader, () -> kind == Kind.BESIDE ? beside(reader, file, steps) : inPlace(reader, file, steps));
+                if (writer != null && triedBuilds.add(build)) {
+                    LOG.info(
+                            "this build's first snapshot has passed a trial restore: writer={}, reader={}",
+                            writer,
+                            reader);
+                }
+                return;
+            } catch (RefusedSnapshotException | MachineCreationException e) {
+                refusals.add("reader=" + reader + ": " + RestoreFailure.describe(Objects.requireNonNull(e.getCause())));
+            }
+        }
+        if (refusals.isEmpty()) {
+            throw new JobSteps.ObsoleteException("no instance can try the snapshot");
+        }
+        failures.merge(build, kind == Kind.IN_PLACE ? 1 : 0, Integer::sum);
+        lastFailure = "the snapshot does not restore; check writeSnapshot and restoreSnapshot: writer="
+                + Objects.toString(writer, "another node") + ", " + String.join("; ", refusals);
+        throw new IOException(lastFailure);
+    }
+
+    private boolean beside(Instance reader, Path file, JobSteps steps) throws IOException {
+        ReplicaStore spare = Objects.requireNonNull(reader.store().spare());
+        try {
+            restore(spare, file, steps);
+            return true;
+        } catch (MachineCreationException | IsolationError e) {
+            if (execution.instances().size() > 1 && !IsolationError.isCauseOf(e)) {
+                throw e;
+            }
+            LOG.warn(
+                    "cannot create a spare state machine, so only a build's first snapshot is tried: {}", e.toString());
+            allowsSpare = false;
+            throw new JobSteps.ObsoleteException("the trial needs a turn");
+        } finally {
+            spare.dispose();
+        }
+    }
+
+    private boolean inPlace(Instance reader, Path file, JobSteps steps) throws IOException {
+        CompletableFuture<Boolean> tried = reader.rewind(() -> {
+            restore(reader.store(), file, steps);
+            return null;
+        });
+        return JobSteps.await(tried, reader::isEnded);
+    }
+
+    private void restore(ReplicaStore replicas, Path file, JobSteps steps) throws IOException {
+        Restore.read(file, store.identity(), Restore.createEmpty(replicas), steps::onStep, steps::isCancelled);
+    }
+}
