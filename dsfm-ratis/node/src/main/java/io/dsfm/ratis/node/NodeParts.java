@@ -22,6 +22,7 @@ import io.dsfm.ratis.node.monitoring.StatusReader;
 import io.dsfm.ratis.node.monitoring.StopNotices;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.FinalEntries;
+import io.dsfm.ratis.node.release.stream.StreamWatch;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.VersionArchive;
@@ -91,6 +92,7 @@ final class NodeParts {
     private final AccessParts access;
     private final MonitoringParts monitoring;
     private final UpgradeParts upgrade;
+    private final StreamWatch streamWatch;
 
     /** Whether shutdown should flush the log: Ratis has started, and the node has not failed. */
     private volatile boolean shouldFlush;
@@ -135,6 +137,12 @@ final class NodeParts {
         group = new GroupParts(stored, network, storage, executing, snapshots, lifecycle, callbacks);
         requests = new RequestParts(stored, surroundings, storage, execution, group, builds, metrics, fatal);
         maintenance = new MaintenanceParts(network, storage, execution, snapshotParts, group, requests);
+        streamWatch = new StreamWatch(
+                execution.stream(),
+                group.peers().sender::isLeader,
+                group.catchUp()::leaderSilentNanos,
+                () -> stored.recovery().watermark().sequence(),
+                group.catchUp().tolerance());
         ShardGate shard = new ShardGate(config);
         calls = new CallParts(config, surroundings, execution, group, requests.features(), shard, fatal);
 
@@ -186,6 +194,7 @@ final class NodeParts {
         replayLog();
 
         group.startTicking(this::runSlowTasks);
+        streamWatch.start();
         requests.inputPath().start();
         upgrade.start();
 
@@ -362,6 +371,7 @@ final class NodeParts {
     /** Stops everything except the client port; returns whether all components stopped cleanly. */
     boolean close() {
         ports.close();
+        streamWatch.stop();
         access.tokens().close();
         try {
             maintenance.stop();

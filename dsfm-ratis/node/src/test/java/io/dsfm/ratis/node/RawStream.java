@@ -48,6 +48,13 @@ final class RawStream {
         return results.remove();
     }
 
+    /** Waits for the node's first response. */
+    boolean isConfirmed() throws IOException {
+        return connection
+                .await(any -> any.hasSubscribed() || any.hasStreamEnded())
+                .hasSubscribed();
+    }
+
     StreamEnded ended() throws IOException {
         return connection.await(NodeFrame::hasStreamEnded).getStreamEnded();
     }

@@ -10,8 +10,6 @@ import io.dsfm.ratis.node.group.join.Rivals;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.RefusalReason;
-import io.dsfm.ratis.proto.StreamEndReason;
-import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribe;
 import io.dsfm.ratis.raft.Raft;
 import java.util.concurrent.CompletableFuture;
@@ -65,13 +63,7 @@ public record ReadRequests(
         } else if (refusal == null) {
             execution.stream().subscribe(request, sink);
         } else {
-            // With this reason, clients of every version try another node.
-            sink.onEnded(StreamEnded.newBuilder()
-                    .setSubscriptionId(request.getSubscriptionId())
-                    .setReason(StreamEndReason.STREAM_TOO_MANY)
-                    .setResumeSequence(request.getFromSequence())
-                    .setDetail(refusal)
-                    .build());
+            execution.stream().redirect(request, sink, refusal);
         }
     }
 }

@@ -1,8 +1,6 @@
 package io.dsfm.ratis.faults.random;
 
 import io.dsfm.ratis.faults.random.Bug.Harm;
-import io.dsfm.ratis.faults.random.Bug.Symptom;
-import io.dsfm.ratis.faults.random.Plan.Trait;
 import io.dsfm.ratis.faults.random.Step.Action;
 import io.dsfm.ratis.faults.random.Step.Target;
 import io.dsfm.ratis.faults.random.Violation.Check;
@@ -39,19 +37,10 @@ enum KnownFailure {
     LEADER_LOST_AFTER_TIE,
     /** Two variants fail on different inputs, and neither is rebuilt. */
     TWO_BUGS_DEADLOCK,
-    /** A subscriber stays on a node whose instances are all quarantined. */
-    SUBSCRIBER_ON_QUARANTINED_NODE,
-    /** A subscriber stays on a follower whose disk or instance hangs. */
-    SUBSCRIBER_ON_HUNG_NODE,
-    /** A subscriber has fallen out of the retention, but gets no error as long as a node without a leader accepts it. */
-    SUBSCRIBER_ON_LEADERLESS_NODE,
     /** A leader that is cut off during its graceful shutdown never stops. It is rare, and its cause is not known. */
     CUT_OFF_SHUTDOWN_HANGS,
     /** The leader is ready, although a faulty variant or disk keeps the group from serving. */
     STUCK_BUT_READY;
-
-    /** Leads from a stuck subscriber to the status of its node. */
-    private static final String AT_ITS_NODE = "waits at node (n\\d)(?s:.*)\n  \\1 .*";
 
     private static final String QUARANTINED = "(stopped|quarantined) at";
 
@@ -117,18 +106,6 @@ enum KnownFailure {
             case LEADER_LOST_AFTER_TIE -> isPairStuck && outcome.hasLoggedInOrder("TEST decided", "this node leads");
             case TWO_BUGS_DEADLOCK ->
                 isStuck && faultyVariants == 2 && violation.mentions("majority|too few|" + QUARANTINED);
-            case SUBSCRIBER_ON_QUARANTINED_NODE ->
-                faultyVariants > 0 && violation.mentions(AT_ITS_NODE + QUARANTINED + ".*no healthy instance");
-            case SUBSCRIBER_ON_HUNG_NODE ->
-                violation.mentions(AT_ITS_NODE + "hung-disk")
-                        || plan.bugs().stream()
-                                .filter(bug -> bug.symptom() == Symptom.HANGING)
-                                .flatMap(bug -> plan.nodesOf(bug).stream())
-                                .anyMatch(node -> violation.mentions("waits at node " + node));
-            case SUBSCRIBER_ON_LEADERLESS_NODE ->
-                check == Check.SUBSCRIBER
-                        && plan.has(Trait.SHORT_RETENTION)
-                        && violation.mentions("partition.*not ready: no leader");
             case CUT_OFF_SHUTDOWN_HANGS ->
                 check == Check.SHUTDOWN && has(plan, "restart.*") && has(plan, "pause|.*partition");
             case STUCK_BUT_READY ->

@@ -57,8 +57,13 @@ public final class CatchUpProtocol {
     /** Returns the leader, or null if there is none or it is silent. Ratis never makes a non-voter forget its leader. */
     public @Nullable String leaderId() {
         String leader = log.leaderId();
-        boolean isSilent = System.nanoTime() - heardNanos > tolerance.toNanos();
+        boolean isSilent = leaderSilentNanos() > tolerance.toNanos();
         return isSilent && !sender.self().equals(leader) ? null : leader;
+    }
+
+    /** Returns the time since the last message from a leader. A leader sends none to itself. */
+    public long leaderSilentNanos() {
+        return System.nanoTime() - heardNanos;
     }
 
     /** For a leader, whether a quorum has acknowledged it within half the tolerance, and so before it became unready. */

@@ -26,8 +26,10 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +55,7 @@ public final class StreamAgent implements Runnable {
     private static final long STOP_MILLIS = 5_000;
 
     private static final String UNAVAILABLE = "the result stream has stopped on this node";
+    private static final String BLOCKED = "this node's result stream is blocked, check its disk";
     private static final String DIFFERS_FROM_LEADER = "this node sent results that differ from the leader's";
 
     private final NodeConfig.Stream config;
@@ -68,7 +71,11 @@ public final class StreamAgent implements Runnable {
     private final StateDigests stateDigests = new StateDigests();
     private final Wake wake = new Wake();
     private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
-    private final List<Subscription> subscriptions = new ArrayList<>();
+    /** Written by the stream thread, and also read by the {@link StreamWatch}. */
+    private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
+    /** Increases while the stream thread makes progress. */
+    private final AtomicLong steps = new AtomicLong();
+
     private final Thread thread = Daemons.named("stream").newThread(this);
     /** Written by the stream thread. */
     private volatile int subscribers;
@@ -84,6 +91,11 @@ public final class StreamAgent implements Runnable {
     private volatile long oldestNanosInMemory = Long.MAX_VALUE;
     private volatile long ageNanosMax;
     private volatile boolean isStopped;
+    /** Why no further results arrive, or null. The {@link StreamWatch} writes this field and the next. */
+    private volatile @Nullable String stall;
+
+    private volatile boolean isBlocked;
+
     /** Whether a result was added since the last flush. Confined to the release thread. */
     private boolean isAnyAdded;
 
@@ -150,8 +162,8 @@ public final class StreamAgent implements Runnable {
     }
 
     public void subscribe(Subscribe request, StreamSink sink) {
-        if (isStopped) {
-            redirect(request, sink, UNAVAILABLE);
+        if (isStopped || isBlocked) {
+            redirect(request, sink, isStopped ? UNAVAILABLE : BLOCKED);
             return;
         }
         command(() -> onSubscribe(request, sink));
@@ -160,6 +172,23 @@ public final class StreamAgent implements Runnable {
     /** Rejects a subscription with the reason that makes a client try another node. */
     public void redirect(Subscribe request, StreamSink sink, String detail) {
         reject(request, sink, StreamEndReason.STREAM_TOO_MANY, detail);
+    }
+
+    /** While there is a reason, subscribers are redirected once they have read the retained results. */
+    void onStall(@Nullable String reason) {
+        stall = reason;
+    }
+
+    /** While the stream thread is blocked, the calling thread redirects all subscribers. */
+    void onBlocked(boolean isNowBlocked) {
+        isBlocked = isNowBlocked;
+        if (isNowBlocked) {
+            subscriptions.forEach(subscription -> subscription.redirect(oldest, BLOCKED));
+        }
+    }
+
+    long steps() {
+        return steps.get();
     }
 
     public void credit(long subscriptionId, long bytes, long maxBytes, StreamSink sink) {
@@ -351,7 +380,9 @@ public final class StreamAgent implements Runnable {
     private boolean doWork() {
         for (Runnable command = commands.poll(); command != null; command = commands.poll()) {
             command.run();
+            steps.incrementAndGet();
         }
+        steps.incrementAndGet();
         boolean isBusy = takeResults();
         store.flush();
         isBusy |= serve();
@@ -461,7 +492,7 @@ public final class StreamAgent implements Runnable {
         }
         long nowNanos = nanoClock.getAsLong();
         boolean isBusy = false;
-        for (Subscription subscription : subscriptions.toArray(new Subscription[0])) {
+        for (Subscription subscription : subscriptions) {
             if (queue.isFilling()) {
                 takeResults(); // the queue must not overflow while many subscribers catch up from disk
             }
@@ -469,7 +500,14 @@ public final class StreamAgent implements Runnable {
                 return true; // all subscriptions have been ended
             }
             Subscription.Served served = subscription.serve(store, nowNanos);
-            isBusy |= served == Subscription.Served.BUSY;
+            if (served == Subscription.Served.BUSY) {
+                isBusy = true;
+                steps.incrementAndGet();
+            }
+            String reason = stall;
+            if (reason != null) {
+                subscription.redirectIfAtEnd(store, reason, nowNanos);
+            }
             if (served == Subscription.Served.ENDED) {
                 subscriptions.remove(subscription);
             }
@@ -495,6 +533,12 @@ public final class StreamAgent implements Runnable {
         long from = StreamStart.of(request, store, TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
         if (from < store.oldest()) {
             reject(request, sink, StreamEndReason.STREAM_TOO_OLD, "results are no longer retained: sequence=" + from);
+            return;
+        }
+        String stalled = stall;
+        if (stalled != null && from > store.last()) {
+            // A confirmation would reset the client's backoff, and its list of nodes that no longer retain the results.
+            redirect(request, sink, stalled);
             return;
         }
         Subscription subscription = new Subscription(

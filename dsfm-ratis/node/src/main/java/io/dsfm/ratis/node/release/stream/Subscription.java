@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * One subscriber's position in the result stream. Results are read from the store only within the subscriber's credit,
  * so a slow subscriber uses no memory.
  *
- * <p>Threading: the stream thread.
+ * <p>Threading: the stream thread, except for {@link #redirect}. The lock orders the calls of the sink, and is never held for I/O.
  *
  * <p>Invariants: every result below {@code next} was sent or filtered out.
  */
@@ -45,6 +45,7 @@ final class Subscription {
     private long waitingNanos;
 
     private boolean isWaiting;
+    private volatile boolean isEnded;
 
     /** Starts at sequence {@code next}, and ends if results wait for credit for {@code stallNanos}. */
     Subscription(
@@ -87,7 +88,10 @@ final class Subscription {
     }
 
     /** Confirms the subscription to the subscriber. */
-    void begin(ResultStore store) {
+    synchronized void begin(ResultStore store) {
+        if (isEnded) {
+            return;
+        }
         sink.onSubscribed(Subscribed.newBuilder()
                 .setSubscriptionId(id)
                 .setFirstSequence(next)
@@ -107,7 +111,7 @@ final class Subscription {
 
     /** Sends results, up to a limit per call. */
     Served serve(ResultStore store, long nowNanos) {
-        if (!checkPrevious(store)) {
+        if (isEnded || !checkPrevious(store)) {
             return Served.ENDED;
         }
         if (next > store.last()) {
@@ -189,7 +193,10 @@ final class Subscription {
         }
     }
 
-    private void deliver(ByteString records, long nowNanos) {
+    private synchronized void deliver(ByteString records, long nowNanos) {
+        if (isEnded) {
+            return;
+        }
         reportedThrough = next - 1;
         reportedNanos = nowNanos;
         sink.onResults(id, records, reportedThrough, chain);
@@ -200,12 +207,35 @@ final class Subscription {
         private long scannedBytes;
     }
 
+    /** Redirects the subscriber if the store has nothing more for it. */
+    void redirectIfAtEnd(ResultStore store, String detail, long nowNanos) {
+        if (next > store.last()) {
+            if (next - 1 > reportedThrough) {
+                deliver(ByteString.EMPTY, nowNanos); // or it would come back for the results that were filtered out
+            }
+            redirect(store.oldest(), detail);
+        }
+    }
+
+    /** Ends with the reason that makes a client of any version try another node. Any thread. */
+    synchronized void redirect(long oldestSequence, String detail) {
+        end(StreamEndReason.STREAM_TOO_MANY, reportedThrough + 1, oldestSequence, detail);
+    }
+
     void end(StreamEndReason reason, ResultStore store, String detail) {
+        end(reason, next, store.oldest(), detail);
+    }
+
+    private synchronized void end(StreamEndReason reason, long resumeSequence, long oldestSequence, String detail) {
+        if (isEnded) {
+            return;
+        }
+        isEnded = true;
         sink.onEnded(StreamEnded.newBuilder()
                 .setSubscriptionId(id)
                 .setReason(reason)
-                .setResumeSequence(next)
-                .setOldestSequence(store.oldest())
+                .setResumeSequence(resumeSequence)
+                .setOldestSequence(oldestSequence)
                 .setDetail(detail)
                 .build());
     }
