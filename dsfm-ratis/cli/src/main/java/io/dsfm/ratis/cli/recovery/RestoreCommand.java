@@ -7,15 +7,16 @@ import io.dsfm.ratis.cli.common.ConfigOverrides;
 import io.dsfm.ratis.cli.common.DsfmCommand;
 import io.dsfm.ratis.cli.common.FailureReport;
 import io.dsfm.ratis.cli.common.MomentConverter;
-import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.preflight.VariantCheck;
 import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.archive.ArchiveRange;
 import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.restore.Restore.Restored;
+import io.dsfm.ratis.stored.restore.RestoreException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -85,8 +86,8 @@ public final class RestoreCommand extends DsfmCommand {
                 config, configFile.toString(), StateMachineCatalog.load().providers());
         Restore restore =
                 new Restore(config, configFile.toString(), chosen.full().get(0), chosen.shadows(), until);
-        try (InputStream backup = open()) {
-            report(config, restore.run(backup, Path.of(file)));
+        try {
+            report(config, restoreFromSource(restore));
             if (!restore.isStateChecked()) {
                 print(
                         "The state is unchecked, because the replay reached no recorded state digest at or after this sequence. If you have several variants, restore with another one too, and compare the digests.");
@@ -100,20 +101,35 @@ public final class RestoreCommand extends DsfmCommand {
         }
     }
 
-    private InputStream open() throws IOException, ConfigException {
-        InputStream stream = openSource();
-        ByteProgress progress = new ByteProgress(err(), "read", System::nanoTime);
-        return new BufferedInputStream(progress.of(stream), BUFFER_BYTES);
+    private Restored restoreFromSource(Restore restore) throws Exception {
+        if (file.equals(STANDARD_INPUT)) {
+            return restoreFrom(program().input(), restore);
+        }
+        if (!Archive.isArchive(file)) {
+            return restoreFrom(Files.newInputStream(PathText.onCommandLine(file)), restore);
+        }
+        ArchiveRange range =
+                ArchiveRange.of(Archive.openWithRetries(file), replayFrom == null ? until : replayFrom, until);
+        while (true) {
+            try {
+                return restoreFrom(range.open(), restore);
+            } catch (RestoreException e) {
+                if (!e.isOfSnapshot()) {
+                    throw e;
+                }
+                String failed = range.snapshot().key();
+                range = range.fromEarlierSnapshot().orElseThrow(() -> e);
+                printError("warning: " + failed + " does not restore, falling back to " + range.snapshot() + ": "
+                        + e.getMessage());
+            }
+        }
     }
 
-    private InputStream openSource() throws IOException, ConfigException {
-        if (file.equals(STANDARD_INPUT)) {
-            return program().input();
+    private Restored restoreFrom(InputStream source, Restore restore) throws Exception {
+        ByteProgress progress = new ByteProgress(err(), "read", System::nanoTime);
+        try (InputStream backup = new BufferedInputStream(progress.of(source), BUFFER_BYTES)) {
+            return restore.run(backup, Path.of(file));
         }
-        if (Archive.isArchive(file)) {
-            return Archive.openWithRetries(file).backup(replayFrom == null ? until : replayFrom, until);
-        }
-        return Files.newInputStream(PathText.onCommandLine(file));
     }
 
     private void report(NodeConfig config, Restored restored) {

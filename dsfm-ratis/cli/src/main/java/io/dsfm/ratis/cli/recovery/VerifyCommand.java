@@ -8,16 +8,23 @@ import io.dsfm.ratis.cli.common.FailureReport;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.backup.format.BackupReader;
+import io.dsfm.ratis.stored.restore.Restore;
+import io.dsfm.ratis.stored.restore.RestoreException;
 import io.dsfm.ratis.stored.verify.ArchiveCheck;
 import io.dsfm.ratis.stored.verify.DirectoryCheck;
 import io.dsfm.ratis.stored.verify.FileCheck;
 import io.dsfm.ratis.stored.verify.Finding;
 import io.dsfm.ratis.stored.verify.Findings;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -26,6 +33,7 @@ import picocli.CommandLine.Parameters;
         name = "verify",
         description = {
             "Checks every record, checksum and snapshot of stored data.",
+            "Only --replay checks that the application can restore a snapshot.",
             "Reports any damage and how to repair it. Nothing is modified, so the node may be running.",
             "Exits with 3 if anything is damaged."
         })
@@ -39,7 +47,7 @@ public final class VerifyCommand extends DsfmCommand {
     @Option(
             names = "--replay",
             description =
-                    "Also execute an archive's log, and compare it with the recorded digests. Exits with 5 if they differ.")
+                    "Also restore the snapshots with the application; of a data directory, the newest. Execute the log of a backup or an archive, and exit with 5 if it differs from the recorded digests.")
     private boolean isReplayed;
 
     @Option(
@@ -54,7 +62,14 @@ public final class VerifyCommand extends DsfmCommand {
         print(path + ": " + findings.subject());
         findings.parts().forEach(part -> print("  " + part));
         if (findings.isIntact()) {
+            if (isReplayed && !Archive.isArchive(path)) {
+                print("  " + replay(PathText.onCommandLine(path)));
+            }
             print(isLatestOnly ? "Nothing is damaged from the newest snapshot on." : "Nothing is damaged.");
+            if (!isReplayed) {
+                print(
+                        "Only checksums and completeness were checked. To check that snapshots restore, run 'dsfm verify --replay' on a data directory, a backup or an archive, with the application installed.");
+            }
         }
         for (Finding finding : findings.damage()) {
             printError("DAMAGED: " + finding.what());
@@ -73,9 +88,6 @@ public final class VerifyCommand extends DsfmCommand {
                 return isLatestOnly ? check.runLatest() : check.run();
             } else if (isLatestOnly) {
                 throw usageError("--latest: found '" + path + "'; accepted: an archive");
-            } else if (isReplayed) {
-                throw usageError("--replay: found '" + path
-                        + "'; accepted: an archive. For a data directory, use 'dsfm replay'");
             }
             Path local = PathText.onCommandLine(path);
             return Files.isDirectory(local) ? DirectoryCheck.of(local) : FileCheck.of(local);
@@ -84,8 +96,35 @@ public final class VerifyCommand extends DsfmCommand {
         } catch (InvalidPathException e) {
             throw usageError(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
-            throw CommandException.failed(
-                    "the data cannot be read: path=" + path + ", " + FailureReport.describe(e), e);
+            throw unreadable(e);
         }
+    }
+
+    private String replay(Path local) throws Exception {
+        List<StateMachineProvider> installed = StateMachineCatalog.load().providers();
+        try {
+            return Files.isDirectory(local)
+                    ? "restored: " + Restore.trySnapshot(local, installed) + "; 'dsfm replay' executes the log"
+                    : "replayed: to sequence " + replayBackup(local, installed);
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private long replayBackup(Path file, List<StateMachineProvider> installed) throws IOException, RestoreException {
+        if (Files.isRegularFile(file)) { // a pipe cannot be read again
+            try (InputStream backup = new BufferedInputStream(Files.newInputStream(file))) {
+                backup.mark(BackupReader.MARK_BYTES);
+                if (BackupReader.isBackup(backup)) {
+                    backup.reset();
+                    return Restore.dryRun(backup, installed).sequence();
+                }
+            }
+        }
+        throw usageError("--replay: found '" + path + "'; accepted: a data directory, a backup file or an archive");
+    }
+
+    private CommandException unreadable(IOException e) {
+        return CommandException.failed("the data cannot be read: path=" + path + ", " + FailureReport.describe(e), e);
     }
 }

@@ -43,7 +43,7 @@ abstract class ArchivedNodeFixture {
             import java.io.*;
             import java.nio.ByteBuffer;
 
-            /** Adds up the lengths of its inputs, and throws for one of 5 bytes. */
+            /** Adds up the lengths of its inputs, and throws for one of 5 bytes. Its snapshot of the sum 777 is wrong. */
             public class Sum implements StateMachineProvider, StateMachine {
                 static final int VERSION = %d, FACTOR = %d;
                 long sum;
@@ -59,7 +59,7 @@ abstract class ArchivedNodeFixture {
                 }
                 public void onTimer(InputContext context, long id, Outputs outputs) {}
                 public byte[] query(ByteBuffer query) { return new byte[0]; }
-                public void writeSnapshot(OutputStream out) throws IOException { new DataOutputStream(out).writeLong(sum); }
+                public void writeSnapshot(OutputStream out) throws IOException { new DataOutputStream(out).writeLong(sum == 777 ? 0 : sum); }
                 public void restoreSnapshot(InputStream in) throws IOException { sum = new DataInputStream(in).readLong(); }
                 public void restoreSnapshot(int version, InputStream in) throws IOException { restoreSnapshot(in); }
                 public long digest() { return Digest64.mix(sum); }
@@ -161,7 +161,7 @@ abstract class ArchivedNodeFixture {
             }
         };
         var policy = new SnapshotPolicy(Duration.ofDays(1), retain, ByteRate.UNLIMITED, true);
-        return new SnapshotArchiver(target, log, catchUp, policy);
+        return new SnapshotArchiver(target, log, catchUp, policy, null);
     }
 
     static void build(String name, int version, int factor) throws Exception {

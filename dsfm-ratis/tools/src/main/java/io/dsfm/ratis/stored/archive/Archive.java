@@ -53,6 +53,7 @@ public record Archive(ObjectStore store, UnaryOperator<InputStream> meter) {
     static final long INDEX_MAX = 9_999_999_999_999_999L;
 
     private static final String TESTED = "tested";
+    private static final String TESTED_SNAPSHOT = "tested-snapshot";
     private static final String FORMAT = "DSFM archive, format 2\n";
     private static final Pattern KNOWN_FORMAT = Pattern.compile("DSFM archive, format [12]\n");
     private static final Pattern ANY_FORMAT = Pattern.compile("DSFM archive, format \\d+\n");
@@ -300,11 +301,20 @@ public record Archive(ObjectStore store, UnaryOperator<InputStream> meter) {
 
     /** Returns when a restore was last tested successfully, in milliseconds since the epoch; 0 if none is recorded. */
     public long testedMillis() throws IOException {
+        return number(TESTED);
+    }
+
+    /** Returns the index of the newest snapshot when the last successful test began; 0 if none is recorded. */
+    public long testedIndex() throws IOException {
+        return number(TESTED_SNAPSHOT);
+    }
+
+    private long number(String key) throws IOException {
         try {
             return confirmingDamage(() -> {
-                String text = text(TESTED);
+                String text = text(key);
                 if (!text.matches("\\d{1,18}")) {
-                    throw new DamagedBackupException(TESTED + ": malformed");
+                    throw new DamagedBackupException(key + ": malformed");
                 }
                 return Long.parseLong(text);
             });
@@ -313,7 +323,8 @@ public record Archive(ObjectStore store, UnaryOperator<InputStream> meter) {
         }
     }
 
-    public void writeTested(long millis) throws IOException {
+    public void writeTested(long millis, long snapshotIndex) throws IOException {
+        putText(TESTED_SNAPSHOT, Long.toString(snapshotIndex));
         putText(TESTED, Long.toString(millis));
     }
 

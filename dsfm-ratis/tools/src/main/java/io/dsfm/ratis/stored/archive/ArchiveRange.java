@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -49,7 +50,9 @@ public record ArchiveRange(
     /** An entry is archived only after its execution, so its checkpoint follows soon. */
     private static final int CHUNKS_TO_CHECKPOINT = 8;
 
-    static ArchiveRange of(Archive archive, @Nullable RestorePoint start, RestorePoint until) throws IOException {
+    /** Chooses the range that {@link Archive#backup} describes. */
+    public static ArchiveRange of(Archive archive, @Nullable RestorePoint start, RestorePoint until)
+            throws IOException {
         ArchiveHead head = archive.head(); // first, so that the listings include all that it promises
         List<ArchivedSnapshot> snapshots = archive.snapshots();
         List<ArchivedSnapshot> starts = starts(snapshots, start, until);
@@ -135,6 +138,19 @@ public record ArchiveRange(
                 .reduce(0, Math::max);
         return starts.get(
                 (int) starts.stream().filter(each -> each.index() < gapEnd).count());
+    }
+
+    /** Returns the range with the same end that starts one snapshot earlier, unless there is none or the log has a gap. */
+    public Optional<ArchiveRange> fromEarlierSnapshot() throws IOException {
+        ArchivedSnapshot earlier = archive.snapshots().stream()
+                .filter(each -> each.index() < snapshot.index())
+                .reduce((older, newer) -> newer)
+                .orElse(null);
+        if (earlier == null || archive.completeAfter(earlier.index(), snapshot.index()) > earlier.index()) {
+            return Optional.empty();
+        }
+        List<LogChunk> log = archive.chunks(earlier.index(), chunk -> chunk.index() >= throughIndex);
+        return Optional.of(new ArchiveRange(archive, earlier, log, throughIndex, throughMillis));
     }
 
     /** Opens the backup. A failure surfaces only after everything before it has been read. */

@@ -72,7 +72,7 @@ public final class Archiver {
             @Nullable RestoreTester tester) {
         this.archive = archive;
         log = new LogArchiver(archive, expectedId);
-        snapshots = new SnapshotArchiver(archive, log, this::awaitLog, policy);
+        snapshots = new SnapshotArchiver(archive, log, this::awaitLog, policy, tester);
         this.tester = tester;
         feed = new ArchiveFeed(connector, this::position);
         nodes.forEach(feed::watch);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.application.host.JvmFlags;
 import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.archive.ArchivedSnapshot;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import java.io.IOException;
@@ -23,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tests periodically that an archive restores to its end, by running {@code dsfm verify --replay --latest}. That is a
- * process of its own, because the application and its state must not be able to stop the archiver. The time of the last
- * good test is stored in the archive, so it outlives this process, and a standby knows it too.
+ * process of its own, because the application and its state must not be able to stop the archiver. The time and snapshot of the last
+ * good test are stored in the archive, so they outlive this process, and a standby knows them too.
  *
  * <p>Threading: one thread calls {@link #step}. Any thread may call the other methods.
  */
@@ -47,6 +48,10 @@ public final class RestoreTester {
     private final List<String> userOptions;
     private final long startedMillis = System.currentTimeMillis();
     private volatile long testedMillis;
+    /** The snapshot before which retention wants to delete. A test is due while it is after {@link #testedIndex}. */
+    private volatile long awaitedIndex;
+
+    private volatile long testedIndex;
     private volatile @Nullable Process running;
     private long readMillis;
     private long failedMillis;
@@ -73,39 +78,59 @@ public final class RestoreTester {
     /** Runs a test if one is due, and returns whether it did. Throws if the test fails. */
     public boolean step(boolean mayTest) throws IOException, ArchiverException, InterruptedException {
         long nowMillis = System.currentTimeMillis();
-        if (nowMillis - readMillis >= shorter(READ_INTERVAL)) {
-            testedMillis = Math.max(testedMillis, stored(nowMillis));
-            readMillis = nowMillis;
-        }
-        boolean isDue = nowMillis - testedMillis >= interval.toMillis();
+        refresh(nowMillis);
+        boolean isDue = nowMillis - testedMillis >= interval.toMillis() || awaitedIndex > testedIndex;
         boolean hasJustFailed = nowMillis - failedMillis < shorter(RETRY);
         if (!mayTest || !isDue || hasJustFailed) {
             return false;
         }
+        // The test may pick a snapshot that arrives meanwhile, which retention then keeps too.
+        long newestIndex = archive.snapshots().stream()
+                .mapToLong(ArchivedSnapshot::index)
+                .max()
+                .orElse(0);
         try {
             test();
         } catch (IOException | ArchiverException e) {
             failedMillis = System.currentTimeMillis();
             throw e;
         }
-        testedMillis = System.currentTimeMillis();
-        archive.writeTested(testedMillis);
+        onPassed(newestIndex);
         return true;
+    }
+
+    /** Returns how far retention may delete on its way to a snapshot, and makes a test due if that falls short. */
+    long requestDeletionBefore(long snapshotIndex) throws IOException {
+        refresh(System.currentTimeMillis());
+        awaitedIndex = snapshotIndex;
+        return Math.min(snapshotIndex, testedIndex);
+    }
+
+    private synchronized void onPassed(long snapshotIndex) throws IOException {
+        testedMillis = System.currentTimeMillis();
+        testedIndex = snapshotIndex;
+        awaitedIndex = 0;
+        archive.writeTested(testedMillis, snapshotIndex);
+    }
+
+    /** Learns of the tests that other archivers have run. */
+    private synchronized void refresh(long nowMillis) throws IOException {
+        if (nowMillis - readMillis < shorter(READ_INTERVAL)) {
+            return;
+        }
+        try {
+            long millis = archive.testedMillis();
+            // A time in the future comes from a wrong clock, and would put off all tests.
+            testedMillis = Math.max(testedMillis, millis > nowMillis + READ_INTERVAL.toMillis() ? 0 : millis);
+            testedIndex = archive.testedIndex();
+        } catch (DamagedBackupException e) {
+            archive.writeTested(0, 0);
+        }
+        readMillis = nowMillis;
     }
 
     private long shorter(Duration other) {
         return Math.min(interval.toMillis(), other.toMillis());
-    }
-
-    /** A time in the future comes from a wrong clock, and would put off all tests. */
-    private long stored(long nowMillis) throws IOException {
-        try {
-            long millis = archive.testedMillis();
-            return millis > nowMillis + READ_INTERVAL.toMillis() ? 0 : millis;
-        } catch (DamagedBackupException e) {
-            archive.writeTested(0);
-            return 0;
-        }
     }
 
     private void test() throws IOException, ArchiverException, InterruptedException {

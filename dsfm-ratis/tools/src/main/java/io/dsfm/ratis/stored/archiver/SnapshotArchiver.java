@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,7 @@ final class SnapshotArchiver {
     private final LogArchiver log;
     private final LogWait logWait;
     private final SnapshotPolicy policy;
+    private final @Nullable RestoreTester tester;
     private volatile List<ArchivedSnapshot> snapshots = List.of();
     private volatile long oldestMillis;
     /** The end of the last part of the log that was written, but is gone. */
@@ -65,7 +67,9 @@ final class SnapshotArchiver {
         NEW
     }
 
-    SnapshotArchiver(Archive archive, LogArchiver log, LogWait logWait, SnapshotPolicy policy) {
+    SnapshotArchiver(
+            Archive archive, LogArchiver log, LogWait logWait, SnapshotPolicy policy, @Nullable RestoreTester tester) {
+        this.tester = tester;
         this.logWait = logWait;
         this.archive = archive;
         this.log = log;
@@ -152,10 +156,16 @@ final class SnapshotArchiver {
         }
     }
 
-    /** Deletes the history that no restore to this time or a later one needs. */
+    /** Deletes the history that no restore to this time or a later one needs, but not the last snapshot that passed a test. */
     private void deleteBefore(long timeMillis, ArchiveHead head) throws IOException {
-        ArchivedSnapshot oldestNeeded = snapshots.stream()
+        long wantedIndex = snapshots.stream()
                 .filter(snapshot -> millis(snapshot) <= timeMillis && snapshot.index() <= head.index())
+                .mapToLong(ArchivedSnapshot::index)
+                .max()
+                .orElse(0);
+        long allowedIndex = tester == null ? wantedIndex : tester.requestDeletionBefore(wantedIndex);
+        ArchivedSnapshot oldestNeeded = snapshots.stream()
+                .filter(snapshot -> snapshot.index() <= allowedIndex)
                 .reduce((older, newer) -> newer)
                 .orElse(null);
         if (oldestNeeded != null && oldestNeeded.index() > deletedIndex) {

@@ -149,11 +149,7 @@ final class BackupReplay implements AutoCloseable {
             if (backup.isBroken() && e instanceof IOException unreadable) {
                 throw unreadable;
             }
-            throw new RestoreException(
-                    Kind.STATE_MACHINE,
-                    "variant " + provider.variant() + " cannot restore the snapshot in the backup: " + e
-                            + LimitFailures.advice(e),
-                    e);
+            throw RestoreException.ofSnapshot(provider.variant(), "the snapshot in the backup", e);
         }
         if (group.startsAfter(until)) {
             throw new RestoreException(

@@ -24,13 +24,17 @@ import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.stored.directory.RestoredDirectory;
+import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.stored.replay.EntryListener;
+import io.dsfm.ratis.stored.replay.GroupReplay;
+import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -149,22 +153,10 @@ public final class Restore {
     public static Restored dryRun(InputStream stream, List<StateMachineProvider> installed, OptionalLong groupDigest)
             throws IOException, RestoreException {
         BackupReader backup = new BackupReader(stream);
-        Origin origin = backup.header().origin();
         try (TemporaryDirectory jars = TemporaryDirectory.create("jars")) {
             Path temporary = jars.path();
             backup.jars(temporary.resolve(StoredJar.FOLDER));
-            List<StateMachineProvider> builds = new ArrayList<>(onDiskIfLarge(backup.header(), temporary));
-            builds.addAll(StoredJar.providers(temporary, origin.application(), ""));
-            builds.sort(Comparator.comparing(build -> !VariantJar.isDeployed(build)));
-            installed.stream()
-                    .filter(build -> build.application().equals(origin.application()))
-                    .forEach(builds::add);
-            if (!executes(builds, origin.specificationVersion())) {
-                throw new RestoreException(
-                        RestoreException.Kind.NOT_THERE,
-                        "the replay needs version " + origin.specificationVersion() + " of " + origin.application()
-                                + " in DSFM_CLASSPATH");
-            }
+            List<StateMachineProvider> builds = builds(History.of(backup, temporary), installed);
             try (BackupReplay replay = new BackupReplay(backup, temporary, builds, RestorePoint.END)) {
                 Restored replayed = describe(backup, replay.run(new EntryListener() {}), 0);
                 if (!groupDigest.equals(OptionalLong.of(replayed.digest()))) {
@@ -175,10 +167,57 @@ public final class Restore {
         }
     }
 
+    /**
+     * Restores the snapshot from which a node would start, on the directory's jars or else the given builds, and writes nothing.
+     *
+     * @return a description of what was restored
+     */
+    public static String trySnapshot(Path directory, List<StateMachineProvider> installed)
+            throws IOException, ConfigException, DamagedDataException, RestoreException {
+        try (History history = History.open(directory.toString(), RestorePoint.END, RestorePoint.END)) {
+            if (!history.hasSnapshot()) {
+                return "nothing, because there is no usable snapshot";
+            }
+            try (GroupReplay replay = new GroupReplay(
+                    history, builds(history, installed), RestorePoint.END, ReplayEngine.Extent.COMMITTED)) {
+                try {
+                    replay.restoreSnapshot();
+                } catch (FileSystemException e) {
+                    throw e; // a running node may have deleted the file
+                } catch (IOException | RuntimeException | OutOfMemoryError | StackOverflowError e) {
+                    throw RestoreException.ofSnapshot(
+                            replay.build().variant(), "the newest snapshot in " + directory, e);
+                }
+                return "the newest snapshot, variant=" + replay.build().variant() + ", " + replay.position();
+            }
+        }
+    }
+
+    /** Returns a history's own builds, and then the installed ones. */
+    private static List<StateMachineProvider> builds(History history, List<StateMachineProvider> installed)
+            throws IOException, RestoreException {
+        String application = history.identity().application();
+        int version = history.identity().specificationVersion();
+        List<StateMachineProvider> builds = new ArrayList<>(onDiskIfLarge(history));
+        builds.addAll(StoredJar.providers(history.directory(), application, ""));
+        builds.sort(Comparator.comparing(build -> !VariantJar.isDeployed(build)));
+        installed.stream()
+                .filter(build -> build.application().equals(application))
+                .forEach(builds::add);
+        if (!executes(builds, version)) {
+            throw new RestoreException(
+                    RestoreException.Kind.NOT_THERE,
+                    "the replay needs version " + version + " of " + application + " in DSFM_CLASSPATH");
+        }
+        return builds;
+    }
+
     /** Returns the disk variant of each stored jar that has one, if the state may not fit into the heap. */
-    private static List<StateMachineProvider> onDiskIfLarge(BackupHeader header, Path directory) throws IOException {
-        boolean isLarge = header.snapshotBytes() > Runtime.getRuntime().maxMemory() / HEAP_PER_SNAPSHOT;
-        return isLarge ? StoredJar.providers(directory, header.origin().application(), "disk") : List.of();
+    private static List<StateMachineProvider> onDiskIfLarge(History history) throws IOException {
+        boolean isLarge = history.snapshotBytes() > Runtime.getRuntime().maxMemory() / HEAP_PER_SNAPSHOT;
+        return isLarge
+                ? StoredJar.providers(history.directory(), history.identity().application(), "disk")
+                : List.of();
     }
 
     private static Restored describe(BackupReader backup, Replica replica, long identity) {

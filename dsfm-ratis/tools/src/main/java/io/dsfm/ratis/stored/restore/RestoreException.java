@@ -1,5 +1,7 @@
 package io.dsfm.ratis.stored.restore;
 
+import io.dsfm.ratis.stored.replay.LimitFailures;
+
 /** A backup cannot be restored as requested. Nothing is left in the data directory. */
 public final class RestoreException extends Exception {
 
@@ -15,6 +17,7 @@ public final class RestoreException extends Exception {
     }
 
     private final Kind kind;
+    private boolean isOfSnapshot;
 
     public RestoreException(Kind kind, String message) {
         super(message);
@@ -24,6 +27,21 @@ public final class RestoreException extends Exception {
     public RestoreException(Kind kind, String message, Throwable cause) {
         super(message, cause);
         this.kind = kind;
+    }
+
+    /** A variant has failed to restore an intact snapshot. */
+    static RestoreException ofSnapshot(String variant, String snapshot, Throwable cause) {
+        RestoreException failure = new RestoreException(
+                Kind.STATE_MACHINE,
+                "variant " + variant + " cannot restore " + snapshot + ": " + cause + LimitFailures.advice(cause),
+                cause);
+        failure.isOfSnapshot = !(cause instanceof OutOfMemoryError);
+        return failure;
+    }
+
+    /** Whether the snapshot is at fault, so that a restore from an earlier one may succeed. */
+    public boolean isOfSnapshot() {
+        return isOfSnapshot;
     }
 
     public Kind kind() {

@@ -82,6 +82,7 @@ public final class ArchiveCheck {
     private Findings run(int snapshotsMax) throws IOException, RestoreException {
         check(archive::verifyMarker);
         read(archive::testedMillis);
+        read(archive::testedIndex);
         head = archive.completed(read(archive::verifiedHead).orElse(ArchiveHead.NONE));
         List<ArchivedSnapshot> snapshots = archive.snapshots();
         parts.add("snapshots: " + snapshots.size());

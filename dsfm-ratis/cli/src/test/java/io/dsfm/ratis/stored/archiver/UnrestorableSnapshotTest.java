@@ -1,0 +1,89 @@
+package io.dsfm.ratis.stored.archiver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.cli.CommandRun;
+import io.dsfm.ratis.cli.ExitCode;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The application writes a snapshot whose checksums are right, but which does not restore. */
+@Tag("slow")
+@Timeout(300)
+final class UnrestorableSnapshotTest extends ArchivedNodeFixture {
+    private static final int FAILED = ExitCode.INTERNAL.code();
+
+    @Test
+    void onlyAReplayFindsItAndARestoreFallsBack() throws Exception {
+        start("first");
+        submit("one").get();
+        once("--snapshot");
+        for (String source : sources()) {
+            assertThat(output(0, CommandRun.of("verify", "--replay", source))).doesNotContain("Only checksums");
+        }
+
+        reachTheFaultyState();
+        once("--snapshot");
+        submit("two").get();
+        once();
+
+        for (String source : sources()) {
+            assertThat(output(0, CommandRun.of("verify", source))).contains("Only checksums", "--replay");
+            assertThat(output(FAILED, CommandRun.of("verify", "--replay", source)))
+                    .contains("cannot restore");
+        }
+        assertThat(restore(0, "first")).contains("falling back to sequence 1 ", "sequence=3,");
+        assertThat(restore(0, "first", "--until", "2")).contains("falling back", "live: sequence=2,");
+
+        archive.deleteBefore(archive.snapshots().get(2));
+        assertThat(restore(FAILED, "first")).contains("cannot restore").doesNotContain("falling back");
+    }
+
+    @Test
+    void retentionKeepsTheLastSnapshotThatPassedATest() throws Exception {
+        start("first");
+        submit("one").get();
+        once("--snapshot", "--test-every", "1d");
+        reachTheFaultyState();
+        once("--snapshot");
+
+        assertThat(expireAll().err()).contains("the test of a restore failed");
+        assertThat(archive.snapshots().get(0).sequence()).isEqualTo(1);
+
+        submit("two").get();
+        once("--snapshot");
+        output(0, expireAll());
+        output(0, expireAll());
+        assertThat(archive.snapshots().get(0).sequence()).isEqualTo(3);
+    }
+
+    private void reachTheFaultyState() throws Exception {
+        submit("x".repeat(774)).get();
+    }
+
+    private CommandRun expireAll() throws Exception {
+        long expiredMillis = System.currentTimeMillis() + 1_000;
+        await(() -> {
+            once();
+            return archive.head().throughMillis() > expiredMillis;
+        });
+        return run(
+                "archive",
+                folder.toString(),
+                "--once",
+                "--retain",
+                "1s",
+                "--snapshot-every",
+                "1d",
+                "--test-every",
+                "1d");
+    }
+
+    private List<String> sources() {
+        String backup = directory.resolve("backup").toString();
+        output(0, run("backup", backup));
+        return List.of(directory.resolve("live").toString(), backup, folder.toString());
+    }
+}
