@@ -253,7 +253,7 @@ final class Dispatcher {
             });
         } catch (Throwable thrown) {
             invoker.throwIfBroken(thrown);
-            // A node recognizes the first wording, and tries again if the log says that the migration has succeeded.
+            // Nodes up to version 1.1 repeat a migration only if they find the first wording.
             String what = thrown instanceof Aborted ? "the migration exceeded a limit" : "the migration failed";
             throw new IOException(what + ": fromVersion=" + fromVersion + ", cause=" + thrown, thrown);
         }

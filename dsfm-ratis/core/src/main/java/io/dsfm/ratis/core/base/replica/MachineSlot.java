@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class MachineSlot {
 
-    /** In a service's reason for rejecting a state. A host process passes on nothing but that text. */
-    private static final String MIGRATION_EXCEEDED = "the migration exceeded a limit";
     /** A service allows each further attempt four times as long. */
     private static final int MIGRATION_ATTEMPTS_MAX = 6;
 
@@ -55,8 +53,8 @@ final class MachineSlot {
     /** The machine whose switch in place the current rollback has undone, and which has yet to be told. */
     private @Nullable StateMachine switchedBack;
 
-    /** The last activation, if its migration exceeded a limit here. It may have stayed within it on the leader. */
-    private Input.@Nullable Activate exceeded;
+    /** The last activation, if its migration failed here. The cause may be local, such as a time limit. */
+    private Input.@Nullable Activate rejected;
 
     /** A machine and the version that it ran until the entry at {@code index}. */
     private record Replaced(StateMachine machine, int version, long index) {}
@@ -326,7 +324,7 @@ final class MachineSlot {
 
     private void switchVersion(Input.Activate activate, ReplicaCursor context, UndoLog undo) {
         requireVersion(activate.from());
-        exceeded = null;
+        rejected = null;
         if (version == activate.to() || jars.conflicts(activate.to(), activate.jar())) {
             return;
         }
@@ -338,13 +336,13 @@ final class MachineSlot {
         migrate(activate, context, undo);
     }
 
-    /** Repeats a migration that exceeded a limit here, if the log says that its version runs. */
+    /** Repeats a migration that failed here, if the log says that its version runs. */
     void repeatMigration(int running, ReplicaCursor context, UndoLog undo) {
         for (int attempts = 1; attempts < MIGRATION_ATTEMPTS_MAX; attempts++) {
-            if (exceeded == null || exceeded.from() != version || exceeded.to() != running) {
+            if (rejected == null || rejected.from() != version || rejected.to() != running) {
                 return;
             }
-            migrate(exceeded, context, undo);
+            migrate(rejected, context, undo);
         }
     }
 
@@ -408,7 +406,7 @@ final class MachineSlot {
             StateMachine standby = versions.takeStandby(activate.to(), entry, context.chain.last());
             return standby == null ? versions.convert(machine, activate.from(), activate.to()) : standby;
         } catch (IOException e) {
-            exceeded = String.valueOf(e.getMessage()).contains(MIGRATION_EXCEEDED) ? activate : null;
+            rejected = activate;
             return null;
         } catch (MachineLostException | VersionException e) {
             throw e;
