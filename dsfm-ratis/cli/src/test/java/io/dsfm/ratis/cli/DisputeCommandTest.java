@@ -71,6 +71,7 @@ final class DisputeCommandTest {
 
     private final Thread choosing = new Thread(() -> run("dispute --continue-from n1/late"));
     private int size;
+    private long driftSequence = 2;
     private String policy = "earliest";
 
     @AfterEach
@@ -186,20 +187,11 @@ final class DisputeCommandTest {
         policy = releasePolicy;
         startGroup(variants.split(";"));
         CompletableFuture<Void> tiedAgain = new CompletableFuture<>();
-        // Holds the command after its decision, so that it misses the time in which the group serves.
-        StringWriter out = new StringWriter() {
-            @Override
-            public void flush() {
-                if (toString().contains("continuing from")) {
-                    tiedAgain.join();
-                }
-            }
-        };
+
         try (GroupClient client = client()) {
             CompletableFuture<Result> first = client.submit("differ".getBytes(UTF_8));
             await("dispute", "not released: DIFFER");
-            CompletableFuture<CommandRun> command = CompletableFuture.supplyAsync(
-                    () -> CommandRun.of(Map.of(), "", out, arguments("dispute --continue-from " + choice)));
+            CompletableFuture<CommandRun> command = chooseAndHold(choice, tiedAgain);
             first.get();
             awaitReady();
             client.submit("differ again".getBytes(UTF_8));
@@ -212,6 +204,63 @@ final class DisputeCommandTest {
         } finally {
             tiedAgain.complete(null);
         }
+    }
+
+    @Test
+    void statusAndTransferSayThatATiedGroupDoesNotServe() throws Exception {
+        policy = "majority";
+        startGroup("crooked", "plain");
+        try (GroupClient client = client()) {
+            client.submit("differ".getBytes(UTF_8));
+            await("dispute", "not released: DIFFER");
+            assertThat(run("status").out()).doesNotContain("leader, ready");
+            await("status --json", "no_agreement");
+            assertThat(run(0, "transfer n2")).contains("the group does not serve yet");
+        }
+    }
+
+    @Test
+    void aChoiceReportsAFurtherDisputeThatWaitsForAMissingVoter() throws Exception {
+        policy = "majority";
+        driftSequence = 3;
+        startGroup("crooked", "drifting", "plain");
+        awaitReady();
+        stop(3);
+        CompletableFuture<Void> disputedAgain = new CompletableFuture<>();
+        try (GroupClient client = client()) {
+            CompletableFuture<Result> first = client.submit("differ".getBytes(UTF_8));
+            await("dispute", "not released: DIFFER");
+            CompletableFuture<CommandRun> command = chooseAndHold("n2", disputedAgain);
+            first.get();
+            awaitReady();
+            submit("drift");
+            try (NodeClient one = connect(1);
+                    NodeClient two = connect(2)) {
+                one.snapshot(); // compares the states
+                two.snapshot();
+                await("dispute", "states differ");
+            }
+            disputedAgain.complete(null);
+
+            assertThat(command.get().exitCode()).as("%s", command.get()).isEqualTo(5);
+            assertThat(command.get().err()).contains("another dispute", "start any missing voter");
+        } finally {
+            disputedAgain.complete(null);
+        }
+    }
+
+    /** Holds the command after its decision, so that it misses the time in which the group serves. */
+    private CompletableFuture<CommandRun> chooseAndHold(String choice, CompletableFuture<Void> until) {
+        StringWriter out = new StringWriter() {
+            @Override
+            public void flush() {
+                if (toString().contains("continuing from")) {
+                    until.join();
+                }
+            }
+        };
+        return CompletableFuture.supplyAsync(
+                () -> CommandRun.of(Map.of(), "", out, arguments("dispute --continue-from " + choice)));
     }
 
     @Test
@@ -521,8 +570,8 @@ final class DisputeCommandTest {
         return HostPort.parse("127.0.0.1:" + ports.get(node - 1));
     }
 
-    /** Counts its second input twice, which no reply shows. */
-    private static final class Drifting extends EchoProvider {
+    /** Counts one input twice, which no reply shows. */
+    private final class Drifting extends EchoProvider {
 
         @Override
         public String variant() {
@@ -535,7 +584,7 @@ final class DisputeCommandTest {
                 @Override
                 public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
                     super.execute(context, input, outputs);
-                    count += context.sequence() == 2 ? 1 : 0;
+                    count += context.sequence() == driftSequence ? 1 : 0;
                 }
             };
         }

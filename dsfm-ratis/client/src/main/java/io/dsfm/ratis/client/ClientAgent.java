@@ -8,6 +8,7 @@ import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.SessionOpened;
+import io.dsfm.ratis.wire.ReleasedTexts;
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,8 @@ final class ClientAgent implements NodeLink.Listener {
 
     /** The last retriable refusal; cleared by the next successful response. */
     private String lastRefusal = "";
+    /** Whether that refusal came from a leader that cannot serve. */
+    private boolean isLeaderWaiting;
 
     /** Why this client can never reach its group, such as a wrong group name; empty if there is no such error. */
     private String fatalError = "";
@@ -354,6 +357,7 @@ final class ClientAgent implements NodeLink.Listener {
         search.learn(refusal.getLeader());
         if (!refusal.getDetail().isEmpty()) {
             lastRefusal = refusal.getReason() + ", " + refusal.getDetail();
+            isLeaderWaiting = !ReleasedTexts.waitReason(refusal).isEmpty();
         }
         long now = ClientClock.nanos();
         Verdict verdict;
@@ -387,6 +391,7 @@ final class ClientAgent implements NodeLink.Listener {
     private void onProgress(NodeLink link) {
         watch.onProgress(link.heardNanos());
         pause.reset();
+        isLeaderWaiting = false;
         lastRefusal = "";
         search.onProgress();
         endSilence();
@@ -480,10 +485,12 @@ final class ClientAgent implements NodeLink.Listener {
     }
 
     /** Describes the connection, for timeout messages. */
-    String state() {
-        return "leader=" + (leader == null ? "none" : leader.address()) + ", lastFailure=" + search.lastFailure()
+    ConnectionState state() {
+        String text = "leader=" + (leader == null ? "none" : leader.address()) + ", lastFailure=" + search.lastFailure()
                 + (lastRefusal.isEmpty() ? "" : ", lastRefusal=" + lastRefusal)
                 + (hold == null ? "" : ", " + hold);
+        boolean isExplained = leader != null || search.hasTrouble() || isLeaderWaiting;
+        return new ConnectionState(text, isExplained ? FailureCode.NOT_SERVED : FailureCode.NONE);
     }
 
     private long dueNanos(long nowNanos) {

@@ -363,7 +363,7 @@ final class ClientSession {
         }
     }
 
-    void expire(long nowNanos, String state) {
+    void expire(long nowNanos, ConnectionState state) {
         if (earliestDeadlineNanos - nowNanos > 0) {
             return;
         }
@@ -378,12 +378,15 @@ final class ClientSession {
         waiting.removeIf(request -> expire(request, nowNanos, state));
     }
 
-    private boolean expire(Request request, long nowNanos, String state) {
+    private boolean expire(Request request, long nowNanos, ConnectionState state) {
         if (request.deadlineNanos - nowNanos > 0) {
             earliestDeadlineNanos = Math.min(earliestDeadlineNanos, request.deadlineNanos);
             return false;
         }
-        fail(request, request.failure(RefusedException.Reason.DEADLINE, "deadline passed: " + state));
+        fail(
+                request,
+                state.code()
+                        .mark(request.failure(RefusedException.Reason.DEADLINE, "deadline passed: " + state.text())));
         return true;
     }
 

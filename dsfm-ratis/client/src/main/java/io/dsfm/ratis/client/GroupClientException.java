@@ -6,6 +6,9 @@ public abstract sealed class GroupClientException extends RuntimeException
 
     private static final long serialVersionUID = 1;
 
+    /** Set before the exception is published. */
+    FailureCode code = FailureCode.NONE;
+
     /** Has no stack trace: the trace would not show the cause, and thousands of requests often fail together. */
     GroupClientException(String message) {
         super(message, null, false, false);

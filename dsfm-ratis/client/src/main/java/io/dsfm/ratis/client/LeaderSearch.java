@@ -110,6 +110,11 @@ final class LeaderSearch {
         return join(join(failure, foreign), tokenRefusal);
     }
 
+    /** Whether a node has said why it cannot lead. */
+    boolean hasTrouble() {
+        return !trouble.isEmpty();
+    }
+
     private static String join(String failure, String other) {
         return failure.contains(other) ? failure : failure + "; " + other;
     }

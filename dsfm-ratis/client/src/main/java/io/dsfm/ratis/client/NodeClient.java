@@ -16,6 +16,7 @@ import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.DifferencesRequest;
 import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.DisputeRequest;
+import io.dsfm.ratis.proto.GoodbyeReason;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.InputsRequest;
 import io.dsfm.ratis.proto.LoggedInputs;
@@ -35,6 +36,7 @@ import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.tls.ClientTls;
+import io.dsfm.ratis.wire.ReleasedTexts;
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -124,7 +126,7 @@ public final class NodeClient implements AutoCloseable {
      * @param hasAlternative whether to give up after half the time, unless the node itself has accepted the connection
      */
     @Nullable
-    String tryOpen(String group, Duration wait, boolean hasAlternative) {
+    RefusedException tryOpen(String group, Duration wait, boolean hasAlternative) {
         eventLoop.execute(() -> link = new NodeLink(
                 transport, eventLoop, route, routes, group, tls, token, new Listener(), ClientClock.nanos()));
         if (hasAlternative) {
@@ -136,9 +138,7 @@ public final class NodeClient implements AutoCloseable {
             return null;
         } catch (CompletionException e) {
             close();
-            return e.getCause() instanceof RefusedException refused
-                    ? refused.getMessage()
-                    : "handshake timed out: timeoutMillis=" + timeout.toMillis();
+            return e.getCause() instanceof RefusedException refused ? refused : handshakeTimeout();
         }
     }
 
@@ -393,14 +393,25 @@ public final class NodeClient implements AutoCloseable {
         return opened != null && opened.isTokenRefused();
     }
 
+    /** Whether {@link #tryOpen} has failed because the node that was asked for a tunnel cannot reach the member. */
+    boolean isMemberUnreachable() {
+        NodeLink opened = link;
+        return opened != null && ReleasedTexts.isMemberUnreachable(opened.goodbye());
+    }
+
+    private RefusedException handshakeTimeout() {
+        return FailureCode.TIMED_OUT.mark(
+                new RefusedException("handshake timed out: timeoutMillis=" + timeout.toMillis()));
+    }
+
     private void abandonSlowRoute() {
         NodeLink opened = link;
         boolean isOpening = opened != null && opened.welcome() == null;
         if (isOpening && (route.isTunnel() || !opened.wasConnected())) {
-            opened.close(
-                    opened.wasConnected()
-                            ? "handshake timed out: timeoutMillis=" + timeout.toMillis()
-                            : "cannot connect: timed out");
+            if (opened.wasConnected()) {
+                welcomed.completeExceptionally(handshakeTimeout());
+            }
+            opened.close("cannot connect: timed out");
         }
     }
 
@@ -450,8 +461,8 @@ public final class NodeClient implements AutoCloseable {
     private void onTimeout(long id) {
         CompletableFuture<NodeFrame> answer = inFlight.remove(id);
         if (answer != null) {
-            answer.completeExceptionally(new IndeterminateException(
-                    "request timed out: address=" + address + ", timeoutMillis=" + timeout.toMillis()));
+            answer.completeExceptionally(FailureCode.TIMED_OUT.mark(new IndeterminateException(
+                    "request timed out: address=" + address + ", timeoutMillis=" + timeout.toMillis())));
         }
     }
 
@@ -488,7 +499,10 @@ public final class NodeClient implements AutoCloseable {
         @Override
         public void onClosed(NodeLink from, String reason) {
             String what = reason + ": address=" + address;
-            welcomed.completeExceptionally(new RefusedException(reason));
+            FailureCode code = from.goodbye().getReason() == GoodbyeReason.WRONG_GROUP
+                    ? FailureCode.WRONG_GROUP
+                    : FailureCode.NONE;
+            welcomed.completeExceptionally(code.mark(new RefusedException(reason)));
             inFlight.values().forEach(answer -> answer.completeExceptionally(new IndeterminateException(what)));
             inFlight.clear();
         }

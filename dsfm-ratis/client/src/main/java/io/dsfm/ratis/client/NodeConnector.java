@@ -79,20 +79,23 @@ public final class NodeConnector {
         Set<Route.Way> tried = new HashSet<>();
         Map<String, String> failures = new LinkedHashMap<>();
         List<Route> left = routes.all(address, true);
+        FailureCode code = FailureCode.NONE;
         while (!left.isEmpty()) {
             Route route = left.get(0);
             Duration remaining = Duration.ofNanos(Math.max(0, endNanos - ClientClock.nanos()));
             NodeClient client = new NodeClient(transport, route, routes, tls, token, timeout);
-            String failure = client.tryOpen(group, remaining, left.size() > 1);
-            if (failure == null) {
+            RefusedException refused = client.tryOpen(group, remaining, left.size() > 1);
+            if (refused == null) {
                 rememberAlias(address, client.welcome());
                 return client;
             }
+            String failure = String.valueOf(refused.getMessage());
+            code = code == FailureCode.NONE ? refused.code : code;
             if (client.isTokenRefused()) {
                 throw new RefusedException(RefusedException.Reason.NOT_PERMITTED, failure + ": address=" + address);
             }
             failures.putIfAbsent(failure, route.explain(failure));
-            if (route.isTunnel() && client.wasConnected() && failure.startsWith("cannot connect")) {
+            if (client.isMemberUnreachable()) {
                 break; // a node of the group cannot reach the member either
             }
             tried.add(route.way());
@@ -100,7 +103,7 @@ public final class NodeConnector {
                     .filter(other -> !tried.contains(other.way()))
                     .toList();
         }
-        throw new RefusedException(String.join("; ", failures.values()) + ": address=" + address);
+        throw code.mark(new RefusedException(String.join("; ", failures.values()) + ": address=" + address));
     }
 
     /** Whether the connections so far show that this machine can use the members' client addresses. */

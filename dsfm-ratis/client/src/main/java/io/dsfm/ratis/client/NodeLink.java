@@ -2,6 +2,7 @@ package io.dsfm.ratis.client;
 
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.Goodbye;
 import io.dsfm.ratis.proto.GoodbyeReason;
 import io.dsfm.ratis.proto.Hello;
 import io.dsfm.ratis.proto.NodeFrame;
@@ -82,6 +83,7 @@ final class NodeLink {
     private volatile boolean wasConnected;
     private boolean isForeign;
     private volatile boolean isTokenRefused;
+    private volatile Goodbye goodbye = Goodbye.getDefaultInstance();
     private boolean closed;
     private long askedNanos;
     /** When the last frame arrived. */
@@ -157,6 +159,11 @@ final class NodeLink {
     /** Whether the socket was ever connected. Any thread. */
     boolean wasConnected() {
         return wasConnected;
+    }
+
+    /** Why the node has closed the link; empty if it has not. Any thread. */
+    Goodbye goodbye() {
+        return goodbye;
     }
 
     boolean isWritable() {
@@ -294,6 +301,7 @@ final class NodeLink {
         /** Starts over inside the tunnel. The member sends nothing before that, so the decoder is empty. */
         private void onTunnelReply(NodeFrame frame) {
             if (frame.hasGoodbye()) {
+                goodbye = frame.getGoodbye();
                 close(frame.getGoodbye().getDetail());
             } else if (!frame.getWelcome().getTunnel()) {
                 close("that node runs an older version, which has no tunnels");
@@ -323,6 +331,7 @@ final class NodeLink {
             }
             onHeard();
             if (frame.hasGoodbye()) {
+                goodbye = frame.getGoodbye();
                 GoodbyeReason reason = frame.getGoodbye().getReason();
                 isTokenRefused = reason == GoodbyeReason.UNAUTHENTICATED;
                 isIncompatible = reason == GoodbyeReason.WRONG_GROUP || reason == GoodbyeReason.UNSUPPORTED_PROTOCOL;

@@ -30,7 +30,7 @@ final class PendingOpenTracker {
     }
 
     /** Completes all calls if the session is open, fails all if it is lost, and otherwise fails the expired ones. */
-    void complete(ClientSession session, long nowNanos, String state) {
+    void complete(ClientSession session, long nowNanos, ConnectionState state) {
         SessionOpened opened = session.opened();
         SessionLoss loss = session.loss();
         List<PendingOpen> pending = waiting;
@@ -41,8 +41,7 @@ final class PendingOpenTracker {
             } else if (opened != null) {
                 opening.ready.complete(opened.getLastRequestNumber());
             } else if (opening.deadlineNanos <= nowNanos) {
-                opening.ready.completeExceptionally(new RefusedException(
-                        RefusedException.Reason.DEADLINE, "deadline passed before the session was open: " + state));
+                opening.ready.completeExceptionally(state.expired("deadline passed before the session was open"));
             } else {
                 waiting.add(opening);
             }

@@ -148,7 +148,7 @@ final class QueryTracker {
         toSend.addAll(unanswered.keySet());
     }
 
-    void expire(long nowNanos, String state) {
+    void expire(long nowNanos, ConnectionState state) {
         if (earliestDeadlineNanos - nowNanos > 0) {
             return;
         }
@@ -158,8 +158,7 @@ final class QueryTracker {
                 earliestDeadlineNanos = Math.min(earliestDeadlineNanos, pending.deadlineNanos);
                 return false;
             }
-            pending.completeExceptionally(
-                    new RefusedException(RefusedException.Reason.DEADLINE, "query deadline passed: " + state));
+            pending.completeExceptionally(state.expired("query deadline passed"));
             return true;
         });
     }

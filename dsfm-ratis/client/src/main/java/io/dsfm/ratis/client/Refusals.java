@@ -14,9 +14,11 @@ final class Refusals {
     /** Returns a {@link NotPermittedException} if a right is missing, otherwise a plain {@link RefusedException}. */
     static RefusedException exception(Refusal refusal, String message) {
         Right right = refusal.getMethodDenied() ? Right.QUERY : right(refusal.getMissingRight());
-        return right == null
+        RefusedException refused = right == null
                 ? new RefusedException(reason(refusal), message)
                 : new NotPermittedException(message, right);
+        refused.refusal = refusal;
+        return refused;
     }
 
     static RefusedException.Reason reason(Refusal refusal) {

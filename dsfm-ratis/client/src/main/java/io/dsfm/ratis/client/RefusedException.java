@@ -1,5 +1,8 @@
 package io.dsfm.ratis.client;
 
+import io.dsfm.ratis.proto.Refusal;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The request was not executed and never will be. It is safe to submit it again. This says nothing about an earlier
  * request with the same idempotency key.
@@ -35,6 +38,9 @@ public sealed class RefusedException extends GroupClientException permits NotPer
     }
 
     private final Reason reason;
+
+    /** Set before the exception is published, if a node has refused. */
+    transient @Nullable Refusal refusal;
 
     RefusedException(String message) {
         this(Reason.OTHER, message);

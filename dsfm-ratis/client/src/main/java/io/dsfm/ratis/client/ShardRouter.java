@@ -199,7 +199,10 @@ final class ShardRouter {
             } else if (unreachable != null) {
                 refuse(call, unreachable);
             } else {
-                refuse(call, new RefusedException(RefusedException.Reason.INVALID, routes.problem(call.call)));
+                FailureCode code = shard == ShardRoutes.NO_KEY ? FailureCode.NO_SHARD_KEY : FailureCode.NONE;
+                refuse(
+                        call,
+                        code.mark(new RefusedException(RefusedException.Reason.INVALID, routes.problem(call.call))));
             }
         }
     }
@@ -225,10 +228,12 @@ final class ShardRouter {
         if (failure != null && failure.reason() == RefusedException.Reason.INVALID) {
             return failure; // a wrong map may name a shard that does not exist, and a retry would not help
         }
-        String state = failure == null ? client(0).agent().state() : failure.getMessage();
-        return new RefusedException(
-                RefusedException.Reason.DEADLINE,
-                "deadline passed before any shard told where the call belongs: " + state + ", executed=no");
+        ConnectionState state = failure == null
+                ? client(0).agent().state()
+                : new ConnectionState(String.valueOf(failure.getMessage()), failure.code);
+        String message =
+                "deadline passed before any shard told where the call belongs: " + state.text() + ", executed=no";
+        return state.code().mark(new RefusedException(RefusedException.Reason.DEADLINE, message));
     }
 
     private void refuse(Waiting call, RefusedException why) {

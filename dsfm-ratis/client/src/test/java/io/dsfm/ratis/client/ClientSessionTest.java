@@ -60,7 +60,7 @@ class ClientSessionTest {
     void failsARequestAsRefusedWhenItWasNeverSent() {
         Request request = submit(100);
 
-        session.expire(100, "leader=none");
+        session.expire(100, new ConnectionState("leader=none", FailureCode.NONE));
 
         assertThatThrownBy(request::join)
                 .hasCauseInstanceOf(RefusedException.class)
@@ -75,7 +75,7 @@ class ClientSessionTest {
         Request request = submit(100);
         numbers();
 
-        session.expire(100, "leader=n1");
+        session.expire(100, new ConnectionState("leader=n1", FailureCode.NONE));
 
         assertThatThrownBy(request::join).hasCauseInstanceOf(IndeterminateException.class);
         session.restart();
@@ -93,7 +93,7 @@ class ClientSessionTest {
         session.onOpened(opened(1));
         submit(100);
         numbers();
-        session.expire(100, "leader=n1");
+        session.expire(100, new ConnectionState("leader=n1", FailureCode.NONE));
         session.restart();
         assertThat(numbers()).containsExactly(1L);
 
@@ -115,7 +115,7 @@ class ClientSessionTest {
         session.onOpened(opened(1));
         submit(100);
         numbers();
-        session.expire(100, "leader=n1");
+        session.expire(100, new ConnectionState("leader=n1", FailureCode.NONE));
         session.restart();
         numbers();
 
@@ -139,7 +139,7 @@ class ClientSessionTest {
                 .setRequestNumber(1)
                 .setSettlement(Settlement.ABANDONED)
                 .build());
-        session.expire(100, "no leader");
+        session.expire(100, new ConnectionState("no leader", FailureCode.NONE));
 
         assertThatThrownBy(request::join).hasCauseInstanceOf(IndeterminateException.class);
     }
@@ -156,7 +156,7 @@ class ClientSessionTest {
                 .setRequestNumber(1)
                 .setSettlement(Settlement.REVOKED)
                 .build());
-        session.expire(100, "no leader");
+        session.expire(100, new ConnectionState("no leader", FailureCode.NONE));
 
         assertThatThrownBy(request::join).hasCauseInstanceOf(IndeterminateException.class);
     }
@@ -212,7 +212,7 @@ class ClientSessionTest {
         session.onOpened(opened(1));
         submit(100);
         numbers();
-        session.expire(100, "leader=n1");
+        session.expire(100, new ConnectionState("leader=n1", FailureCode.NONE));
 
         session.onRefused(refusal(1, RefusalReason.INVALID));
 
@@ -227,7 +227,7 @@ class ClientSessionTest {
         numbers();
         assertThat(session.onRefused(refusal(1, RefusalReason.BUSY))).isEqualTo(Verdict.WAIT);
 
-        session.expire(100, "leader=n1");
+        session.expire(100, new ConnectionState("leader=n1", FailureCode.NONE));
 
         assertThatThrownBy(request::join).hasCauseInstanceOf(RefusedException.class);
     }
@@ -364,7 +364,7 @@ class ClientSessionTest {
         assertThat(numbers()).containsExactly(1L, 2L);
 
         onOutcome(outOfOrder(2, 1));
-        session.expire(100, "leader=n2");
+        session.expire(100, new ConnectionState("leader=n2", FailureCode.NONE));
 
         assertThat(failureOf(request)).isInstanceOf(IndeterminateException.class);
     }

@@ -48,6 +48,7 @@ final class ApiListing {
             "Caller",
             "DurableFile",
             "EncodedText",
+            "FailureCode",
             "LagTracker",
             "Lease",
             "NearestWord",

@@ -150,7 +150,14 @@ final class NodeParts {
                 shard::warning,
                 group.calls()::whyUndecided);
         Readiness readiness = new Readiness(
-                lifecycle, storage.log(), execution, snapshots, stored.recovery(), group.catchUp(), health);
+                lifecycle,
+                storage.log(),
+                execution,
+                snapshots,
+                stored.recovery(),
+                group.catchUp(),
+                health,
+                requests.inputPath()::waiting);
         CallReport callReport = new CallReport(config.group(), calls::pairs, surroundings.epochNanos());
         monitoring = new MonitoringParts(
                 metrics, new ApplicationMetrics(execution), readiness, new StopNotices(), callReport);

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.fault.recovery.Wait;
 import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.monitoring.Readiness;
 import io.dsfm.ratis.node.preflight.ExposureCheck;
@@ -37,12 +38,15 @@ record StatusSections(
     }
 
     private void describeHealth(Status.Builder status) {
-        Readiness.Verdict ready = monitoring.readiness().ready();
+        Wait wait = monitoring.readiness().waiting();
+        Readiness.Verdict ready = monitoring.readiness().verdict(wait);
         status.setReady(ready.isHealthy())
                 .setReadyReason(ready.reason())
+                .setWaitReason(wait == null ? "" : wait.reason().code())
                 .setStopAnnounced(monitoring.stopNotices().isAnnounced(System.nanoTime()))
                 .setGroupIdentity(group.join().groupIdText())
                 .addAllWarnings(group.join().warnings())
+                .addAllRejections(group.join().rejections())
                 .addAllWarnings(tls == null ? List.of() : tls.warnings())
                 .addAllWarnings(access.tokens().warnings())
                 .addAllWarnings(group.peers().rivals.warnings())

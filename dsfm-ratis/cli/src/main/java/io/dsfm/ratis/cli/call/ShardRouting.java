@@ -7,6 +7,7 @@ import io.dsfm.ratis.cli.connect.GroupOptions;
 import io.dsfm.ratis.cli.connect.NodeRequests;
 import io.dsfm.ratis.cli.connect.Shards;
 import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.FailureCode;
 import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.ShardedClient;
 import java.util.HashMap;
@@ -64,7 +65,8 @@ final class ShardRouting implements AutoCloseable {
                 throw e;
             }
             String message = String.valueOf(e.getMessage());
-            throw CommandException.usage(message + (message.contains("no shard key") ? "; add --shard NAME" : ""), e);
+            throw CommandException.usage(
+                    message + (FailureCode.of(e) == FailureCode.NO_SHARD_KEY ? "; add --shard NAME" : ""), e);
         }
     }
 

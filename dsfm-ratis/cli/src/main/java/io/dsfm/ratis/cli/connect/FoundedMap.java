@@ -2,6 +2,7 @@ package io.dsfm.ratis.cli.connect;
 
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.common.FailureReport;
+import io.dsfm.ratis.client.FailureCode;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.ShardDescriptions;
@@ -23,9 +24,6 @@ import java.util.stream.IntStream;
  * <p>Failure: a wrong file is a usage error. A shard that is down, or not open yet, counts as unreachable.
  */
 public final class FoundedMap {
-
-    /** Part of the message from a node that has another group name than the client expects. */
-    private static final String WRONG_GROUP = "WRONG_GROUP";
 
     private final List<Description> descriptions;
     private final ShardRoutes routes;
@@ -80,7 +78,7 @@ public final class FoundedMap {
             throw CommandException.usage(
                     "wrong shard map, the group's application has no shards: " + e.getMessage(), e);
         } catch (GroupClientException e) {
-            requireOwnGroup(String.valueOf(e.getMessage()));
+            requireOwnGroup(NodeRequests.ask(shard.nodes(), shard, NodeRequests.WELCOME));
             throw new CommandException(FailureReport.exitCode(e), String.valueOf(e.getMessage()), e);
         }
         ShardMap map = shard.shardMap();
@@ -92,10 +90,13 @@ public final class FoundedMap {
         return description;
     }
 
-    /** Fails if a node has refused the connection, for the given reason, because it serves another group. */
-    public static void requireOwnGroup(String reason) throws CommandException {
-        if (reason.contains(WRONG_GROUP)) {
-            throw CommandException.usage("wrong shard map, an address belongs to another group: " + reason);
+    /** Fails if a node has refused the connection because it serves another group. */
+    public static <T> void requireOwnGroup(List<NodeAnswer<T>> answers) throws CommandException {
+        for (NodeAnswer<T> answer : answers) {
+            if (FailureCode.of(answer.failure()) == FailureCode.WRONG_GROUP) {
+                throw CommandException.usage(
+                        "wrong shard map, an address belongs to another group: " + answer.reason());
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.dsfm.ratis.cli.connect;
 
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.client.FailureCode;
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.RefusedException;
 import java.util.concurrent.CompletableFuture;
@@ -18,12 +19,6 @@ public final class GroupAnswers {
     private static final String LEADERLESS =
             "; electing a leader needs a majority of the nodes, and a new node takes a few seconds to start;"
                     + " 'dsfm status' shows which nodes are running";
-
-    /** Part of the message from a node whose state machine has stopped. */
-    private static final String STOPPED = "the state machine of ";
-
-    /** Part of the refusal from a leader during a dispute. */
-    private static final String HALTED = "results are halted";
 
     private GroupAnswers() {}
 
@@ -59,11 +54,12 @@ public final class GroupAnswers {
     }
 
     private static CommandException unreachable(GroupOptions group, String message, Throwable cause) throws Exception {
-        boolean hasLeader = message.contains("leader=") && !message.contains("leader=none");
+        boolean isExplained = FailureCode.of(cause) == FailureCode.NOT_SERVED
+                || FailureCode.refusalOf(cause).hasLeader();
         return new CommandException(
                 ExitCode.UNREACHABLE,
                 message + ": waited=" + group.deadline().toMillis() + "ms, nodes=" + group.addresses()
-                        + (hasLeader || message.contains(STOPPED) || message.contains(HALTED) ? "" : LEADERLESS),
+                        + (isExplained ? "" : LEADERLESS),
                 cause);
     }
 }

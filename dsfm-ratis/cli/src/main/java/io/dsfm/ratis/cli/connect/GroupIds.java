@@ -16,7 +16,14 @@ import picocli.CommandLine.TypeConversionException;
 /** Detects two groups under one name. */
 public final class GroupIds {
 
-    private static final String FOREIGN = "belongs to another group of this name: ";
+    /** A node has another group id than the command expects. */
+    static final class MismatchException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        MismatchException(String message) {
+            super(message);
+        }
+    }
 
     private GroupIds() {}
 
@@ -36,14 +43,14 @@ public final class GroupIds {
         String found = welcome.getGroupIdentity();
         return found.isEmpty() || expected.isEmpty() || found.equals(expected)
                 ? null
-                : FOREIGN + "groupId=" + found + ", accepted: " + expected;
+                : "belongs to another group of this name: groupId=" + found + ", accepted: " + expected;
     }
 
     /** Whether a node belongs to another group than expected, or than the node that sent {@code first}. */
     static boolean isForeign(NodeAnswer<Welcome> answer, Welcome first) {
         Welcome welcome = answer.value();
         return welcome == null
-                ? answer.reason().startsWith(FOREIGN)
+                ? answer.failure() instanceof MismatchException
                 : mismatch(welcome, first.getGroupIdentity()) != null;
     }
 
@@ -51,7 +58,7 @@ public final class GroupIds {
     public static void requireOne(List<NodeAnswer<Status>> answers) throws CommandException {
         Map<String, List<String>> nodes = new TreeMap<>();
         for (NodeAnswer<Status> answer : answers) {
-            if (answer.reason().startsWith(FOREIGN)) {
+            if (answer.failure() instanceof MismatchException) {
                 throw CommandException.failed("group id mismatch: " + answer.address() + " " + answer.reason());
             }
             Status status = answer.value();

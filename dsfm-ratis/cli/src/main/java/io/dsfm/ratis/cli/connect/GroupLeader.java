@@ -2,6 +2,7 @@ package io.dsfm.ratis.cli.connect;
 
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.Status;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class GroupLeader {
 
     public static final long PAUSE_MILLIS = 100;
     /** Refusals from a node that is no longer the leader, or not ready yet. */
-    private static final List<String> TRANSIENT = List.of("reason=NOT_LEADER", "reason=BUSY");
+    private static final List<RefusalReason> TRANSIENT = List.of(RefusalReason.NOT_LEADER, RefusalReason.BUSY);
 
     private GroupLeader() {}
 
@@ -97,7 +98,7 @@ public final class GroupLeader {
 
     /** Whether a refused request should be retried after looking up the leader again. */
     public static boolean isTransient(NodeAnswer<?> answer) {
-        return TRANSIENT.stream().anyMatch(answer.reason()::contains);
+        return TRANSIENT.contains(answer.refusal().getReason());
     }
 
     /** Whether the deadline leaves no time for another attempt. */

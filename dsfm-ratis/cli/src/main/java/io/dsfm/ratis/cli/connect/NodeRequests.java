@@ -3,6 +3,7 @@ package io.dsfm.ratis.cli.connect;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.common.FailureReport;
+import io.dsfm.ratis.client.FailureCode;
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.NodeConnector;
@@ -102,15 +103,14 @@ public final class NodeRequests {
             String mismatch = GroupIds.mismatch(client.welcome(), groupId);
             return mismatch == null
                     ? new NodeAnswer<>(named, request.send(client).join(), "", ExitCode.OK)
-                    : new NodeAnswer<>(named, null, mismatch, ExitCode.FAILED);
+                    : NodeAnswer.failed(named, new GroupIds.MismatchException(mismatch), ExitCode.FAILED);
         } catch (RefusedException e) {
             boolean isTokenRefused = e.reason() == RefusedException.Reason.NOT_PERMITTED;
             ExitCode code = isTokenRefused ? ExitCode.NOT_PERMITTED : ExitCode.UNREACHABLE;
-            return new NodeAnswer<>(node, null, String.valueOf(e.getMessage()), code);
+            return NodeAnswer.failed(node, e, code);
         } catch (CompletionException e) {
             if (e.getCause() instanceof GroupClientException failure) {
-                String reason = String.valueOf(failure.getMessage());
-                return new NodeAnswer<>(named, null, reason, FailureReport.exitCode(failure));
+                return NodeAnswer.failed(named, failure, FailureReport.exitCode(failure));
             }
             throw e;
         }
@@ -299,12 +299,20 @@ public final class NodeRequests {
         return answers.stream().allMatch(answer -> answer.exitCode() == ExitCode.NOT_PERMITTED);
     }
 
+    /** The cause is a timeout, if any node has had one. */
     public static <T> CommandException noneReachable(List<NodeAnswer<T>> answers) {
         String reasons = answers.stream()
                 .map(answer -> System.lineSeparator() + "  " + answer.address() + ": " + answer.reason())
                 .collect(Collectors.joining());
-        return answers.stream().anyMatch(answer -> answer.exitCode() == ExitCode.NOT_PERMITTED)
-                ? new CommandException(ExitCode.NOT_PERMITTED, "no node accepts this client:" + reasons)
-                : CommandException.unreachable("no node can be reached:" + reasons);
+        if (answers.stream().anyMatch(answer -> answer.exitCode() == ExitCode.NOT_PERMITTED)) {
+            return new CommandException(ExitCode.NOT_PERMITTED, "no node accepts this client:" + reasons);
+        }
+        CommandException unreachable = CommandException.unreachable("no node can be reached:" + reasons);
+        answers.stream()
+                .map(NodeAnswer::failure)
+                .filter(failure -> FailureCode.of(failure) == FailureCode.TIMED_OUT)
+                .findFirst()
+                .ifPresent(unreachable::initCause);
+        return unreachable;
     }
 }

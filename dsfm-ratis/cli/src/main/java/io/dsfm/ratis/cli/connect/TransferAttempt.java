@@ -3,7 +3,9 @@ package io.dsfm.ratis.cli.connect;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.proto.RefusalCause;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.wire.ReleasedTexts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +26,6 @@ public record TransferAttempt(NodeAnswer<Void> answer, boolean isTooEarly) {
     /** The leader alone judges a target that does not answer within this fraction of the deadline. */
     private static final int STATUS_TIMEOUT_DIVISOR = 4;
 
-    // Parts of the leader's refusals to start a transfer.
-    private static final String NOT_STARTED = "cannot transfer leadership to ";
-    private static final String NOT_A_VOTER = "it is not a voter";
-    private static final String NOT_CONNECTED = "it is not connected";
-
     public static TransferAttempt make(GroupOptions group, NodeAddress leader, NodeAddress target, int earlierAttempts)
             throws ConfigException, InterruptedException {
         long index = requiredIndex(status(group, leader), target.node());
@@ -44,9 +41,9 @@ public record TransferAttempt(NodeAnswer<Void> answer, boolean isTooEarly) {
         }
 
         NodeAnswer<Void> answer = NodeRequests.ask(leader, group, client -> client.transfer(target.node()));
-        String reason = answer.reason();
-        boolean isDown = reached == null && reason.contains(NOT_CONNECTED);
-        return new TransferAttempt(answer, reason.contains(NOT_STARTED) && !reason.contains(NOT_A_VOTER) && !isDown);
+        RefusalCause cause = ReleasedTexts.causeOfTransfer(answer.refusal());
+        boolean isConnecting = cause == RefusalCause.TARGET_NOT_CONNECTED && reached != null;
+        return new TransferAttempt(answer, cause == RefusalCause.TARGET_BEHIND || isConnecting);
     }
 
     /** Leaves half of the deadline for the transfer, and for the command's later steps. */
@@ -55,7 +52,8 @@ public record TransferAttempt(NodeAnswer<Void> answer, boolean isTooEarly) {
                 && group.left().compareTo(group.deadline().dividedBy(2)) > 0;
     }
 
-    private static @Nullable Status status(GroupOptions group, NodeAddress node) throws ConfigException {
+    /** Returns null if the node does not answer soon. */
+    public static @Nullable Status status(GroupOptions group, NodeAddress node) throws ConfigException {
         return NodeRequests.ask(node, group, group.deadline().dividedBy(STATUS_TIMEOUT_DIVISOR), NodeClient::glance)
                 .value();
     }

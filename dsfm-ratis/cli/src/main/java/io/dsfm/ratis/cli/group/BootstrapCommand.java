@@ -8,6 +8,7 @@ import io.dsfm.ratis.cli.connect.GroupWait;
 import io.dsfm.ratis.cli.connect.NodeAnswer;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.wire.ReleasedTexts;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -42,9 +43,7 @@ public final class BootstrapCommand extends GroupCommand {
                     return ExitCode.OK.code();
                 } else {
                     exists |= !status.getGroupIdentity().isEmpty();
-                    status.getWarningsList().stream()
-                            .filter(warning -> warning.contains("rejects this node"))
-                            .forEach(waiting::add);
+                    waiting.addAll(ReleasedTexts.rejections(status));
                 }
             }
             if (!exists) {

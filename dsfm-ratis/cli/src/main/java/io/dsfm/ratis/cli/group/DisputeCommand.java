@@ -8,13 +8,18 @@ import io.dsfm.ratis.cli.connect.GroupWait;
 import io.dsfm.ratis.cli.connect.NodeAddress;
 import io.dsfm.ratis.cli.connect.NodeAnswer;
 import io.dsfm.ratis.cli.connect.NodeRequests;
+import io.dsfm.ratis.client.FailureCode;
+import io.dsfm.ratis.core.fault.recovery.Wait;
+import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.wire.ReleasedTexts;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,6 +36,9 @@ import picocli.CommandLine.Option;
 public final class DisputeCommand extends GroupCommand {
 
     private static final int RESULTS_SHOWN = 20;
+
+    /** A count may still end a dispute that has not halted the group. One that lasts this long needs the operator. */
+    private static final long OPEN_DISPUTE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     @Option(
             names = "--continue-from",
@@ -75,9 +83,7 @@ public final class DisputeCommand extends GroupCommand {
     }
 
     private static boolean isSlow(CommandException failure) {
-        String reasons = String.valueOf(failure.getMessage());
-        return failure.exitCode() == ExitCode.UNREACHABLE
-                && (reasons.contains("handshake timed out") || reasons.contains("request timed out"));
+        return FailureCode.of(failure.getCause()) == FailureCode.TIMED_OUT;
     }
 
     private DisputeSurvey surveyOnce(GroupWait wait) throws Exception {
@@ -110,7 +116,7 @@ public final class DisputeCommand extends GroupCommand {
     private ExitCode show(GroupWait wait) throws Exception {
         DisputeSurvey survey = survey(wait);
         Dispute dispute = survey.dispute();
-        String problem = survey.problem().replace(DisputeSurvey.REMEDY, "");
+        String problem = survey.problem().replace(Wait.REMEDY, "");
         if (json) {
             print(DisputeText.json(problem, dispute));
         } else if (dispute == null) {
@@ -183,6 +189,8 @@ public final class DisputeCommand extends GroupCommand {
     }
 
     private void awaitService(GroupWait wait, long settledSequence) throws Exception {
+        boolean wasDisputed = false;
+        long sinceNanos = System.nanoTime();
         while (true) {
             List<Status> statuses = NodeAnswer.values(wait.poll()).toList();
             if (statuses.stream()
@@ -191,13 +199,23 @@ public final class DisputeCommand extends GroupCommand {
                 return;
             }
             boolean mayBeHalted = statuses.stream()
-                    .anyMatch(status ->
-                            status.getHalted() || status.getReadyReason().contains(DisputeSurvey.REMEDY));
-            if (mayBeHalted && survey(wait).isHaltedAfter(settledSequence)) {
+                    .anyMatch(status -> status.getHalted()
+                            || WaitReason.of(ReleasedTexts.waitReason(status)).mayNeedDecision());
+            DisputeSurvey survey = mayBeHalted ? survey(wait) : null;
+            if (survey != null && survey.isHaltedAfter(settledSequence)) {
                 throw new CommandException(
                         ExitCode.DIVERGENCE,
                         "the decision is recorded, but the group has halted again; see 'dsfm dispute'");
             }
+            boolean isDisputed = survey != null && survey.leadersReason().isDispute();
+            if (survey == null || !isDisputed || !wasDisputed) {
+                sinceNanos = System.nanoTime();
+            } else if (System.nanoTime() - sinceNanos > OPEN_DISPUTE_NANOS) {
+                throw new CommandException(
+                        ExitCode.DIVERGENCE,
+                        "the decision is recorded, but there is another dispute: results are " + survey.problem());
+            }
+            wasDisputed = isDisputed;
             String progress = statuses.stream()
                     .map(status -> status.getNode() + " at index " + status.getAppliedIndex() + " of "
                             + status.getCommitIndex() + ": " + status.getReadyReason())

@@ -1,9 +1,11 @@
 package io.dsfm.ratis.cli.group;
 
+import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.proto.DecideRequest;
 import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.InstanceOutputs;
 import io.dsfm.ratis.proto.ReleasedResult;
+import io.dsfm.ratis.wire.ReleasedTexts;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -23,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the main thread.
  */
 final class DisputeSurvey {
-
-    /** Ends a node's description of a problem that may need a decision. */
-    static final String REMEDY = "; see 'dsfm dispute'";
 
     private static final long NONE = Long.MAX_VALUE;
     private static final int RESULTS_MAX = 100_000;
@@ -101,12 +100,17 @@ final class DisputeSurvey {
 
     /** Whether the group needs another decision, after the one about this sequence. */
     boolean isHaltedAfter(long settledSequence) {
-        return leader().filter(leader -> leader.getHaltedSequence() > 0
-                        || leader.getProblem().contains("no instance reproduces")
-                        || (leader.getProblem().contains(REMEDY)
-                                && releasedSequence >= settledSequence
-                                && isNextOutputTied()))
-                .isPresent();
+        WaitReason reason = leadersReason();
+        return reason == WaitReason.HALTED
+                || (reason.mayNeedDecision() && releasedSequence >= settledSequence && isNextOutputTied());
+    }
+
+    /** Returns why the leader releases nothing. */
+    WaitReason leadersReason() {
+        return leader().map(leader -> leader.getHaltedSequence() > 0
+                        ? WaitReason.HALTED
+                        : WaitReason.of(ReleasedTexts.waitReason(leader)))
+                .orElse(WaitReason.NO_LEADER);
     }
 
     /** The loser of a settled tie does not count: all its later digests differ, until it is rebuilt. */

@@ -10,10 +10,11 @@ import io.dsfm.ratis.cli.connect.NodeRequests;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.MemberStatus;
+import io.dsfm.ratis.proto.RefusalCause;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.wire.ReleasedTexts;
 import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,16 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberChange {
 
-    /** Part of the refusal from a leader that is still completing its predecessor's change. */
-    private static final String INHERITED_CHANGE = "one of its members that an earlier leader began";
-
-    /** Part of the refusal that means that a later leader may still complete the change. */
-    private static final String NOT_CERTAIN = "it is not certain that the members have changed";
-
     private final GroupOptions group;
     private final MemberRequest request;
     private final Predicate<@Nullable MemberStatus> isDone;
-    private final Pattern inProgress;
+    private RefusalCause lastCause = RefusalCause.REFUSAL_CAUSE_UNSPECIFIED;
     private boolean isCertain = true;
 
     /** {@code isDone} tests the leader's entry for the node, which is null if it is not a member. */
@@ -42,18 +37,11 @@ final class MemberChange {
         this.group = group;
         this.request = request;
         this.isDone = isDone;
-        this.inProgress = Pattern.compile("another change of the group is under way: " + verb(request.getAction()) + " "
-                + Pattern.quote(request.getNode()) + "(?![A-Za-z0-9._-])");
     }
 
-    private static String verb(MemberAction action) {
-        return switch (action) {
-            case ADD_MEMBER -> "add";
-            case PROMOTE_MEMBER -> "promote";
-            case REMOVE_MEMBER -> "remove";
-            case SET_MEMBER -> "move";
-            default -> throw new IllegalArgumentException("unknown membership change: action=" + action);
-        };
+    /** Why the leader has refused the last request. */
+    RefusalCause lastCause() {
+        return lastCause;
     }
 
     /** Blocks until the membership is as desired. Returns false if it already was. */
@@ -105,10 +93,11 @@ final class MemberChange {
             return true;
         }
         String reason = answer.reason();
-        boolean isInProgress = inProgress.matcher(reason).find();
-        if (answer.exitCode() == ExitCode.UNREACHABLE || reason.contains(NOT_CERTAIN) || isInProgress) {
+        lastCause = ReleasedTexts.causeOfChange(answer.refusal(), request);
+        boolean isInProgress = lastCause == RefusalCause.SAME_CHANGE_IN_PROGRESS;
+        if (answer.exitCode() == ExitCode.UNREACHABLE || lastCause == RefusalCause.CHANGE_UNCERTAIN || isInProgress) {
             isCertain = false;
-        } else if (!GroupLeader.isTransient(answer) && !reason.contains(INHERITED_CHANGE)) {
+        } else if (!GroupLeader.isTransient(answer) && lastCause != RefusalCause.INHERITED_CHANGE_IN_PROGRESS) {
             isCertain = true;
             throw failure(answer.exitCode(), "leader=" + leader + ", reason=" + reason);
         }

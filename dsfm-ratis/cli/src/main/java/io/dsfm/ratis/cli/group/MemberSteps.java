@@ -12,6 +12,7 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.MemberStatus;
+import io.dsfm.ratis.proto.RefusalCause;
 import io.dsfm.ratis.proto.Status;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,14 +30,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the main thread.
  */
 final class MemberSteps {
-
-    /** Part of the refusal to promote a learner that has not caught up. */
-    private static final String NOT_CAUGHT_UP = "is not level with the leader yet";
-    /**
-     * Part of the refusal to promote a learner right after a voter has failed. The leader soon marks that voter as
-     * away, and {@link #replace} then removes it before the promotion.
-     */
-    private static final String TOO_FEW = "the others could not elect another";
 
     private static final long SPREAD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -158,18 +151,19 @@ final class MemberSteps {
     boolean promote(String node) throws Exception {
         Optional<Boolean> promoted;
         do {
-            promoted = tryPromote(node, List.of(NOT_CAUGHT_UP));
+            promoted = tryPromote(node, List.of(RefusalCause.TARGET_BEHIND));
         } while (promoted.isEmpty());
         return promoted.get();
     }
 
     /** Tries a promotion. Pauses and returns empty if it is refused for one of the given transient reasons. */
-    private Optional<Boolean> tryPromote(String node, List<String> transientReasons) throws Exception {
+    private Optional<Boolean> tryPromote(String node, List<RefusalCause> transientReasons) throws Exception {
+        MemberRequest request = request(MemberAction.PROMOTE_MEMBER, node).build();
+        MemberChange change = new MemberChange(group, request, member -> member != null && member.getVotes());
         try {
-            MemberRequest request = request(MemberAction.PROMOTE_MEMBER, node).build();
-            return Optional.of(new MemberChange(group, request, member -> member != null && member.getVotes()).make());
+            return Optional.of(change.make());
         } catch (CommandException e) {
-            boolean isTransient = transientReasons.stream().anyMatch(String.valueOf(e.getMessage())::contains);
+            boolean isTransient = transientReasons.contains(change.lastCause());
             if (!isTransient || GroupLeader.isOver(group)) {
                 throw e;
             }
@@ -251,7 +245,8 @@ final class MemberSteps {
             List<MemberStatus> now = members();
             switch (ReplacementStep.next(find(now, old), find(now, node), votes)) {
                 case ADD -> add(node, addresses, isObserver);
-                case PROMOTE -> tryPromote(node, List.of(NOT_CAUGHT_UP, TOO_FEW));
+                // The leader soon marks a voter that has just failed as away, and it is then removed first.
+                case PROMOTE -> tryPromote(node, List.of(RefusalCause.TARGET_BEHIND, RefusalCause.TOO_FEW_VOTERS));
                 case REMOVE -> remove(old);
                 case NONE -> {
                     return isChanged;

@@ -35,9 +35,7 @@ record ShardStatus(
                 NodeRequests.statusOfAll(shard.nodes(), shard, shard.deadline(), NodeClient::status);
         Description description;
         try {
-            for (NodeAnswer<Status> node : nodes) {
-                FoundedMap.requireOwnGroup(node.reason());
-            }
+            FoundedMap.requireOwnGroup(nodes);
             GroupIds.requireOne(nodes);
             NodeRequests.requireAnyAnswer(nodes);
             Status leader = leader(nodes);

@@ -83,6 +83,9 @@ final class StatusJson {
                     .put("readyReason", status.getReadyReason())
                     .put("stopAnnounced", status.getStopAnnounced());
         }
+        if (!status.getWaitReason().isEmpty()) {
+            node.put("waitReason", status.getWaitReason());
+        }
         ArrayNode warnings = node.putArray("warnings");
         status.getWarningsList().forEach(warnings::add);
         node.put("votersChanging", status.getVotersChanging());

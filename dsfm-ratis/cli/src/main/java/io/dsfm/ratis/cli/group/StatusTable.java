@@ -121,11 +121,13 @@ final class StatusTable {
         if (status.getHalted()) {
             return ", halted";
         }
-        boolean isStuck = status.getInstancesList().stream().anyMatch(InstanceStatus::hasStuck) && !status.getReady();
-        if (status.getLeaderReady() && isStuck) {
-            return ", stuck";
+        if (!status.getLeaderReady()) {
+            return "";
         }
-        return status.getLeaderReady() ? ", ready" : "";
+        if (status.getReady() || !status.hasReady()) {
+            return ", ready";
+        }
+        return status.getInstancesList().stream().anyMatch(InstanceStatus::hasStuck) ? ", stuck" : ", not ready";
     }
 
     private static void addNode(TextTable table, NodeAddress address, Status status) {
@@ -231,7 +233,7 @@ final class StatusTable {
     }
 
     private static String coloured(String line, Ansi ansi) {
-        if (line.contains(" leader")) {
+        if (line.contains(" leader, ready")) {
             return ansi.string("@|bold,green " + line + "|@");
         }
         return line.contains(" unreachable") ? ansi.string("@|red " + line + "|@") : line;

@@ -9,8 +9,12 @@ import io.dsfm.ratis.cli.connect.NodeAddress;
 import io.dsfm.ratis.cli.connect.NodeAnswer;
 import io.dsfm.ratis.cli.connect.NodeRequests;
 import io.dsfm.ratis.cli.connect.TransferAttempt;
+import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.wire.ReleasedTexts;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -27,7 +31,7 @@ public final class TransferCommand extends GroupCommand {
         NodeAddress leader = awaitLeader(states);
         if (leader.node().equals(target.node())) {
             print(node + " is already the leader");
-            return ExitCode.OK.code();
+            return finish(target, states);
         }
         GroupWait wait = new GroupWait(group, err());
         for (int attempts = 0; ; attempts++) {
@@ -44,7 +48,7 @@ public final class TransferCommand extends GroupCommand {
             }
             if (answer.isOk() || isLeading(target, states)) {
                 print(node + " is now the leader, replacing " + leader.node());
-                return ExitCode.OK.code();
+                return finish(target, states);
             }
             if (GroupLeader.isOver(group) || isLeading(leader, states)) {
                 throw failure(leader, target, answer, unreachableHint(target, states));
@@ -53,9 +57,29 @@ public final class TransferCommand extends GroupCommand {
             leader = awaitLeader(states);
             if (leader.node().equals(target.node())) {
                 print(node + " is now the leader");
-                return ExitCode.OK.code();
+                return finish(target, states);
             }
         }
+    }
+
+    /** Warns if the new leader cannot serve. It may not have ruled yet on a dispute that the nodes have reported before. */
+    private int finish(NodeAddress leader, List<NodeAnswer<Status>> before) throws Exception {
+        Status now = TransferAttempt.status(group, leader);
+        if (now != null) {
+            Stream<Status> predecessor = NodeAnswer.values(before)
+                    .filter(status ->
+                            status.getLeaderReady() && status.getReleasedSequence() >= now.getReleasedSequence())
+                    .filter(TransferCommand::holdsResults);
+            Optional<Status> waiting =
+                    now.getCaretaker() || holdsResults(now) ? Optional.of(now) : predecessor.findAny();
+            waiting.ifPresent(status -> printError("warning: the group does not serve yet; " + status.getNode()
+                    + " reports: " + status.getReadyReason()));
+        }
+        return ExitCode.OK.code();
+    }
+
+    private static boolean holdsResults(Status status) {
+        return WaitReason.of(ReleasedTexts.waitReason(status)).mayNeedDecision();
     }
 
     private static CommandException failure(

@@ -169,8 +169,8 @@ final class GroupDeploy {
         NodeRequests.requirePermitted(answers);
         for (NodeAnswer<T> answer : answers) {
             if (answer.exitCode() == ExitCode.FAILED) {
-                String detail = answer.reason().replaceFirst("(?s).*?detail=(.*), leader=.*", "$1");
-                throw CommandException.failed(answer.address() + ": " + detail);
+                String detail = answer.refusal().getDetail();
+                throw CommandException.failed(answer.address() + ": " + (detail.isEmpty() ? answer.reason() : detail));
             } else if (!answer.isOk()) {
                 printError("warning: skipping " + answer.address() + ": " + answer.reason());
             }

@@ -2,10 +2,12 @@ package io.dsfm.ratis.cli.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.proto.DisputeReport;
 import io.dsfm.ratis.proto.InstanceOutputs;
 import io.dsfm.ratis.proto.ReleasedResult;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** One checkpoint covers the results 2 to 4, and n2 differs from 3 on. */
@@ -69,7 +71,7 @@ final class DisputeSurveyTest {
         dissenter.setInstances(0, instance.putChainDigests(5, 51));
         assertThat(survey().isHaltedAfter(4)).as("before the leader's ruling").isFalse();
 
-        author.setProblem("halted" + DisputeSurvey.REMEDY);
+        author.setProblem("reworded").setWaitReason("no_agreement");
         assertThat(survey().isHaltedAfter(4)).isTrue();
         assertThat(survey().isHaltedAfter(5)).as("the settled tie itself").isFalse();
 
@@ -96,5 +98,21 @@ final class DisputeSurveyTest {
         author.setInstances(0, author.getInstances(0).toBuilder().setName("long"));
 
         assertThat(DisputeText.sides(survey().dispute())).anyMatch(line -> line.contains("not deterministic"));
+    }
+
+    @Test
+    void theTextCountsOnlyIfANodeSendsNoCode() throws Exception {
+        Map<String, WaitReason> released = Map.of(
+                "halted: no instance reproduces a released result: sequence=4; see 'dsfm dispute'", WaitReason.HALTED,
+                "halted: instances disagree and none has a majority; see 'dsfm dispute'", WaitReason.TIED,
+                "waiting, because states differ and none has a majority: sequence=4", WaitReason.UNDECIDED,
+                "waiting, because too few of the leader's instances agree; see 'dsfm dispute'",
+                        WaitReason.NO_AGREEMENT);
+        for (Map.Entry<String, WaitReason> each : released.entrySet()) {
+            author.setLeads(true).setProblem(each.getKey()).clearWaitReason();
+            assertThat(survey().leadersReason()).isEqualTo(each.getValue());
+            author.setWaitReason("of_a_later_version");
+            assertThat(survey().leadersReason()).isEqualTo(WaitReason.UNKNOWN);
+        }
     }
 }

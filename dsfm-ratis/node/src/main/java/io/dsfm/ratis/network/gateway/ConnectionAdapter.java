@@ -2,6 +2,7 @@ package io.dsfm.ratis.network.gateway;
 
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.Goodbye;
 import io.dsfm.ratis.proto.GoodbyeReason;
 import io.dsfm.ratis.proto.Hello;
 import io.dsfm.ratis.proto.Leader;
@@ -212,7 +213,11 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
         ChannelFuture connecting = Tunnel.connect(gateway.transport(), channel, member);
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
-                goodbye(GoodbyeReason.NO_TUNNEL, ConnectFailure.describe(done.cause()));
+                goodbye(Goodbye.newBuilder()
+                        .setReason(GoodbyeReason.NO_TUNNEL)
+                        .setDetail(ConnectFailure.describe(done.cause()))
+                        .setMemberUnreachable(true)
+                        .build());
             } else if (channel.isActive() && !publisher.isClosing()) {
                 publisher.send(NodeFrame.newBuilder()
                         .setWelcome(Welcome.newBuilder().setTunnel(true))
@@ -260,13 +265,17 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     }
 
     private void goodbye(GoodbyeReason reason, String detail) {
+        goodbye(Goodbye.newBuilder().setReason(reason).setDetail(detail).build());
+    }
+
+    private void goodbye(Goodbye goodbye) {
         if (isTunnelOpen) {
             channel.close();
             return;
         }
         decoder.discardAll();
         sink.onClosed();
-        publisher.goodbye(reason, detail);
+        publisher.goodbye(goodbye);
     }
 
     /** Disconnects the client because the gateway is closing. Any thread. */

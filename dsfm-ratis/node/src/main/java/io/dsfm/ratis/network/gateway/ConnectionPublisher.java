@@ -148,13 +148,15 @@ final class ConnectionPublisher {
 
     /** Sends the reason for disconnecting and closes the connection after a short delay. Nothing is sent afterwards. */
     void goodbye(GoodbyeReason reason, String detail) {
+        goodbye(Goodbye.newBuilder().setDetail(detail).setReason(reason).build());
+    }
+
+    void goodbye(Goodbye goodbye) {
         if (closing) {
             return;
         }
         closing = true;
-        metrics.goodbyes(reason).mark();
-        Goodbye goodbye =
-                Goodbye.newBuilder().setReason(reason).setDetail(detail).build();
+        metrics.goodbyes(goodbye.getReason()).mark();
         channel.writeAndFlush(NodeFrame.newBuilder().setGoodbye(goodbye).build())
                 .addListener((ChannelFutureListener) written -> {
                     if (written.isSuccess() && channel instanceof DuplexChannel duplex) {

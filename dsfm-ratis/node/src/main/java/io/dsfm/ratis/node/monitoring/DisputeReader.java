@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.base.log.Decisions;
 import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.core.fault.dispute.NodeStance;
 import io.dsfm.ratis.core.fault.dispute.Stance;
+import io.dsfm.ratis.core.fault.recovery.Wait;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.RecentCalls;
 import io.dsfm.ratis.node.monitoring.live.ResultLine;
@@ -22,7 +23,6 @@ import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -56,7 +56,10 @@ public record DisputeReader(Raft log, Execution execution, SnapshotStore snapsho
             return report.build(); // its instances have outputs of a dispute that is over
         }
         report.setCannotReplay(sequence > 0 && !canReplay(sequence));
-        report.setProblem(Objects.requireNonNullElse(release.problem(), ""));
+        Wait problem = release.problem();
+        if (problem != null) {
+            report.setProblem(problem.text()).setWaitReason(problem.reason().code());
+        }
         for (Instance instance : execution.instances()) {
             report.addInstances(describe(instance, stance.instances().get(instance.ordinal()), sequence));
         }

@@ -1,6 +1,8 @@
 package io.dsfm.ratis.node.monitoring;
 
 import io.dsfm.ratis.config.Api;
+import io.dsfm.ratis.core.fault.recovery.Wait;
+import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
@@ -77,26 +79,31 @@ public final class LocalHealth {
     }
 
     @Nullable
-    String problem() {
-        String held = execution.release().problem();
+    Wait problem() {
+        Wait held = execution.release().problem();
         if (held != null) {
             return held;
         }
         if (!execution.isFit() || execution.isStalled()) {
             String undecided = whyUndecided.get();
-            return "no healthy instance: "
-                    + execution.instances().stream().map(LocalHealth::describe).collect(Collectors.joining(", "))
-                    + (undecided == null ? "" : "; " + undecided);
+            return new Wait(
+                    WaitReason.NO_INSTANCE,
+                    "no healthy instance: "
+                            + execution.instances().stream()
+                                    .map(LocalHealth::describe)
+                                    .collect(Collectors.joining(", "))
+                            + (undecided == null ? "" : "; " + undecided));
         }
 
         if (isDiskFull) {
-            return "the disk is full: directory=" + directory;
+            return new Wait(WaitReason.DISK_FULL, "the disk is full: directory=" + directory);
         }
         if (api != null && !isApiOpen.getAsBoolean()) {
-            return "the API port is starting: address=" + api.address();
+            return new Wait(WaitReason.NO_ACCESS, "the API port is starting: address=" + api.address());
         }
         String problem = tls == null ? null : tls.connectionProblem();
-        return problem == null ? methods.pending() : problem;
+        problem = problem == null ? methods.pending() : problem;
+        return problem == null ? null : new Wait(WaitReason.NO_ACCESS, problem);
     }
 
     private static String describe(Instance instance) {

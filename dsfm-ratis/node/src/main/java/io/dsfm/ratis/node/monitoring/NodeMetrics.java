@@ -8,6 +8,8 @@ import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Sampling;
 import com.codahale.metrics.Snapshot;
 import io.dsfm.ratis.core.base.key.KeyUsage;
+import io.dsfm.ratis.core.fault.recovery.Wait;
+import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.group.coordination.HeapProtocol;
 import io.dsfm.ratis.node.group.membership.Members;
@@ -28,6 +30,7 @@ import java.io.File;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -159,7 +162,13 @@ public final class NodeMetrics extends MetricRegistry {
     }
 
     public void ofReadiness(Readiness readiness) {
-        add("node.ready", () -> readiness.ready().isHealthy() ? 1 : 0);
+        add("node.ready", () -> readiness.waiting() == null ? 1 : 0);
+        for (WaitReason reason : EnumSet.complementOf(EnumSet.of(WaitReason.UNKNOWN))) {
+            add("node.waiting." + reason.code(), () -> {
+                Wait wait = readiness.waiting();
+                return wait != null && wait.reason() == reason ? 1 : 0;
+            });
+        }
         add("execution.behind", readiness::behind);
     }
 

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node.monitoring;
 
+import io.dsfm.ratis.core.fault.recovery.Wait;
+import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
@@ -8,19 +10,22 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.time.Duration;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's liveness and readiness checks. This is the only definition of ready: {@code /readyz}, the status, the
+ * The node's liveness and readiness checks. {@link #waiting} is the only definition of ready: {@code /readyz}, the status, the
  * metric and the live page all report it. A node is ready if it
  *
  * <ul>
  *   <li>counts for the quorum, or is an observer: it has its data, a healthy instance and disk space;
  *   <li>has caught up, and has heard from a leader recently or leads a quorum ({@link CatchUpProtocol});
- *   <li>can accept connections, also at its API port if it has one.
+ *   <li>can accept connections, also at its API port if it has one;
+ *   <li>as the leader, has enough instances for the release policy, and releases results while inputs are pending.
  * </ul>
  *
- * <p>The second condition tolerates elections, short delays and a follower's snapshot. The others fail readiness immediately.
+ * <p>The second condition tolerates elections, short delays and a follower's snapshot. Pending inputs get the same
+ * time. The others fail readiness immediately.
  *
  * <p>Threading: {@link #run} is called periodically; any thread may call the other methods, which do not block.
  */
@@ -40,12 +45,13 @@ public final class Readiness implements Runnable {
     private final RecoveryState recovery;
     private final CatchUpProtocol catchUp;
     private final LocalHealth local;
+    private final IntSupplier queuedInputs;
 
     private long releasedBefore = -1;
     /** The leader's released sequence as of the previous run. Later results may still be in flight. */
     private long dueSequence;
 
-    /** When this node last was not a leader with results overdue. */
+    /** When this node last released a result or had none due. An election does not reset it, since stuck nodes may take turns. */
     private volatile long releasingNanos = System.nanoTime();
 
     /** When this node last was not paused for a snapshot. */
@@ -62,7 +68,8 @@ public final class Readiness implements Runnable {
             Snapshots snapshots,
             RecoveryState recovery,
             CatchUpProtocol catchUp,
-            LocalHealth local) {
+            LocalHealth local,
+            IntSupplier queuedInputs) {
         this.lifecycle = lifecycle;
         this.log = log;
         this.execution = execution;
@@ -70,6 +77,7 @@ public final class Readiness implements Runnable {
         this.recovery = recovery;
         this.catchUp = catchUp;
         this.local = local;
+        this.queuedInputs = queuedInputs;
     }
 
     @Override
@@ -77,7 +85,7 @@ public final class Readiness implements Runnable {
         long nowNanos = System.nanoTime();
         behind = Math.max(0, dueSequence - execution.mostAdvanced().progress().sequence());
         dueSequence = recovery.watermark().sequence();
-        if (!log.isLeader() || isReleasing()) {
+        if (isReleasing()) {
             releasingNanos = nowNanos;
         }
         if (!snapshots.isPausing()) {
@@ -91,9 +99,12 @@ public final class Readiness implements Runnable {
 
     private boolean isReleasing() {
         long released = execution.release().released().index();
-        boolean isDue = execution.release().waiting() > 0
-                || execution.mostAdvanced().progress().index()
-                        < execution.feed().lastIndex();
+        boolean isUndecided = execution.release().decidedPosition()
+                < execution.mostAdvanced().progress().position();
+        boolean isDue = queuedInputs.getAsInt() > 0
+                || execution.executedAll() == null
+                || isUndecided
+                || execution.release().waiting() > 0;
         boolean isProgressing = released != releasedBefore || !isDue;
         releasedBefore = released;
         return isProgressing;
@@ -115,41 +126,65 @@ public final class Readiness implements Runnable {
                                 + Duration.ofNanos(silentNanos).toSeconds() + " s");
     }
 
-    public Verdict ready() {
-        String problem = stateProblem();
+    /** Returns why this node is not ready, or null if it is. */
+    public @Nullable Wait waiting() {
+        Wait problem = stateProblem();
         problem = problem == null ? local.problem() : problem;
         if (problem != null) {
-            return new Verdict(false, problem);
+            return problem;
+        }
+        if (!catchUp.isCaughtUp()) {
+            return lag(catchUp.leaderId());
+        }
+        if (!log.isLeader()) {
+            return null;
+        }
+        if (execution.release().checkpoints().isBlocked()) {
+            return new Wait(WaitReason.NO_AGREEMENT, "the leader has too few healthy instances for the release policy");
+        }
+        if (System.nanoTime() - releasingNanos > catchUp.tolerance().toNanos()) {
+            Wait step = leaderProblem();
+            return new Wait(step.reason(), "inputs are pending but no results are released: " + step.text());
+        }
+        return null;
+    }
+
+    public Verdict ready() {
+        return verdict(waiting());
+    }
+
+    /** Describes a result of {@link #waiting}. */
+    public Verdict verdict(@Nullable Wait wait) {
+        if (wait != null) {
+            return new Verdict(false, wait.text());
         }
         String leader = catchUp.leaderId();
-        if (!catchUp.isCaughtUp()) {
-            return new Verdict(false, lag(leader));
-        }
-        if (log.isLeader()
-                && System.nanoTime() - releasingNanos > catchUp.tolerance().toNanos()) {
-            return new Verdict(false, "inputs are pending but no results are released: " + leaderProblem());
-        }
         String role = role(leader);
         role += local.api == null ? "" : "; API port at " + local.api.address();
         String waiting = local.shardWarning.get();
         role += waiting == null ? "" : "; " + waiting;
         boolean isLagging = leader == null || catchUp.lagNanos() > LocalHealth.PROBE_NANOS;
-        return new Verdict(true, isLagging ? role + "; transient: " + lag(leader) : role);
+        return new Verdict(
+                true, isLagging ? role + "; transient: " + lag(leader).text() : role);
     }
 
-    private @Nullable String stateProblem() {
+    private @Nullable Wait stateProblem() {
         return switch (lifecycle.state()) {
-            case STARTING -> "starting";
-            case JOINING -> "this node has no data, so its vote does not count; see its log";
-            case RESTORING -> "restoring its state from a snapshot";
+            case STARTING -> new Wait(WaitReason.STARTING, "starting");
+            case JOINING ->
+                new Wait(WaitReason.JOINING, "this node has no data, so its vote does not count; see its log");
+            case RESTORING -> new Wait(WaitReason.RESTORING, "restoring its state from a snapshot");
             case RECOVERING ->
                 execution.isFit() && !execution.isStalled()
-                        ? "recovering entries that this node may have lost, so its vote is restricted"
+                        ? new Wait(
+                                WaitReason.RECOVERING,
+                                "recovering entries that this node may have lost, so its vote is restricted")
                         : null; // the instances are the greater problem
-            case LEARNER -> "learner: this node does not count for the quorum until it is promoted";
-            case REMOVED -> "removed from the group";
-            case FAILED -> "failed; see the node's log";
-            case STOPPING, STOPPED -> "shutting down";
+            case LEARNER ->
+                new Wait(WaitReason.LEARNER, "learner: this node does not count for the quorum until it is promoted");
+            case REMOVED -> new Wait(WaitReason.REMOVED, "removed from the group");
+            case FAILED -> new Wait(WaitReason.FAILED, "failed; see the node's log");
+            case STOPPING, STOPPED -> new Wait(WaitReason.STOPPING, "shutting down");
             default -> null;
         };
     }
@@ -161,32 +196,43 @@ public final class Readiness implements Runnable {
         return leader == null ? "follower" : "follower of " + leader;
     }
 
-    private String lag(@Nullable String leader) {
+    private Wait lag(@Nullable String leader) {
         if (leader == null) {
-            return "no leader";
+            return new Wait(WaitReason.NO_LEADER, "no leader");
         }
         if (log.isLeader()) {
-            return log.isLeaderReady() ? leaderProblem() : "the new leader is still applying its log";
+            return log.isLeaderReady()
+                    ? leaderProblem()
+                    : new Wait(WaitReason.CATCHING_UP, "the new leader is still applying its log");
         }
         long results = behind;
-        return results > 0 ? results + " results behind the leader" : "not caught up with the log of leader " + leader;
+        return new Wait(
+                WaitReason.CATCHING_UP,
+                results > 0
+                        ? results + " results behind the leader"
+                        : "not caught up with the log of leader " + leader);
     }
 
     /** Names the step at which a leader's inputs are held up. */
-    private String leaderProblem() {
+    private Wait leaderProblem() {
         if (!catchUp.hasQuorum()) {
-            return "the leader has no quorum";
+            return new Wait(WaitReason.NO_QUORUM, "the leader has no quorum");
         }
         long committed =
                 Math.min(execution.feed().committed().index(), execution.feed().lastIndex());
         if (execution.executedOfLog() < committed) {
             Instance instance = execution.mostAdvanced();
-            return "execution is slow or stalled: instance=" + instance + ", lastSequence="
-                    + instance.progress().sequence();
+            return new Wait(
+                    WaitReason.EXECUTION_STALLED,
+                    "execution is slow or stalled: instance=" + instance + ", lastSequence="
+                            + instance.progress().sequence());
         }
         if (log.lastFlushedEntry().index() < log.lastEntry().index()) {
-            return "the leader is behind in storing its log: directory=" + local.directory;
+            return new Wait(
+                    WaitReason.LOG_STALLED, "the leader is behind in storing its log: directory=" + local.directory);
         }
-        return "the leader is waiting for followers to store its log, or for instances to agree";
+        return new Wait(
+                WaitReason.RELEASE_STALLED,
+                "the leader is waiting for followers to store its log, or for instances to agree");
     }
 }

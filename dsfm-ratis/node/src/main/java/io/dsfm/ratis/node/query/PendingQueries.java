@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.query;
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.core.release.ReleaseGate;
 import io.dsfm.ratis.network.gateway.RefusedException;
+import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -103,12 +104,15 @@ public final class PendingQueries {
      * and a read index may never be reached.
      */
     public void failAll() {
-        failAll(RefusalReason.NOT_LEADER, "the leader has changed; retry the query");
+        failAll(Refusal.newBuilder()
+                .setReason(RefusalReason.NOT_LEADER)
+                .setDetail("the leader has changed; retry the query")
+                .build());
     }
 
     /** Refuses all queries with this reason. */
-    public void failAll(RefusalReason reason, String detail) {
-        Consumer<Held> fail = query -> query.reply.completeExceptionally(new RefusedException(reason, detail));
+    public void failAll(Refusal refusal) {
+        Consumer<Held> fail = query -> query.reply.completeExceptionally(new RefusedException(refusal));
         asked.forEach(fail);
         asked.clear();
         answered.forEach(fail);

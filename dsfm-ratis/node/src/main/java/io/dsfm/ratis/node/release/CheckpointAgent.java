@@ -9,6 +9,8 @@ import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.core.base.outcome.CheckpointAt;
 import io.dsfm.ratis.core.fault.dispute.Hold;
 import io.dsfm.ratis.core.fault.dispute.NodeStance;
+import io.dsfm.ratis.core.fault.recovery.Wait;
+import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.core.race.ReleasePolicy;
 import io.dsfm.ratis.core.release.CheckpointRule;
 import io.dsfm.ratis.core.release.ReleaseGate;
@@ -29,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the release duty cycle. Any thread may call the public methods.
  */
 public final class CheckpointAgent {
-
-    private static final String REMEDY = "; see 'dsfm dispute'";
 
     /** A committed entry, which has a checkpoint or has changed the decisions. */
     private record Committed(CheckpointAt checkpoint, Decisions decisions) {}
@@ -271,21 +271,12 @@ public final class CheckpointAgent {
 
     /** Returns why no results are released, or null. */
     @Nullable
-    String problem() {
-        Decisions known = feed.decisions();
-        Hold verdict = rule.hold();
-        if (known.isHalted()) {
-            return "halted: instances disagree, and a released output or a state has no majority: sequence="
-                    + known.haltedSequence() + REMEDY;
-        }
-        if (rule.needsReplay()) {
-            return "waiting for a replay of the log, because the group has chosen other outputs, or has failed or skipped a call";
-        }
-        if (arbitration.isHalted()) {
-            return "halted: instances disagree and none has a majority" + REMEDY;
-        }
-        String problem = verdict.refusesRequests() ? verdict.reason() + REMEDY : arbitration.states.problem();
+    Wait problem() {
+        Wait problem = Wait.ofResults(
+                feed.decisions(), rule.needsReplay(), arbitration.isHalted(), rule.hold(), arbitration.states.hold());
         boolean isRecovering = rule.isLeader() ? awaitsChosenState() : arbitration.recovery.isPending();
-        return problem == null && isRecovering ? "waiting until enough instances have the chosen state" : problem;
+        return problem == null && isRecovering
+                ? new Wait(WaitReason.NO_AGREEMENT, "waiting until enough instances have the chosen state")
+                : problem;
     }
 }

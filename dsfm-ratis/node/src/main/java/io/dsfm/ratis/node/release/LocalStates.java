@@ -99,6 +99,10 @@ public final class LocalStates {
                 : null;
     }
 
+    Hold hold() {
+        return hold;
+    }
+
     public void hold(Hold current) {
         hold = current;
     }

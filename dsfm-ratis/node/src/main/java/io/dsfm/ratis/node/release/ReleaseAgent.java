@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.core.base.outcome.CheckpointAt;
 import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.core.fault.dispute.NodeStance;
+import io.dsfm.ratis.core.fault.recovery.Wait;
 import io.dsfm.ratis.core.race.InstanceScore;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.core.release.CoverTracker;
@@ -18,6 +19,7 @@ import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.node.query.PendingQueries;
 import io.dsfm.ratis.node.query.ReleaseCycle;
 import io.dsfm.ratis.proto.Leader;
+import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.support.thread.DutyThread;
 import io.dsfm.ratis.support.thread.Fatal;
@@ -194,8 +196,9 @@ public final class ReleaseAgent {
         if (isLeader && level != ReleaseLevel.COMMITTED) {
             countOwnAcknowledgement();
         }
-        if (isLeader && checkpoints.isHalted()) {
-            pendingQueries.failAll(RefusalReason.BUSY, "results are " + checkpoints.problem());
+        Wait halt = isLeader && checkpoints.isHalted() ? checkpoints.problem() : null;
+        if (halt != null) {
+            pendingQueries.failAll(refusal(halt));
         } else if (checkpoints.needsReplay() || checkpoints.isHalted()) {
             pendingQueries.failAll();
         }
@@ -451,8 +454,17 @@ public final class ReleaseAgent {
     }
 
     /** Returns why the group releases no results, or null. */
-    public @Nullable String problem() {
+    public @Nullable Wait problem() {
         return checkpoints.problem();
+    }
+
+    /** Returns what a leader with this {@link #problem} tells its clients. */
+    public static Refusal refusal(Wait problem) {
+        return Refusal.newBuilder()
+                .setReason(RefusalReason.BUSY)
+                .setWaitReason(problem.reason().code())
+                .setDetail("results are " + problem.text())
+                .build();
     }
 
     public CheckpointAgent checkpoints() {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public enum NodeMetric {
     MEMBERS("group.members", "dsfm_members", "Members of the group, whether running or not."),
     READY("node.ready", "dsfm_ready", "1 if /readyz reports ready, else 0."),
+    WAIT_REASON("node.waiting.", "dsfm_wait_reason", "1 for the reason why the node is not ready, else 0.", "reason"),
     LEADER("raft.leader", "dsfm_leader", "1 if the node is the leader and serves clients, else 0."),
     LEADER_KNOWN("raft.leaderKnown", "dsfm_leader_known", "1 if the node knows the leader, else 0."),
     LEADER_PRIORITY("election.priority", "dsfm_leader_priority", "The node's leader priority; 0 for none."),

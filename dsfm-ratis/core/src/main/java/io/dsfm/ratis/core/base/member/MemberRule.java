@@ -32,7 +32,7 @@ public final class MemberRule {
      */
     public static @Nullable String whyNotPromote(List<Voter> voters, String node, @Nullable String whyNotCaughtUp) {
         if (whyNotCaughtUp != null) {
-            // The CLI, including older versions, matches the wording of both messages to decide whether to retry.
+            // Commands up to version 1.1 match the wording of both messages to decide whether to retry.
             return node + " is not level with the leader yet: " + whyNotCaughtUp;
         }
         List<String> unavailable = unavailable(voters);

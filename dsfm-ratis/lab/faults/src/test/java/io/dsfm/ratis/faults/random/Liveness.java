@@ -312,6 +312,8 @@ final class Liveness {
                         node.getCommitIndex(),
                         node.getReleasedSequence(),
                         instances,
-                        node.getReady() ? "ready" : "not ready: " + node.getReadyReason());
+                        node.getReady()
+                                ? "ready"
+                                : "not ready: " + node.getReadyReason() + " (" + node.getWaitReason() + ")");
     }
 }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.faults.random;
 
+import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.faults.Operator;
 import io.dsfm.ratis.faults.random.Plan.Trait;
 import io.dsfm.ratis.proto.DecideRequest;
@@ -25,7 +26,8 @@ record Settlement(Plan plan, Operator operator, Results results, Coverage covera
                 .filter(report -> report.getReflectedIndex() >= decisionIndex)
                 .toList();
         DisputeReport leader = reports.stream()
-                .filter(report -> report.getLeads() && !report.getProblem().isEmpty())
+                .filter(report -> report.getLeads()
+                        && WaitReason.of(report.getWaitReason()).mayNeedDecision())
                 .findAny()
                 .orElse(null);
         DecideRequest.Builder choice = leader == null ? null : choose(leader, reports);

@@ -1,12 +1,15 @@
 package io.dsfm.ratis.node.group.election;
 
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
+import io.dsfm.ratis.core.fault.recovery.Wait;
+import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.lifecycle.NodeState;
 import io.dsfm.ratis.node.group.membership.FollowerTracker;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.proto.Leader;
@@ -73,14 +76,14 @@ public record Leadership(
         return execution.isFit() || execution.isRestoring()
                 ? leader
                 : leader.toBuilder()
-                        // The CLI, including older versions, matches the start of this message.
+                        // Commands up to version 1.1 match the start of this message.
                         .setTrouble("the state machine of " + log.self() + " has stopped, see its log")
                         .build();
     }
 
     public Refusal refusal() {
         return log.role() == RaftStatus.Role.LEADER
-                ? refusal(RefusalReason.BUSY, leadersReason())
+                ? leadersRefusal()
                 : refusal(RefusalReason.NOT_LEADER, "this node is not the leader");
     }
 
@@ -92,28 +95,33 @@ public record Leadership(
                 .build();
     }
 
-    private String leadersReason() {
+    private Refusal leadersRefusal() {
         if (hasFailed()) {
-            return "this node has failed, see its log";
+            return busy(WaitReason.FAILED, "this node has failed, see its log");
         }
         if (lifecycle.isTransferring()) {
-            return "a leadership transfer is in progress";
+            return refusal(RefusalReason.BUSY, "a leadership transfer is in progress");
         }
         if (!log.isLeaderReady()) {
-            return "the leader is not ready yet: it is executing its log";
+            return busy(WaitReason.CATCHING_UP, "the leader is not ready yet: it is executing its log");
         }
-        String problem = execution.release().problem();
+        Wait problem = execution.release().problem();
         if (problem != null) {
-            return "results are " + problem;
+            return ReleaseAgent.refusal(problem).toBuilder().setLeader(leader()).build();
         }
         if (!execution.isFit()) {
-            return "the leader has no healthy instance and will transfer leadership";
+            return busy(WaitReason.NO_INSTANCE, "the leader has no healthy instance and will transfer leadership");
         }
-
         if (isLeaseMissing()) {
-            return "the leader's lease has expired: results are released only after commit";
+            return busy(WaitReason.NO_QUORUM, "the leader's lease has expired: results are released only after commit");
         }
-        return "too many pending requests";
+        return refusal(RefusalReason.BUSY, "too many pending requests");
+    }
+
+    private Refusal busy(WaitReason reason, String detail) {
+        return refusal(RefusalReason.BUSY, detail).toBuilder()
+                .setWaitReason(reason.code())
+                .build();
     }
 
     /** Converts an internal failure into a refusal for the client. */
@@ -153,11 +161,10 @@ public record Leadership(
         if (log.role() != RaftStatus.Role.LEADER) {
             return CompletableFuture.failedFuture(new RefusedException(refusal()));
         }
-        String whyNot = followers.whyNot(node);
-        if (whyNot != null) {
-            // This node would step down, and the target could not win the election. The CLI matches this message.
-            return CompletableFuture.failedFuture(new RefusedException(
-                    RefusalReason.FAILED, "cannot transfer leadership to " + node + ": " + whyNot));
+        RefusedException refused = followers.refusalOfTransfer(node);
+        if (refused != null) {
+            // This node would step down, and the target could not win the election.
+            return CompletableFuture.failedFuture(refused);
         }
         lifecycle.beginTransfer();
         CompletableFuture<Void> transferred =

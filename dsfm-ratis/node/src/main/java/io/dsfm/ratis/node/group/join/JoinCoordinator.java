@@ -439,12 +439,7 @@ public final class JoinCoordinator {
         if (waiting != null) {
             warnings.add(waiting);
         }
-        for (String other : members) {
-            String refusal = refusals.apply(other);
-            if (!refusal.isEmpty()) {
-                warnings.add(other + " rejects this node: " + refusal);
-            }
-        }
+        warnings.addAll(rejections());
         for (String other : pollers.keySet()) {
             if (isWaitingLong(other, System.nanoTime())) {
                 warnings.add(waitingWarning(other));
@@ -508,5 +503,17 @@ public final class JoinCoordinator {
                         : "; its configuration does not list " + unlistedNode
                                 + ", which has data of the group: list the"
                                 + " voters as 'dsfm member list' shows them");
+    }
+
+    /** Describes each member that rejects this node. Commands up to version 1.1 match the text. */
+    public synchronized List<String> rejections() {
+        List<String> rejections = new ArrayList<>();
+        for (String other : members) {
+            String refusal = refusals.apply(other);
+            if (!refusal.isEmpty()) {
+                rejections.add(other + " rejects this node: " + refusal);
+            }
+        }
+        return rejections;
     }
 }

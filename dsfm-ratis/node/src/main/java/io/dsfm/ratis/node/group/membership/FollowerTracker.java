@@ -1,6 +1,8 @@
 package io.dsfm.ratis.node.group.membership;
 
 import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.network.gateway.RefusedException;
+import io.dsfm.ratis.proto.RefusalCause;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -110,7 +112,7 @@ public final class FollowerTracker {
         nextTick = (nextTick + 1) % TICKS_BEHIND_MAX;
     }
 
-    /** Returns why a node could not win an election, or null if no reason is known. The CLI matches these texts. */
+    /** Returns why a node could not win an election, or null if no reason is known. */
     public synchronized @Nullable String whyNot(String node) {
         if (!votes(node)) {
             return "it is not a voter";
@@ -121,9 +123,25 @@ public final class FollowerTracker {
         return whyNotCaughtUp(node);
     }
 
+    /** Returns null if leadership may be transferred to the node. Commands up to version 1.1 match the texts. */
+    public synchronized @Nullable RefusedException refusalOfTransfer(String node) {
+        String whyNot = whyNot(node);
+        if (whyNot == null) {
+            return null;
+        }
+        RefusalCause ofVoter = isConnected(node) ? RefusalCause.TARGET_BEHIND : RefusalCause.TARGET_NOT_CONNECTED;
+        return new RefusedException(
+                votes(node) ? ofVoter : RefusalCause.TARGET_NOT_A_VOTER,
+                "cannot transfer leadership to " + node + ": " + whyNot);
+    }
+
+    private boolean isConnected(String node) {
+        return !disconnected.contains(node) && !neverConnected.contains(node);
+    }
+
     /** Returns why a node, voter or not, is not caught up, or null if no reason is known. */
     synchronized @Nullable String whyNotCaughtUp(String node) {
-        if (disconnected.contains(node) || neverConnected.contains(node)) {
+        if (!isConnected(node)) {
             return "it is not connected";
         }
         Report report = reports.get(node);

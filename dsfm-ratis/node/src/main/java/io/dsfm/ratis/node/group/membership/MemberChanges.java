@@ -8,6 +8,7 @@ import io.dsfm.ratis.core.base.member.MemberRule.Voter;
 import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.proto.RefusalCause;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.Membership;
@@ -39,8 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>A node is added as a learner, receives the log, and is promoted once it has caught up. Changes that would lose
  * quorum are rejected ({@link MemberRule}).
  *
- * <p>The CLI, including older versions, matches parts of the refusal messages to decide whether to retry. Check
- * {@code MemberChange} and {@code MemberSteps} there before rewording them.
+ * <p>Commands up to version 1.1 match parts of the refusal messages. Check {@code ReleasedTexts} before rewording them.
  *
  * <p>Threading: any thread. A change blocks only while Ratis accepts it. Futures fail with {@link RefusedException}.
  */
@@ -120,7 +120,7 @@ public final class MemberChanges {
 
     /** Adds a running node as a learner or observer. Completes when the node has the log. */
     public CompletableFuture<Void> add(Member node) {
-        return begin(ADD + node.node(), node.node(), list -> whyNotAdd(list, node), now -> {
+        return begin(ADD + node.node(), node.node(), list -> refusalIf(whyNotAdd(list, node)), now -> {
             tracker.expect(node);
             List<Member> observers = new ArrayList<>(now.list().observers());
             observers.add(node);
@@ -202,7 +202,7 @@ public final class MemberChanges {
 
     /** Changes the addresses of a member that is already running at the new ones. */
     public CompletableFuture<Void> move(String node, UnaryOperator<Member> change) {
-        return begin("move " + node, node, list -> whyNotMove(list, node, change), now -> {
+        return begin("move " + node, node, list -> refusalIf(whyNotMove(list, node, change)), now -> {
             Member moved = change.apply(now.list().find(node).orElseThrow());
             UnaryOperator<Member> put = member -> member.node().equals(node) ? moved : member;
             tracker.expect(moved);
@@ -283,23 +283,25 @@ public final class MemberChanges {
         });
     }
 
-    private @Nullable String whyNotPromote(MemberList list, String node) {
+    private @Nullable RefusedException whyNotPromote(MemberList list, String node) {
         if (!list.isObserver(node)) {
-            return list.voterIds().contains(node) ? node + " is already a voter" : unknown(list, node);
+            return exception(list.voterIds().contains(node) ? node + " is already a voter" : unknown(list, node));
         }
         if (list.find(node).orElseThrow().role() == Role.OBSERVER) {
-            return node
+            return exception(node
                     + " is an observer and cannot be promoted: to make it a voter, remove it, delete its data, and add it"
-                    + " again without '--observer' and without 'role: observer' in its configuration";
+                    + " again without '--observer' and without 'role: observer' in its configuration");
         }
         String whyNotCaughtUp =
                 followers.hasReported(node) ? followers.whyNotCaughtUp(node) : "it has not reported its progress yet";
-        return MemberRule.whyNotPromote(voters(list), node, whyNotCaughtUp);
+        String why = MemberRule.whyNotPromote(voters(list), node, whyNotCaughtUp);
+        RefusalCause cause = whyNotCaughtUp == null ? RefusalCause.TOO_FEW_VOTERS : RefusalCause.TARGET_BEHIND;
+        return why == null ? null : new RefusedException(cause, why);
     }
 
     /** Removes a member. Completes when the change has committed. */
     public CompletableFuture<Void> remove(String node) {
-        return begin("remove " + node, node, list -> whyNotRemove(list, node), now -> {
+        return begin("remove " + node, node, list -> refusalIf(whyNotRemove(list, node)), now -> {
             MemberList list = now.list();
             return list.isObserver(node)
                     ? now.configuration()
@@ -388,17 +390,17 @@ public final class MemberChanges {
     private CompletableFuture<Void> begin(
             String what,
             String changed,
-            Function<MemberList, @Nullable String> whyNot,
+            Function<MemberList, @Nullable RefusedException> whyNot,
             Function<Current, CompletableFuture<Void>> change) {
         Current now;
         synchronized (this) {
             Membership configuration = log.membership();
             now = new Current(configuration, configuration.list(members.atStart()));
-            String refusal = whyNot.apply(now.list());
-            refusal = refusal == null ? whyNotSupported(now.list(), changed) : refusal;
-            refusal = refusal == null ? whyNotNow(configuration) : refusal;
+            RefusedException refusal = whyNot.apply(now.list());
+            refusal = refusal == null ? refusalIf(whyNotSupported(now.list(), changed)) : refusal;
+            refusal = refusal == null ? whyNotNow(configuration, what) : refusal;
             if (refusal != null) {
-                return refused(refusal);
+                return CompletableFuture.failedFuture(refusal);
             }
             inProgress = what;
         }
@@ -416,18 +418,26 @@ public final class MemberChanges {
         }
         throw cause instanceof RefusedException refused
                 ? refused
-                : exception("it is not certain that the members have changed, since another leader may"
-                        + " complete the change: " + cause.getMessage());
+                : new RefusedException(
+                        RefusalCause.CHANGE_UNCERTAIN,
+                        "it is not certain that the members have changed, since another leader may"
+                                + " complete the change: " + cause.getMessage());
     }
 
-    private @Nullable String whyNotNow(Membership configuration) {
-        // The wording is matched by the CLI.
+    private @Nullable RefusedException whyNotNow(Membership configuration, String what) {
         String busy = "another change of the group is under way: ";
         if (inProgress == null) {
-            return configuration.areInForce() ? null : busy + "one of its members that an earlier leader began";
+            return configuration.areInForce()
+                    ? null
+                    : new RefusedException(
+                            RefusalCause.INHERITED_CHANGE_IN_PROGRESS,
+                            busy + "one of its members that an earlier leader began");
         }
         String hint = adding().isPresent() ? ", which times out within a minute if that node does not answer" : "";
-        return busy + inProgress + hint;
+        String detail = busy + inProgress + hint;
+        return what.equals(inProgress)
+                ? new RefusedException(RefusalCause.SAME_CHANGE_IN_PROGRESS, detail)
+                : exception(detail);
     }
 
     /**
@@ -438,10 +448,10 @@ public final class MemberChanges {
     public <T> CompletableFuture<T> withMembersFixed(String what, Supplier<CompletableFuture<T>> change) {
         synchronized (this) {
             Membership configuration = log.membership();
-            String refusal = whyNotSupported(configuration.list(members.atStart()), "");
-            refusal = refusal == null ? whyNotNow(configuration) : refusal;
+            RefusedException refusal = refusalIf(whyNotSupported(configuration.list(members.atStart()), ""));
+            refusal = refusal == null ? whyNotNow(configuration, what) : refusal;
             if (refusal != null) {
-                return CompletableFuture.failedFuture(exception(refusal));
+                return CompletableFuture.failedFuture(refusal);
             }
             inProgress = what;
         }
@@ -467,5 +477,9 @@ public final class MemberChanges {
 
     private static RefusedException exception(String detail) {
         return new RefusedException(RefusalReason.FAILED, detail);
+    }
+
+    private static @Nullable RefusedException refusalIf(@Nullable String detail) {
+        return detail == null ? null : exception(detail);
     }
 }

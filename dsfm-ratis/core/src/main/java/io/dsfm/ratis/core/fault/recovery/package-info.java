@@ -1,0 +1,5 @@
+/** How a node returns to service after a fault, and why it waits meanwhile. */
+@NullMarked
+package io.dsfm.ratis.core.fault.recovery;
+
+import org.jspecify.annotations.NullMarked;
