@@ -102,6 +102,10 @@ public final class LocalStates {
                 : null;
     }
 
+    Hold hold() {
+        return hold;
+    }
+
     public void hold(Hold current) {
         hold = current;
     }
