@@ -173,7 +173,7 @@ final class ExecutionTest extends ExecutionFixture {
         Path snapshot = otherState();
         execution.release().stop(10_000);
 
-        assertThatThrownBy(() -> restore(snapshot)).hasMessageContaining("is shutting down: the release thread");
+        assertThatThrownBy(() -> restore(snapshot)).hasMessageContaining("the release thread has stopped");
     }
 
     @Test

@@ -306,7 +306,9 @@ final class LocalSnapshotsTest {
         List.of("n1", "n2", "n3").forEach(group::stop);
         restart("n1");
 
-        long index = snapshot("n1", false).getIndex();
+        NodeParts alone = group.node("n1").parts();
+long index = alone.execution().executedOfLog();
+alone.log().purge(index);
         assertThat(group.node("n1").parts().storage().log().appliedIndex()).isLessThan(index);
         group.startAllOf("n2", "n3");
 

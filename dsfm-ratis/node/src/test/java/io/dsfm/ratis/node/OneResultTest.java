@@ -211,10 +211,10 @@ final class OneResultTest {
         }
     }
 
-    /** A node that was rebuilt from an unreleased state would confirm an output that it has not computed. */
+    /** A copy of one voter's state would outvote the missing voter. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void underTheMajorityPolicyARebuildNeedsAMissingVoterOnlyForAPendingInput(boolean isPending) throws Exception {
+    void underTheMajorityPolicyARebuildWaitsForAMissingVoter(boolean isPending) throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "deviant", "other")
                         .with(policy("majority"))
                         .start();
@@ -232,17 +232,10 @@ final class OneResultTest {
             }
 
             wrong.resume();
-            if (isPending) {
-                eventually(
-                        "n1 is asked for a snapshot",
-                        () -> !group.node("n1")
-                                .parts()
-                                .snapshotParts()
-                                .snapshots()
-                                .isIdle());
-                assertThat(wrong.rebuilds()).isZero();
-                group.start("n3");
-            }
+var problems = group.node("n1").parts().storage().snapshotProblems();
+eventually("n1 is asked for a snapshot", () -> problems.isOwnFailing() || wrong.rebuilds() > 0);
+assertThat(wrong.rebuilds()).as("copies of an unconfirmed state").isZero();
+group.start("n3");
 
             eventually("n2 is rebuilt", () -> wrong.rebuilds() > 0 && wrong.isTrusted());
             assertThat(count(client.submit(input("next")))).isEqualTo(isPending ? 3 : 2);
@@ -313,7 +306,7 @@ final class OneResultTest {
     }
 
     @Test
-    void aNeededInstanceThatStallsOnlyOnTheLeaderIsRebuiltAfterATransfer() throws Exception {
+    void aNeededInstanceThatStallsOnlyOnTheLeaderReturnsAfterATransfer() throws Exception {
         CountDownLatch stuck = new CountDownLatch(1);
         try (TestGroup group = impatientPairs("plain+broken", "plain+other", "plain+other");
                 GroupClient client = clientOfN1(group)) {
@@ -326,7 +319,7 @@ final class OneResultTest {
                 stuck.countDown();
             }
 
-            eventually("the instance is rebuilt", () -> slow.rebuilds() > 0 && slow.isTrusted());
+            eventually("the instance is trusted again", slow::isTrusted);
         }
     }
 

@@ -224,13 +224,14 @@ final class QuarantineTest {
                 eventually("both have caught up", () -> stalled.progress().sequence() == 5);
                 stalled.pause();
                 submit(client, "without it", 5);
-                eventually("it is quarantined", () -> stalled.state() == State.QUARANTINED);
+                eventually("it is quarantined", () -> stalled.state() == State.LAGGING);
                 stalled.resume();
                 submit(client, "after", 5);
             }
             List<Long> digests = group.digestsAt(15);
             assertThat(digests).hasSize(6).containsOnly(digests.get(0));
             awaitAllTrusted(group, leader);
+assertThat(stalled.rebuilds()).as("rebuilds of a slow instance").isZero();
         }
     }
 

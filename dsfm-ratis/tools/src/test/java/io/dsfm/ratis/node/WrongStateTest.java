@@ -10,7 +10,6 @@ import io.dsfm.ratis.config.NodeConfig.Dispute;
 import io.dsfm.ratis.core.base.log.DecisionKind;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.replica.Replica;
-import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.StateSamples;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Snapshots.Taken;
@@ -19,8 +18,6 @@ import io.dsfm.ratis.stored.replay.Difference;
 import io.dsfm.ratis.stored.replay.Replay;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +31,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The variant {@code drifting} has the right outputs, and a wrong state from the third input on. */
 @Tag("slow")
@@ -127,128 +122,21 @@ final class WrongStateTest {
         assertThat(execution("n2").alarm().quarantines()).isZero();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    @Tag("extended")
-    void anOutvotedNodeDropsTheSnapshotThatNobodyCouldCompare(int laterInputs) throws Exception {
-        start(Dispute.HALT, NEVER, "plain", "drifting", "plain");
-        submit(1);
-        client.close(); // its keep-alives would add entries
-        group.awaitCaughtUp();
-        eventually(
-                "n2 knows of the commit",
-                () -> execution("n2").feed().committed().index()
-                        >= execution("n1").feed().lastIndex());
-        group.stop("n3");
-        group.stop("n1");
-        Path wrong = await(take("n2")).stored().file();
-        group.start("n1");
-        group.start("n3");
-        group.lead("n1");
-        if (laterInputs > 0) {
-            client = group.client();
-            submit(laterInputs);
-        }
-        group.awaitCaughtUp();
 
-        // A node that is still reconnecting misses a comparison.
-        eventually("n2 is outvoted", () -> {
-            take("n1").exceptionally(failure -> null).join();
-            return execution("n2").alarm().quarantines() > 0;
-        });
 
-        eventually(
-                "n2 is rebuilt",
-                () -> execution("n2").instances().get(0).rebuilds() > 0
-                        && execution("n2").isFit());
-        assertSound("n1", takeUndisputed("n1"));
-        if (laterInputs > 0) {
-            eventually("the wrong snapshot is deleted", () -> !Files.exists(wrong));
-        }
-    }
 
-    @Test
-    void anUncomparedSnapshotDoesNotBreakATie() throws Exception {
-        leaveN3BehindAnUncomparedSnapshot("drifting");
-        group.start("n3");
 
-        eventually("the group halts", () -> execution("n1").feed().decisions().isHalted());
-        assertThat(group.node("n3").parts().storage().store().files()).isEmpty();
+@Test
+void aStateThatNoMajorityCanConfirmIsNotStored() throws Exception {
+start(Dispute.HALT, NEVER, "plain", "drifting", "plain");
+submit(1);
+group.awaitCaughtUp();
+group.stop("n3");
+group.stop("n1");
 
-        long haltIndex = execution("n1").feed().decisions().lastIndex();
-        StateSamples plain = execution("n2").instances().get(0).samples;
-        eventually("the halt is executed", () -> plain.atHalt(haltIndex) != 0);
-        await(group.node("n1")
-                .parts()
-                .group()
-                .disputes()
-                .decide(new Input.Decision(DecisionKind.CHOOSE_STATE, 3, plain.atHalt(haltIndex)), haltIndex));
-        eventually("n3 catches up", () -> execution("n3").executedOfLog() > haltIndex);
-    }
-
-    @Test
-    void anUncomparedSnapshotIsSentIfNobodyContradicts() throws Exception {
-        leaveN3BehindAnUncomparedSnapshot("other");
-        group.stop("n2");
-        group.start("n3");
-
-        submit(1);
-
-        assertThat(Set.copyOf(group.digestsAt(4))).hasSize(1);
-    }
-
-    /** The group needs the receiver in order to decide about the call in which the leader hangs. */
-    @Test
-    @Tag("extended")
-    void anUncomparedSnapshotIsSentIfItsNodeHangs() throws Exception {
-        leaveN3BehindAnUncomparedSnapshot("other");
-        submit(1);
-        var store = group.node("n1").parts().storage().store();
-        var newest = group.node("n1").parts().snapshotParts().snapshots().newest();
-        CompletableFuture<Boolean> hangs = new CompletableFuture<>();
-        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-        try {
-            execution("n1").instances().get(0).execute(replica -> hangs.complete(true) && resumed.join());
-            await(hangs);
-
-            eventually("the snapshot may be sent", () -> store.maySend(newest));
-        } finally {
-            resumed.complete(true);
-        }
-    }
-
-    private void leaveN3BehindAnUncomparedSnapshot(String leader) throws Exception {
-        start(Dispute.HALT, NEVER, leader, "plain", "plain");
-        group.stop("n3");
-        Instance late = execution("n2").instances().get(0);
-        late.pause();
-        await(late.execute(replica -> true));
-        submit(1);
-        NodeParts n1 = group.node("n1").parts();
-        var snapshots = n1.snapshotParts().snapshots();
-        long missedIndex = execution("n1").feed().lastIndex();
-        n1.log().closeSegment();
-        group.client().close(); // adds an entry to the next segment
-        eventually("n1 has purged its log", () -> {
-            try {
-                if (snapshots.newest().index() > 0) {
-                    snapshots.deleteBefore(snapshots.newest().index());
-                }
-                if (!execution("n1").feed().continuesFrom(missedIndex - 1)) {
-                    return true;
-                }
-                if (snapshots.isIdle()) {
-                    n1.log().closeSegment();
-                    snapshots.pause(0, false);
-                }
-                return false;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
-        late.resume();
-        group.awaitCaughtUp();
-    }
+assertThatThrownBy(() -> await(take("n2"))).hasMessageContaining("no majority");
+assertThat(group.node("n2").parts().storage().store().files()).isEmpty();
+}
 
     @Test
     void aTieHaltsThroughARestartUntilAStateIsChosen() throws Exception {

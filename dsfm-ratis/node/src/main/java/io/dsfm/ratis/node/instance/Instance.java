@@ -301,9 +301,9 @@ public final class Instance implements Runnable {
     private Replica restore(long index) {
         try {
             return store.restore(index);
-        } catch (MachineLostException | VersionException e) {
+        } catch (MachineLostException | VersionException | OutOfMemoryError e) {
             throw e;
-        } catch (IOException | RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+        } catch (IOException | RuntimeException | Error e) {
             throw new ExecutionException("cannot restore the state: index=" + index + ", " + e, e);
         }
     }

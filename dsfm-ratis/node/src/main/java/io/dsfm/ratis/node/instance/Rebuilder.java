@@ -72,9 +72,9 @@ final class Rebuilder {
         try {
             Replica standby = replacement.inherit();
             return standby == null ? store.restore(feed.committed().index()) : standby;
-        } catch (VersionException e) {
-            throw e; // the instance reports it
-        } catch (IOException | RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+        } catch (VersionException | OutOfMemoryError e) {
+throw e; // the instance reports it
+        } catch (IOException | RuntimeException | Error e) {
             if (e instanceof MachineLostException) {
                 store.allowMoreTime();
             } else {

@@ -102,7 +102,7 @@ public final class LocalStates {
                 : null;
     }
 
-    Hold hold() {
+    public Hold hold() {
         return hold;
     }
 
@@ -115,9 +115,4 @@ public final class LocalStates {
         return hold.isDispute();
     }
 
-    /** Returns why this node serves nothing, or null. */
-    public @Nullable String problem() {
-        Hold current = hold;
-        return current.refusesRequests() ? current.reason() : null;
-    }
 }

@@ -11,6 +11,7 @@ import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -182,9 +183,9 @@ public final class Restore {
         SnapshotFile.read(file, identity, (version, in) -> {
             try {
                 replica.restoreSnapshot(version, new WatchedInput(in, watcher));
-            } catch (VersionException | MachineLostException e) {
-                throw e;
-            } catch (IOException | RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+            } catch (VersionException | MachineLostException | OutOfMemoryError | IOError e) {
+throw e;
+} catch (IOException | RuntimeException | Error e) {
                 if (isUnwanted.getAsBoolean()) {
                     throw e;
                 }
@@ -242,10 +243,9 @@ public final class Restore {
                     .filter(each -> !each.getValue().isDone())
                     .map(Map.Entry::getKey)
                     .toList();
-            if (waiting.isInterrupted() || busy.stream().anyMatch(Instance::isEnded)) {
+            if (waiting.isInterrupted() && !busy.isEmpty() || busy.stream().anyMatch(Instance::isEnded)) {
                 throw new IOException(
-                        "cannot restore the snapshot: no reply, because the thread has stopped or the node is shutting down: instances="
-                                + busy);
+                        "cannot restore the snapshot: no reply, because the thread has stopped or the node is shutting down: instance=" + busy.get(0));
             }
             boolean hasState =
                     started.values().stream().anyMatch(each -> each.isDone() && !each.isCompletedExceptionally());

@@ -32,6 +32,12 @@ final class Capture {
 
     private static final int ATTEMPTS_MAX = 32;
 
+/** Bounds the guess, since the first round trip includes the wait for a silent voter. */
+private static final long FIRST_LEAD_MAX = 32;
+
+/** An appointment at this index costs no digest, and only shows who is willing. */
+private static final long NEVER = Long.MAX_VALUE - 1;
+
     /** Runs on the writer's thread. */
     interface Task<T> {
         T run(Replica replica, Origin origin) throws IOException;
@@ -62,7 +68,10 @@ final class Capture {
     <T> T run(Task<T> task) throws IOException {
         steps.report(() -> "agreeing with the voters on the snapshot's last entry");
         try {
-            long lead = 0;
+            // A first guess from one round trip, because a late appointment can waste a slow digest.
+long before = lastIndex();
+appoint(NEVER);
+long lead = Math.min(FIRST_LEAD_MAX, 2 * Math.max(0, lastIndex() - before));
             for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
                 long index = lastIndex() + lead;
                 Confirmation.Answer answer = appoint(index);
@@ -104,7 +113,7 @@ final class Capture {
             LockSupport.parkNanos(this, RETRY_NANOS);
             steps.sleep();
             steps.requireState();
-            if (confirmation.appoint(Long.MAX_VALUE - 1).hasMajority()) { // an entry that costs no digest
+            if (confirmation.appoint(NEVER).hasMajority()) {
                 return new Confirmation.Answer(true, false, 0);
             }
         }
@@ -139,7 +148,10 @@ final class Capture {
         return switch (confirmation.verdict()) {
             case PENDING -> Standing.PENDING;
             case CONFIRMED -> Standing.SOUND;
-            case UNCONFIRMED -> Standing.VOID;
+            case UNCONFIRMED -> {
+steps.isUnconfirmed = true;
+yield Standing.VOID;
+}
         };
     }
 }

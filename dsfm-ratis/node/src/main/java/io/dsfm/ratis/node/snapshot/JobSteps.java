@@ -59,6 +59,9 @@ final class JobSteps {
 
     private final AtomicLong steps = new AtomicLong();
     private final Headway headway = new Headway();
+
+/** Whether the state was written, but got no majority. */
+volatile boolean isUnconfirmed;
     private volatile Supplier<CommandProgress> progress = () -> working("starting a snapshot");
 
     /** The attempt has been overtaken by events. Nothing is wrong with this node, and another attempt can succeed. */
@@ -278,7 +281,7 @@ final class JobSteps {
     }
 
     private void requireNoHalt() throws NothingToTakeException {
-        if (execution.release().isHalted() || execution.release().states().problem() != null) {
+        if (execution.release().isHalted() || execution.release().states().hold().refusesRequests()) {
             throw new NothingToTakeException("the state is disputed; see 'dsfm dispute'");
         }
     }

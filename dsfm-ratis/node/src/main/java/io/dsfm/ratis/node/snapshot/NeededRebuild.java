@@ -24,6 +24,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +62,9 @@ public final class NeededRebuild {
 
     private CompletableFuture<?> step = CompletableFuture.completedFuture(null);
 
-    private record Attempt(Input.Checkpoint result, long decisionIndex) {}
+    private int fetches;
+
+private record Attempt(Input.Checkpoint result, long decisionIndex) {}
 
     public NeededRebuild(
             Leadership leadership,
@@ -163,12 +167,15 @@ public final class NeededRebuild {
         }
         Map<String, Peer.ReleasedStateReport> reports = poll(result, true);
         OptionalLong digest = StateCount.confirmed(votes(reports), voters, ignoresAbsent);
-        for (Map.Entry<String, Peer.ReleasedStateReport> report : reports.entrySet()) {
+        List<Map.Entry<String, Peer.ReleasedStateReport>> sources = new ArrayList<>(reports.entrySet());
+Collections.rotate(sources, fetches); // the last source may have written bad bytes
+for (Map.Entry<String, Peer.ReleasedStateReport> report : sources) {
             EntryId entry = PeerCodec.decode(report.getValue().getEntry());
             boolean isConfirmed = digest.isPresent()
                     && PeerCodec.decode(report.getValue().getVote()).equals(StateVote.of(digest.getAsLong()));
             if (isConfirmed && entry.index() <= execution.feed().committed().index()) {
-                SnapshotName copy = fetch(report.getKey(), entry);
+                fetches++;
+SnapshotName copy = fetch(report.getKey(), entry);
                 nodeRebuild.restore(new ReleasedState(copy, result, digest.getAsLong(), choiceIndex), report.getKey());
                 return true;
             }
@@ -176,7 +183,7 @@ public final class NeededRebuild {
         return false;
     }
 
-    /** Returns the reports of the voters that answer. This node has no say. */
+    /** Returns the reports of the voters that answer. */
     private Map<String, Peer.ReleasedStateReport> poll(Input.Checkpoint result, boolean shouldStart) {
         var poll = Peer.ReleasedStatePoll.newBuilder()
                 .setSequence(result.sequence())
@@ -188,7 +195,7 @@ public final class NeededRebuild {
                 reports.put(
                         voter,
                         Peer.ReleasedStateReport.newBuilder()
-                                .setVote(PeerCodec.encode(StateVote.NO_SAY))
+                                .setVote(PeerCodec.encode(ownVote()))
                                 .build());
                 continue;
             }
@@ -206,6 +213,11 @@ public final class NeededRebuild {
         }
         return reports;
     }
+
+/** A node that merely lacks a usable snapshot has shown no fault, so the faulty variant may be among the others. */
+private StateVote ownVote() {
+return execution.isUnloaded() ? StateVote.MISSING : StateVote.NO_SAY;
+}
 
     private static List<List<StateVote>> votes(Map<String, Peer.ReleasedStateReport> reports) {
         return reports.values().stream()

@@ -136,7 +136,14 @@ final class ReleasedStates {
             List<Instance> witnesses = witnesses(result);
             List<ReleasedState> states = new CopyOnWriteArrayList<>();
             for (Instance witness : witnesses) {
-                JobSteps.await(witness.rewind(() -> replay(witness, result, file, states)), witness::isEnded);
+                try {
+JobSteps.await(witness.rewind(() -> replay(witness, result, file, states)), witness::isEnded);
+} catch (IOException e) {
+if (witness.isTrusted()) {
+throw e;
+}
+LOG.warn("a stopped instance cannot confirm the state: instance={}, {}", witness, e.getMessage());
+}
             }
             if (states.stream().distinct().count() != 1) {
                 throw new IOException("the instances do not agree on it: instances=" + witnesses);

@@ -23,6 +23,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -76,11 +77,10 @@ final class SnapshotJob {
             SnapshotStore store,
             JobSteps steps,
             SnapshotWriters writers,
-            TrialRestores trials,
-            boolean isPausing) {
+            TrialRestores trials, TrialRestores.Kind trial, boolean isPausing) {
         this.writers = writers;
         this.trials = trials;
-        this.trial = trials.next();
+        this.trial = trial;
         this.execution = execution;
         this.store = store;
         this.control = steps.control();
@@ -113,7 +113,11 @@ final class SnapshotJob {
         if (trial == TrialRestores.Kind.IN_PLACE) {
             return null;
         }
-        for (Instance instance : writers.candidates()) {
+        trials.requireHope(trial);
+// Without trials, the variants take turns, even if only one of them can freeze.
+boolean takesTurns = trial == TrialRestores.Kind.NONE && trials.hasSeveralVariants();
+List<Instance> candidates = writers.candidates();
+for (Instance instance : takesTurns ? candidates.stream().limit(1).toList() : candidates) {
             if (steps.call(instance, SnapshotJob::freezesQuickly)) {
                 steps.awaitExecuted(() -> instance);
                 Frozen frozen =
@@ -176,6 +180,7 @@ final class SnapshotJob {
         try {
             steps.awaitCommitted(draft.file().stored().index(), draft.sequence(), draft.position(), draft.standing());
             trials.run(trial, draft.file().file(), writer, steps);
+awaitCommitted(draft); // again, since the instance may have to replay
             return draft;
         } catch (IOException | RuntimeException | Error e) {
             store.discard(draft.file());

@@ -165,7 +165,7 @@ public final class SnapshotProtocol implements AutoCloseable {
                 .setTrials(snapshots.trials.describe());
         CompletableFuture<?> unused = PeerRequests.ask(
                         network, node, Peer.Request.newBuilder().setSnapshotPoll(request))
-                .thenApply(this::reportOf)
+                .thenApply(reply -> reportOf(node, reply))
                 .whenComplete((report, failure) -> update(schedule, current -> {
                     if (failure == null) {
                         current.onReport(node, report);
@@ -177,9 +177,9 @@ public final class SnapshotProtocol implements AutoCloseable {
                 }));
     }
 
-    private SnapshotTurns.Report reportOf(Peer.Reply reply) {
+    private SnapshotTurns.Report reportOf(String node, Peer.Reply reply) {
         Peer.SnapshotReport report = reply.getSnapshotReport();
-        snapshots.trials.learn(report.getTrials());
+        snapshots.trials.onMember(node, report.getTrials());
         Phase phase = report.getPhase() == Peer.SnapshotReport.Phase.UNRECOGNIZED
                 ? Phase.UNABLE
                 : Phase.valueOf(report.getPhase().name());
@@ -229,7 +229,7 @@ public final class SnapshotProtocol implements AutoCloseable {
     }
 
     public synchronized Peer.SnapshotReport onPoll(Peer.SnapshotPoll poll) {
-        snapshots.trials.learn(poll.getTrials());
+        snapshots.trials.onLeader(poll.getTrials());
         if (poll.getTerm() >= log.term()) {
             scheduledNanos = System.nanoTime();
             if (poll.getGrantIndex() != SnapshotTurns.NONE && !log.isLeader()) {

@@ -26,7 +26,10 @@ final class SnapshotWriters {
     /** The instances that have failed to write the snapshot that is needed now. */
     private final Set<Instance> failed = new HashSet<>();
 
-    private long demotions;
+    /** The instances that cannot restore their own snapshot. Their refusal of another's proves nothing. */
+private final Set<Instance> selfRefused = new HashSet<>();
+
+private long demotions;
 
     SnapshotWriters(Execution execution) {
         this.execution = execution;
@@ -52,7 +55,7 @@ final class SnapshotWriters {
     /** Returns the instances that may try a writer's snapshot: those of other variants or, if there are none, all. */
     synchronized List<Instance> readersOf(@Nullable Instance writer) {
         List<Instance> others = healthy().stream()
-                .filter(each -> writer == null || differ(each, writer))
+                .filter(each -> (writer == null || differ(each, writer)) && !selfRefused.contains(each))
                 .toList();
         return others.isEmpty() ? healthy() : others;
     }
@@ -87,6 +90,13 @@ final class SnapshotWriters {
         failed.add(writer);
         demote(writer);
     }
+
+/** Gives the writers that this instance may have refused another attempt. */
+synchronized void onSelfRefused(Instance instance) {
+if (selfRefused.add(instance)) {
+failed.clear();
+}
+}
 
     /** Prefers the other instances from now on. */
     synchronized void demote(Instance instance) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,9 @@ public final class Snapshots {
 
     private static final int HANG_STALLS = 3;
 
+/** A snapshot fails once this many attempts in a row were written in vain. */
+private static final int UNCONFIRMED_MAX = 4;
+
     private final NodeConfig.Snapshots policy;
     private final SnapshotStore store;
     private final LocalSnapshots local;
@@ -64,6 +68,7 @@ public final class Snapshots {
     private final SnapshotProblems problems;
     private final Runnable beforeSeal;
     private final SnapshotWriters writers;
+private final AtomicInteger unconfirmed = new AtomicInteger();
     final TrialRestores trials;
     final ReleasedStates releasedStates;
     private final RateLimitedWarning warning = new RateLimitedWarning();
@@ -389,7 +394,7 @@ public final class Snapshots {
             return;
         }
         SnapshotJob started = new SnapshotJob(
-                execution, store, new JobSteps(execution, states, control, neededIndex), writers, trials, isPausing);
+                execution, store, new JobSteps(execution, states, control, neededIndex), writers, trials, trials.next(isLeaderAlone || states == null), isPausing);
         startThread(() -> run(started, drafting));
         job = started;
         isJobLocal = false;
@@ -403,7 +408,7 @@ public final class Snapshots {
         }
         JobSteps steps = new JobSteps(execution, states, new WriteControl(true), leastNeeded());
         startThread(() -> runLocal(steps, isOptional));
-        job = new SnapshotJob(execution, store, steps, writers, trials, false);
+        job = new SnapshotJob(execution, store, steps, writers, trials, TrialRestores.Kind.NONE, false);
         isJobLocal = true;
         isJobOptional = isOptional;
         if (!isOptional) {
@@ -449,7 +454,10 @@ public final class Snapshots {
             end(false, need -> indexOf(need) <= taken.stored().index())
                     .forEach(need -> need.taken().complete(taken));
         } catch (IOException | RuntimeException | Error e) { // a frozen view runs application code on this thread
-            if (e instanceof JobSteps.ObsoleteException || running.isCancelled()) {
+            if (running.steps().isUnconfirmed && unconfirmed.incrementAndGet() >= UNCONFIRMED_MAX) {
+onSettled();
+onFailed(new Capture.NoMajorityException());
+} else if (e instanceof JobSteps.ObsoleteException || running.isCancelled()) {
                 LOG.debug("snapshot abandoned, will retry: {}", e.getMessage());
                 end(false, need -> false);
             } else if (tryOtherWriter(running.writer(), e)) {
@@ -466,7 +474,10 @@ public final class Snapshots {
         boolean isOfStorage = failure instanceof IOError
                 || failure instanceof UncheckedIOException
                 || DiskFault.isEnvironmental(failure);
-        if (writer == null
+        if (writer != null) {
+writers.demote(writer); // a variant can also throw what looks like a disk error
+}
+if (writer == null
                 || isOfStorage
                 || failure instanceof JobSteps.NothingToTakeException
                 || !trials.hasSeveralVariants()) {
@@ -490,6 +501,7 @@ public final class Snapshots {
 
     private void onSettled() {
         writers.onSettled();
+unconfirmed.set(0);
         writeFailure = null;
         isBorrowing = false;
     }

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,9 @@ public final class SnapshotStore {
     private final Set<EntryId> refused = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable ReleasedState releasedState;
+
+/** Numbers the temporary files, because an abandoned job may still delete its own. */
+private final AtomicLong temporaries = new AtomicLong();
 
     public record Temporary(Path file, SnapshotName stored) {}
 
@@ -207,8 +211,7 @@ public final class SnapshotStore {
 
     private Temporary createTemporary(EntryId entry, WriteControl control, Creation creation) throws IOException {
         SnapshotName stored = directory.snapshot(entry);
-        Path file = directory.temporary().resolve(stored.file().getFileName() + TEMPORARY_SUFFIX);
-        Files.deleteIfExists(file);
+        Path file = directory.temporary().resolve(stored.file().getFileName() + "." + temporaries.incrementAndGet() + TEMPORARY_SUFFIX);
         try {
             creation.create(file);
             return new Temporary(file, stored);
@@ -361,8 +364,13 @@ public final class SnapshotStore {
     }
 
     /** Keeps a snapshot that does not restore from being used or sent. */
-    public void refuse(SnapshotName snapshot) {
-        refused.add(snapshot.entry());
+    public void refuse(SnapshotName snapshot) throws IOException {
+ReleasedState released = releasedState;
+if (released != null && released.name().equals(snapshot)) {
+keep(null);
+} else {
+refused.add(snapshot.entry());
+}
     }
 
     /** Gives the refused snapshots another chance, because the failure may have been the instance's. */

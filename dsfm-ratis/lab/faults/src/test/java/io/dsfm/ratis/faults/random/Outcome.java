@@ -28,11 +28,6 @@ record Outcome(Plan plan, List<Violation> violations, boolean isUndecided, Cover
                 .map(this::nameOf);
     }
 
-    boolean hasLoggedInOrder(String first, String second) {
-        return coverage.lines().stream()
-                .dropWhile(line -> !line.contains(first))
-                .anyMatch(line -> line.contains(second));
-    }
 
     boolean hasLogged(String text) {
         return coverage.lines().stream().anyMatch(line -> line.contains(text));

@@ -123,11 +123,13 @@ public final class StateProtocol {
 
     /** The snapshot's writer needs no appointment, because it takes the digest anyway. */
     Reply appoint(String from, Request request, @Nullable Instance writer) {
-        List<StateVote> votes = new ArrayList<>(execution.release().states().votes(request.point()));
+        // A digest at a later entry would be wasted.
+long index = execution.feed().lastIndex() > request.point().index() ? Long.MAX_VALUE : request.point().index();
+List<StateVote> votes = new ArrayList<>(execution.release().states().votes(request.point()));
         for (Instance instance : execution.instances()) {
             if (instance.isTrusted() && instance.faults().current() == null) {
                 boolean willVote = instance.equals(writer)
-                        || instance.samples.tryAppoint(from, request.point().index(), isWorthPause(request));
+                        || instance.samples.tryAppoint(from, index, isWorthPause(request));
                 votes.set(instance.ordinal(), willVote ? StateVote.PENDING : StateVote.MISSING);
                 instance.signal();
             }
