@@ -169,7 +169,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         awaitExecuted(1);
         CompletableFuture<Snapshots.Taken> failing = takeUntilWritten(snapshots);
 
-        Files.delete(store.directory().temporary().resolve("snapshot.1_1.aside"));
+        Files.delete(store.directory().temporary().resolve("snapshot.1_1.1.aside"));
         seals.remove().run();
 
         eventually("it has failed", failing::isDone);

@@ -307,7 +307,7 @@ final class LocalSnapshotsTest {
         restart("n1");
 
         NodeParts alone = group.node("n1").parts();
-long index = alone.execution().executedOfLog();
+long index = alone.execution().feed().committed().index();
 alone.log().purge(index);
         assertThat(group.node("n1").parts().storage().log().appliedIndex()).isLessThan(index);
         group.startAllOf("n2", "n3");

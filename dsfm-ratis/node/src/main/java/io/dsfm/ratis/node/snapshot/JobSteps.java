@@ -211,7 +211,7 @@ volatile boolean isUnconfirmed;
             releaseAfter(owner, release);
             return true;
         });
-        await(released, () -> instance.isEnded() || !instance.isTrusted());
+        inCodeOf(instance, () -> await(released, () -> instance.isEnded() || !instance.isTrusted()));
     }
 
     /** If the instance has abandoned the thread that froze the view, that thread may still be in the machine. */
@@ -269,16 +269,17 @@ volatile boolean isUnconfirmed;
                 .orElse(0);
     }
 
-    /** Waits until each trusted instance is between two entries, and so is not restoring an older snapshot. */
-    void awaitRollbacks() {
-        for (Instance instance : execution.instances()) {
-            try {
-                call(instance, replica -> true);
-            } catch (IOException e) {
-                // It is not trusted. A rebuild that loses its snapshot starts again with the newer one.
-            }
-        }
-    }
+/** Waits until each trusted instance is between two entries, and so is not restoring an older snapshot. */
+void awaitRollbacks() {
+for (Instance instance : execution.instances()) {
+long sinceNanos = System.nanoTime();
+try {
+await(instance.execute(replica -> true), () -> !instance.isTrusted() || isCancelled() || System.nanoTime() - sinceNanos > execution.release().stallNanos());
+} catch (IOException e) {
+// It is not trusted, or it hangs. An instance that loses its snapshot starts again with the newer one.
+}
+}
+}
 
     private void requireNoHalt() throws NothingToTakeException {
         if (execution.release().isHalted() || execution.release().states().hold().refusesRequests()) {
@@ -315,7 +316,7 @@ volatile boolean isUnconfirmed;
 
     /** Runs a task on an instance. Withdraws the task if the instance, which may be hung, is quarantined first. */
     <T> T call(Instance instance, Instance.Task<T> task) throws IOException {
-        return start(instance, 0, task).await();
+        return inCodeOf(instance, start(instance, 0, task)::await);
     }
 
     /** A task that an instance has been given. */

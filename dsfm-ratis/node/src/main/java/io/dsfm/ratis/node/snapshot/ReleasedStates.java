@@ -100,7 +100,7 @@ final class ReleasedStates {
     /** A node that is still executing may yet complete the majority, which is cheaper than a replay. */
     private StateVote prospect(Input.Checkpoint result) {
         if (execution.isLoading() || execution.release().checkpoints().needsReplay()) {
-            return StateVote.MISSING;
+return execution.release().checkpoints().hasLostChoice() ? StateVote.NO_SAY : StateVote.MISSING;
         }
         if (witnesses(result).isEmpty()) {
             boolean isFaulty = execution.isStalled()

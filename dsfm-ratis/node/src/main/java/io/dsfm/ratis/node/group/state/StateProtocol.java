@@ -16,6 +16,7 @@ import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.proto.Peer.StatePoll.Effort;
 import io.dsfm.ratis.proto.Peer.StatePoll.Purpose;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -118,16 +119,16 @@ public final class StateProtocol {
             case READ, UNRECOGNIZED -> {}
         }
         return new Reply(
-                execution.feed().lastIndex(), execution.release().states().votes(point), false);
+                execution.feed().lastIndex(), votes(point), false);
     }
 
     /** The snapshot's writer needs no appointment, because it takes the digest anyway. */
     Reply appoint(String from, Request request, @Nullable Instance writer) {
         // A digest at a later entry would be wasted.
 long index = execution.feed().lastIndex() > request.point().index() ? Long.MAX_VALUE : request.point().index();
-List<StateVote> votes = new ArrayList<>(execution.release().states().votes(request.point()));
+List<StateVote> votes = new ArrayList<>(votes(request.point()));
         for (Instance instance : execution.instances()) {
-            if (instance.isTrusted() && instance.faults().current() == null) {
+            if (!votes.get(instance.ordinal()).equals(StateVote.NO_SAY) && instance.isTrusted() && instance.faults().current() == null) {
                 boolean willVote = instance.equals(writer)
                         || instance.samples.tryAppoint(from, index, isWorthPause(request));
                 votes.set(instance.ordinal(), willVote ? StateVote.PENDING : StateVote.MISSING);
@@ -136,6 +137,11 @@ List<StateVote> votes = new ArrayList<>(execution.release().states().votes(reque
         }
         return new Reply(execution.feed().lastIndex(), votes, true);
     }
+
+/** A node whose results an operator has revoked may need the very snapshot that is being confirmed. */
+private List<StateVote> votes(StatePoint point) {
+return execution.release().checkpoints().hasLostChoice() ? Collections.nCopies(execution.instances().size(), StateVote.NO_SAY) : execution.release().states().votes(point);
+}
 
     private boolean isWorthPause(Request request) {
         return request.purpose() == Purpose.DISPUTE
