@@ -385,6 +385,7 @@ final class Checker {
     /** What left is what the log says, by the version that the group ran there. */
     private void checkModel() {
         if (simulation.scenario.rules.faults() == Rules.FaultProfile.UPGRADE
+                || simulation.scenario.trouble != Scenario.Trouble.NONE
                 || simulation.scenario.needsMajority()
                 || simulation.scenario.hasStuckCalls()) {
             model.chainDigests().forEach((sequence, digest) -> {

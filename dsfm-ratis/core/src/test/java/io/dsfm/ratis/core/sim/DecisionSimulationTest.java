@@ -15,6 +15,8 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows that the simulation reaches each kind of decision, and notices when a rule about decisions is broken. */
 @Tag("slow")
@@ -45,7 +47,7 @@ final class DecisionSimulationTest {
     /** In this seed, the node's other instance contradicts a checkpoint, so that its results go no further. */
     @Test
     void aDissentFromANodesOwnResultDoesNotHoldUpTheCount() {
-        Runs.run(1_749, new Rules().in(FaultProfile.VARIANTS));
+        Runs.run(394, new Rules().in(FaultProfile.VARIANTS));
     }
 
     @Test
@@ -131,6 +133,56 @@ final class DecisionSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    void aNeededInstanceDeadlocksWithoutAReleasedState(Scenario.Trouble trouble) {
+        Rules sound = new Rules().in(FaultProfile.AGREE);
+        Rules broken = new Rules() {
+            @Override
+            boolean rebuildsFromReleasedState() {
+                return false;
+            }
+        }.in(FaultProfile.AGREE);
+
+        long deadlocked = LongStream.rangeClosed(1, SEEDS_MAX)
+                .filter(seed -> new Simulation(seed, sound).scenario.trouble == trouble)
+                .filter(seed -> failsWith(NO_PROGRESS, seed, broken))
+                .findFirst()
+                .orElseThrow();
+
+        Runs.run(deadlocked, sound);
+    }
+
+    @Test
+    void anInstanceThatThrewMustSupplyTheResultsBeforeItsFault() {
+        assertFound(NO_PROGRESS, FaultProfile.AGREE, new Rules() {
+            @Override
+            boolean repeatsOutputsBeforeFault() {
+                return false;
+            }
+        });
+    }
+
+    @Test
+    void aNodesLastInstanceMustNotWaitForACommit() {
+        Rules broken = new Rules() {
+            @Override
+            boolean endsLagOfUnfitNode() {
+                return false;
+            }
+        }.in(FaultProfile.AGREE);
+        long knownSeed = 765;
+
+        assertThat(LongStream.rangeClosed(knownSeed, SEEDS_MAX).anyMatch(seed -> failsWith(NO_PROGRESS, seed, broken)))
+                .isTrue();
+        Runs.run(knownSeed, new Rules().in(FaultProfile.AGREE));
+    }
+
+    private static boolean failsWith(String violation, long seed, Rules rules) {
+        Throwable failure = catchThrowable(() -> Runs.run(seed, rules));
+        return failure != null && failure.getMessage().contains(violation);
+    }
+
     private static Set<String> inEveryGroup(DecisionKind... kinds) {
         Set<String> situations = new TreeSet<>();
         for (DecisionKind kind : kinds) {
@@ -159,10 +211,7 @@ final class DecisionSimulationTest {
 
     /** A broken rule has several symptoms, so this looks for a seed with the given one. */
     private static void assertFound(String violation, FaultProfile faults, Rules broken) {
-        assertThat(LongStream.rangeClosed(1, SEEDS_MAX)
-                        .mapToObj(seed -> catchThrowable(() -> Runs.run(seed, broken.in(faults))))
-                        .anyMatch(failure ->
-                                failure != null && failure.getMessage().contains(violation)))
+        assertThat(LongStream.rangeClosed(1, SEEDS_MAX).anyMatch(seed -> failsWith(violation, seed, broken.in(faults))))
                 .as(violation)
                 .isTrue();
     }

@@ -49,7 +49,9 @@ public class Rules {
         /** Calls hang on some instances, and may finish at any time. Leaders fail or skip them. */
         CALLS,
         /** Like {@link #CALLS}, but there are four voters, and each such call hangs on two. */
-        SPLIT
+        SPLIT,
+        /** Under {@code agree:2}, variants have a {@link Scenario.Trouble} on every node. */
+        AGREE
     }
 
     private FaultProfile faults = FaultProfile.ANY;
@@ -58,7 +60,10 @@ public class Rules {
     /** The rules that must survive a profile. Without checkpoints, results leave sooner, which tries the other rules harder. */
     static List<Rules> soundIn(FaultProfile faults) {
         Rules current = new Rules().in(faults);
-        return faults == FaultProfile.VARIANTS || faults == FaultProfile.CALLS || faults == FaultProfile.SPLIT
+        return faults == FaultProfile.VARIANTS
+                        || faults == FaultProfile.CALLS
+                        || faults == FaultProfile.SPLIT
+                        || faults == FaultProfile.AGREE
                 ? List.of(current)
                 : List.of(current, new Rules().withoutCheckpoints().in(faults));
     }
@@ -235,6 +240,21 @@ public class Rules {
 
     /** Whether a skip takes effect as soon as a later checkpoint is appended. */
     boolean infersCommitOfSkip() {
+        return true;
+    }
+
+    /** Whether an instance that the next result needs gets the state after the last released result. */
+    boolean rebuildsFromReleasedState() {
+        return hasCheckpoints;
+    }
+
+    /** Whether an instance that has thrown is rebuilt for the unreleased outputs before that, which its quarantine has discarded. */
+    boolean repeatsOutputsBeforeFault() {
+        return true;
+    }
+
+    /** Whether a lagging instance stops waiting for a commit if its node has no trusted instance, and so cannot campaign. */
+    boolean endsLagOfUnfitNode() {
         return true;
     }
 

@@ -10,6 +10,21 @@ import java.util.SplittableRandom;
 /** What one run is like: the group, and how much goes wrong in it. */
 final class Scenario {
 
+    /** Why the next result needs an instance that cannot compute an earlier one. */
+    enum Trouble {
+        NONE,
+        /** Two of three variants throw, on different inputs. */
+        TWO_FAILURES,
+        /** One of three variants is still in a call when another throws on a later input. */
+        SLOW_VARIANT,
+        /** One of two variants gives a wrong reply, and an operator settles the tie. */
+        TIE
+    }
+
+    final Trouble trouble;
+    /** How many sequences after {@link #wrongAt} the second variant of a {@link Trouble} throws. */
+    private final int failureGap;
+
     final Rules rules;
     final int nodes;
     final boolean changesMembers;
@@ -60,7 +75,13 @@ final class Scenario {
         isStormy = faults == Rules.FaultProfile.STORM || (isAny || isRestoreSlow) && random.nextInt(4) == 0;
         boolean isSmall = random.nextInt(10) < 7;
         boolean hasDecisions = hasVariants() || hasStuckCalls();
-        if (faults == Rules.FaultProfile.SPLIT) {
+        boolean isAgree = faults == Rules.FaultProfile.AGREE;
+        trouble = isAgree ? Trouble.values()[random.nextInt(1, Trouble.values().length)] : Trouble.NONE;
+        failureGap = isAgree ? 1 + random.nextInt(6) : 0;
+        if (isAgree) {
+            changesMembers = false;
+            initialVoters = 3;
+        } else if (faults == Rules.FaultProfile.SPLIT) {
             changesMembers = false;
             initialVoters = 4;
         } else if (hasDecisions) {
@@ -83,8 +104,14 @@ final class Scenario {
             level = isCommitted ? ReleaseLevel.COMMITTED : ReleaseLevel.COVERED;
         }
         int shape = isAny || isRestoreSlow || hasDecisions ? random.nextInt(10) : 0;
-        instances = shape < (hasStuckCalls() ? 6 : 3) ? 1 : shape < 8 ? 2 : 3;
-        if (hasDecisions) {
+        if (isAgree) {
+            instances = trouble == Trouble.TIE ? 2 : 3;
+        } else {
+            instances = shape < (hasStuckCalls() ? 6 : 3) ? 1 : shape < 8 ? 2 : 3;
+        }
+        if (isAgree) {
+            policy = new ReleasePolicy.Agree(2);
+        } else if (hasDecisions) {
             // Under that policy, two voters that disagree wait for a repair.
             boolean allowsMajority = instances == 1 && (hasStuckCalls() || nodes > 2 && !changesMembers);
             policy = allowsMajority && random.nextBoolean() ? new ReleasePolicy.Majority() : ReleasePolicy.EARLIEST;
@@ -127,7 +154,14 @@ final class Scenario {
         return rules.faults() == Rules.FaultProfile.CALLS || rules.faults() == Rules.FaultProfile.SPLIT;
     }
 
+    boolean isSlow(int ordinal) {
+        return trouble == Trouble.SLOW_VARIANT && ordinal == liar;
+    }
+
     boolean hangs(int node, int ordinal, MachineCall call) {
+        if (isSlow(ordinal)) {
+            return call.sequence() == wrongAt;
+        }
         long bits = Digest64.mix(Digest64.append(hangSeed + call.term(), call.position())) >>> 1;
         if (bits % 13 != 0) {
             return false;
@@ -144,7 +178,7 @@ final class Scenario {
     }
 
     boolean hasVariants() {
-        return rules.faults() == Rules.FaultProfile.VARIANTS;
+        return rules.faults() == Rules.FaultProfile.VARIANTS || rules.faults() == Rules.FaultProfile.AGREE;
     }
 
     boolean hasDisputes() {
@@ -156,22 +190,35 @@ final class Scenario {
     }
 
     SimMachine machine(int node, int ordinal, long starts) {
+        if (trouble != Trouble.NONE) {
+            return troubled(ordinal);
+        }
         if (ordinal == liar && hasVariants()) {
             return node < faultyNodes && starts % 2 == 1
                     ? new SimMachine(SimMachine.Wrong.LIES_ONCE, wrongAt)
-                    : rebuilt(ordinal);
+                    : correct(ordinal);
         }
         if (ordinal == liar) {
             return new SimMachine(SimMachine.Wrong.LIES, wrongAt + node);
         }
-        if (ordinal == thrower) {
+        // If the correct variant beside a faulty one threw, the wrong reply could have the majority.
+        boolean isOnlyCorrectOne = hasVariants() && node < faultyNodes;
+        if (ordinal == thrower && !isOnlyCorrectOne) {
             return new SimMachine(SimMachine.Wrong.THROWS, wrongAt + 2L * node);
         }
-        return rebuilt(ordinal);
+        return correct(ordinal);
     }
 
-    /** What an instance is rebuilt with: the same variant without the fault. */
-    SimMachine rebuilt(int ordinal) {
+    private SimMachine troubled(int ordinal) {
+        if (ordinal == liar && !isSlow(ordinal)) {
+            return new SimMachine(
+                    trouble == Trouble.TIE ? SimMachine.Wrong.LIES_ONCE : SimMachine.Wrong.THROWS, wrongAt);
+        }
+        boolean throwsLater = trouble != Trouble.TIE && ordinal == (liar + 1) % instances;
+        return throwsLater ? new SimMachine(SimMachine.Wrong.THROWS, wrongAt + failureGap) : correct(ordinal);
+    }
+
+    private SimMachine correct(int ordinal) {
         return ordinal < reverting ? new SimMachine.Reverting() : new SimMachine(SimMachine.Wrong.NOTHING, 0);
     }
 
@@ -183,7 +230,8 @@ final class Scenario {
 
     @Override
     public String toString() {
-        return "nodes=" + nodes + ", level=" + level + ", instances=" + instances + ", policy=" + policy
+        return "nodes=" + nodes + ", level=" + level + ", instances=" + instances + ", policy=" + policy + ", trouble="
+                + trouble + ", wrongAt=" + wrongAt + ", liar=" + liar + ", thrower=" + thrower
                 + ", lossPercent=" + lossPercent + ", faultsPerMille=" + faultsPerMille + ", flushPercent="
                 + flushPercent + ", isDiskLying=" + isDiskLying + ", isAcknowledgementRecorded="
                 + isAcknowledgementRecorded;

@@ -9,6 +9,7 @@ import io.dsfm.ratis.core.fault.call.CallAnswer;
 import io.dsfm.ratis.core.fault.call.CallAnswer.Standing;
 import io.dsfm.ratis.core.fault.call.CallPoll;
 import io.dsfm.ratis.core.fault.call.SkipTracker;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.core.race.Arbiter;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.core.release.ReleaseGate;
@@ -32,6 +33,7 @@ final class SimCalls implements CallPoll.Effects {
     private final Disk disk;
     private final Rules rules;
     private final Arbiter arbiter;
+    private final SimInstance[] instances;
     private final SkipFilter filter;
     private final SkipTracker tracker;
 
@@ -42,7 +44,8 @@ final class SimCalls implements CallPoll.Effects {
     private long pollTerm;
     private long pollDecisionIndex;
 
-    SimCalls(SimNode node, ReleaseGate gate, Arbiter arbiter) {
+    SimCalls(SimNode node, ReleaseGate gate, Arbiter arbiter, SimInstance[] instances) {
+        this.instances = instances;
         this.node = node;
         this.disk = node.disk;
         this.rules = node.scenario.rules;
@@ -50,10 +53,6 @@ final class SimCalls implements CallPoll.Effects {
         filter = new SkipFilter(node.scenario.instances, arbiter, gate);
         tracker = new SkipTracker(
                 index -> disk.log.get(index).batch(), () -> disk.log.base().index() + 1, this::onSkip);
-    }
-
-    SimLimits limitsOf(SimInstance instance) {
-        return new SimLimits(node, instance);
     }
 
     // Applying decisions
@@ -81,7 +80,11 @@ final class SimCalls implements CallPoll.Effects {
         node.checker.decisions.onSkip(
                 node, skip, !disk.skips.covers(skip) && arbiter.decidedPosition() >= skip.position());
         disk.skips = disk.skips.with(skip);
-        filter.onSkips(disk.skips, disk.log::termAt);
+        if (filter.onSkips(disk.skips, disk.log::termAt)) {
+            for (SimInstance instance : instances) {
+                instance.isRebuildWrong |= instance.life.isCatchingUp() || instance.life.state() == State.OFFERED;
+            }
+        }
     }
 
     void offer(int instance, OutcomeRun run) {
@@ -104,7 +107,7 @@ final class SimCalls implements CallPoll.Effects {
     /** Returns the last call in which a trusted instance hangs, or null if one can continue. */
     private @Nullable MachineCall stuck() {
         MachineCall last = null;
-        for (SimInstance instance : node.host.instances) {
+        for (SimInstance instance : instances) {
             if (!arbiter.isTrusted(instance.ordinal)) {
                 continue;
             }
@@ -125,8 +128,8 @@ final class SimCalls implements CallPoll.Effects {
     }
 
     private CallAnswer answer(Skip call) {
-        boolean hasWaited = Arrays.stream(node.host.instances)
-                .anyMatch(each -> each.limits.hasWaited() && call.isOf(each.limits.stuck()));
+        boolean hasWaited =
+                Arrays.stream(instances).anyMatch(each -> each.limits.hasWaited() && call.isOf(each.limits.stuck()));
         return new CallAnswer(
                 node.host.checkpoints.rule.decisionIndex(), standing(call), hasWaited, CallAnswer.Trace.NONE);
     }
@@ -145,9 +148,21 @@ final class SimCalls implements CallPoll.Effects {
         }
 
         if (own == null) {
-            return Standing.RUNNING;
+            return node.host.isFit() ? Standing.RUNNING : standingOfUntrusted(call);
         }
         return call.isOf(own) ? Standing.STUCK : Standing.UNABLE;
+    }
+
+    private Standing standingOfUntrusted(Skip call) {
+        boolean isStuck = false;
+        for (SimInstance instance : instances) {
+            MachineCall own = instance.limits.stuck();
+            if (own == null && instance.life.mayBeRight()) {
+                return Standing.RUNNING;
+            }
+            isStuck |= own != null && call.isOf(own);
+        }
+        return isStuck ? Standing.STUCK : Standing.UNABLE;
     }
 
     void tick() {

@@ -7,6 +7,7 @@ import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.core.base.outcome.CheckpointAt;
 import io.dsfm.ratis.core.fault.dispute.Stance;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.core.race.Arbiter;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.core.release.AppendRule;
@@ -166,7 +167,7 @@ final class SimCheckpoints implements CheckpointRule.Instances, AppendRule.View 
         }
     }
 
-    void onContradicted(int instance, CheckpointAt result) {
+    private void onContradicted(int instance, CheckpointAt result) {
         if (arbiter.isTrusted(instance)
                 && !arbiter.isTruncated(instance, result.entry().index())) {
             onDissent(instance, result);
@@ -183,7 +184,13 @@ final class SimCheckpoints implements CheckpointRule.Instances, AppendRule.View 
         }
     }
 
+    /** A dissent from a truncated choice is void, and its instance may have been right. */
     void onTruncated(long toIndex) {
+        dissents.forEach((ordinal, result) -> {
+            if (result.entry().index() > toIndex) {
+                node.host.instances[ordinal].life.stop(InstanceLife.SOUND);
+            }
+        });
         dissents.values().removeIf(result -> result.entry().index() > toIndex);
     }
 
@@ -201,7 +208,15 @@ final class SimCheckpoints implements CheckpointRule.Instances, AppendRule.View 
 
     /** Whether this node could lead only as a caretaker. */
     boolean isContradicting() {
-        return needsReplay() || hasDissent() && arbiter.trustedCount() == 0;
+        return needsReplay() || arbiter.trustedCount() == 0 && (hasDissent() || mustPassOnLog());
+    }
+
+    /** A node that has lost a dispute may still have the longest log. */
+    private boolean mustPassOnLog() {
+        boolean hasPassedOn = node.role == SimNode.Role.LEADER && node.commitIndex >= termStartIndex;
+        return node.scenario.hasDisputes()
+                && !hasPassedOn
+                && Arrays.stream(node.host.instances).anyMatch(each -> each.life.hasDisagreed());
     }
 
     List<Stance> stances() {

@@ -77,7 +77,8 @@ final class SimDisputes {
         Map<String, DisputeJudge.Report> reports = new TreeMap<>();
         for (SimNode node : polled) {
             SimCheckpoints other = node.host.checkpoints;
-            NodeStance stance = other.rule.stance(other.stances(), node.host.isTied(), 0);
+            NodeStance stance =
+                    other.rule.stance(other.stances(), node.host.isBlocked(), node.clock * SimNode.TICK_NANOS);
             if (stance.decisionIndex() >= leader.host.checkpoints.decisionIndex()) {
                 reports.put(String.valueOf(node.id), new DisputeJudge.Report(stance, EntryId.NONE));
             }

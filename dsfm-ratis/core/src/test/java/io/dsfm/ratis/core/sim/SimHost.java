@@ -9,14 +9,17 @@ import io.dsfm.ratis.core.base.outcome.OutcomeKind;
 import io.dsfm.ratis.core.base.outcome.OutcomeRun;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.election.VoteRule;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.core.race.Arbiter;
 import io.dsfm.ratis.core.race.ArbiterEffects;
 import io.dsfm.ratis.core.race.Divergence;
 import io.dsfm.ratis.core.race.QuarantineReason;
+import io.dsfm.ratis.core.race.ReleasePolicy;
 import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.core.release.EachRelease;
 import io.dsfm.ratis.core.release.ReleaseGate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,14 +48,15 @@ final class SimHost implements ArbiterEffects, EachRelease {
     final SimQueries queries;
     final SimCheckpoints checkpoints;
     final SimCalls calls;
+    final SimRebuilds rebuilds;
     private boolean isTied;
     /** A snapshot that was installed and is not loaded yet. */
     private @Nullable SimSnapshot loading;
     /** A snapshot that is complete and waits for the last entry in it to be committed. */
     private @Nullable Written written;
 
-    /** By which instance, and how often the log had been truncated by then. */
-    private record Written(SimSnapshot snapshot, SimInstance by, long truncations) {}
+    /** By which instance, how often it had been rebuilt and the log truncated by then, and when the writing ends. */
+    private record Written(SimSnapshot snapshot, SimInstance by, long rebuilds, long truncations, long readyClock) {}
 
     SimHost(SimNode node, Disk disk) {
         this.node = node;
@@ -63,13 +67,13 @@ final class SimHost implements ArbiterEffects, EachRelease {
         gate = rules.gate(this);
         arbiter = rules.arbiter(scenario.instances, scenario.policy, this);
         checkpoints = new SimCheckpoints(node, gate, arbiter);
-        calls = new SimCalls(node, gate, arbiter);
-        tail = rules.tail();
         instances = new SimInstance[scenario.instances];
+        calls = new SimCalls(node, gate, arbiter, instances);
+        tail = rules.tail();
         for (int i = 0; i < instances.length; i++) {
-            SimMachine machine = scenario.machine(node.id, i, disk.starts);
-            instances[i] = new SimInstance(i, this, checker, machine, rules.replica(machine, node.id));
+            instances[i] = new SimInstance(i, node, this);
         }
+        rebuilds = new SimRebuilds(node, this);
         queries = new SimQueries(node, this);
         lastIndexAtStart = disk.log.last().index();
         isRestoring = scenario.isRestoreSlow && disk.snapshot.last().index() > 0;
@@ -152,12 +156,13 @@ final class SimHost implements ArbiterEffects, EachRelease {
     private void restoreState(SimSnapshot snapshot) {
         queries.onReplaced();
         for (SimInstance instance : instances) {
-            instance.rebuild(instance.machine, instance.replica, snapshot);
+            instance.reload(snapshot);
         }
         arbiter.restart(snapshot.position(), truncations);
         gate.restart(snapshot.executed(), snapshot.sequence(), snapshot.position(), instances[0].replica.chainDigest());
         checkpoints.restart(snapshot);
         calls.restart(snapshot);
+        rebuilds.restart();
         written = scenario.hasStuckCalls() ? null : written;
         checker.onRestart(node.id, snapshot.position());
     }
@@ -275,10 +280,52 @@ final class SimHost implements ArbiterEffects, EachRelease {
                 arbiter.onReverted(ordinal, reverted.truncation());
             } else if (next instanceof QuarantineReason reason) {
                 arbiter.onUntrusted(ordinal, reason);
-            } else if (next instanceof CheckpointAt contradicted) {
-                checkpoints.onContradicted(ordinal, contradicted);
+            } else if (next instanceof SimInstance.Contradicted contradicted) {
+                onContradicted(instance, contradicted);
+            } else if (next instanceof SimInstance.Rebuilt rebuilt) {
+                readmit(instance, rebuilt);
             }
         }
+    }
+
+    private void onContradicted(SimInstance instance, SimInstance.Contradicted found) {
+        long index = found.result().entry().index();
+        boolean isTrusted = arbiter.isTrusted(instance.ordinal);
+        boolean isVoid = isTrusted
+                ? arbiter.isTruncated(instance.ordinal, index)
+                : !found.wasRebuilding() && instance.life.isDistrustedFor(QuarantineReason.SKIPPED);
+        boolean isDissent = isTrusted ? !isVoid : found.wasRebuilding() && !instance.isRebuildWrong;
+        instance.isRebuildWrong = false;
+        if (isDissent) {
+            checkpoints.onDissent(instance.ordinal, found.result());
+        }
+        arbiter.onUntrusted(instance.ordinal, QuarantineReason.DISAGREED);
+        instance.life.onContradicted(isVoid ? InstanceLife.SOUND : index);
+    }
+
+    private void readmit(SimInstance instance, SimInstance.Rebuilt rebuilt) {
+        boolean isWrong = instance.isRebuildWrong;
+        instance.isRebuildWrong = false;
+        if (!isWrong
+                && !arbiter.isContradicted(rebuilt.position(), rebuilt.chainDigest())
+                && arbiter.tryReadmit(instance.ordinal, rebuilt.position(), rebuilt.truncation())) {
+            instance.life.readmit();
+        } else {
+            boolean isOnlyAhead = !isWrong && rebuilt.position() > arbiter.decidedPosition();
+            instance.life.retry(isOnlyAhead || isNeeded(instance));
+        }
+    }
+
+    /** Whether the other trusted instances are too few for the release policy. */
+    boolean isNeeded(SimInstance instance) {
+        long others = Arrays.stream(instances)
+                .filter(each -> each.ordinal != instance.ordinal && each.life.isTrusted())
+                .count();
+        return others < ReleasePolicy.instancesNeeded(scenario.policy);
+    }
+
+    boolean isBlocked() {
+        return isTied || arbiter.lacksInstances();
     }
 
     /** Lets an instance execute all that it has, and takes its outcomes. */
@@ -292,39 +339,21 @@ final class SimHost implements ArbiterEffects, EachRelease {
     void tick() {
         checkpoints.turn(() -> arbiter.tick(node.clock, STALL_TICKS));
         isTied &= arbiter.isDisputed();
+        rebuilds.tick();
         gate.onLease(node.hasLease());
     }
 
-    /** Rebuilds an instance that is not trusted, from the snapshot and the log behind it. */
-    void rebuild(int ordinal) {
-        boolean hasLostAll = scenario.hasDisputes() && !isFit() && !checkpoints.hasDissent();
-        if (!isLoading() && (checkpoints.needsReplay() || hasLostAll)) {
-            replayAll(hasLostAll);
-        }
-        boolean awaitsVerdict = checkpoints.dissents(ordinal) || gate.check().contradicted() != null;
-        if (arbiter.isTrusted(ordinal) || isLoading() || awaitsVerdict) {
-            return;
-        }
-        // Only what the log has is fed.
-        verify();
-        SimInstance instance = instances[ordinal];
-        SimMachine machine = scenario.rebuilt(ordinal);
-        instance.rebuild(machine, scenario.rules.replica(machine, node.id), disk.snapshot);
-        // The snapshot may include entries that no instance of this node has executed yet.
-        if (arbiter.tryReadmit(ordinal, disk.snapshot.position(), truncations)) {
-            feed(instance, disk.snapshot.last().index(), tail.newest().index());
-        }
+    /** Feeds an instance the log after its state, and returns the last truncation that this reflects. */
+    long restartReader(SimInstance instance) {
+        verify(); // only what the log has is fed
+        instance.work.clear();
+        feed(instance, instance.replica.lastIndex(), tail.newest().index());
+        return truncations;
     }
 
-    private void replayAll(boolean isRepaired) {
+    void replayAll() {
         verify();
         truncations++;
-        for (SimInstance instance : instances) {
-            if (isRepaired) {
-                instance.machine = scenario.rebuilt(instance.ordinal);
-                instance.replica = scenario.rules.replica(instance.machine, node.id);
-            }
-        }
         restoreState(disk.snapshot);
         for (SimInstance instance : instances) {
             feed(instance, disk.snapshot.last().index(), tail.newest().index());
@@ -349,19 +378,15 @@ final class SimHost implements ArbiterEffects, EachRelease {
         return inputs;
     }
 
-    /** Executes the log behind the snapshot up to an index, without telling anybody. */
+    /** Executes the log after a restored state up to an index, without telling anybody. */
     void replay(Replica replica, long throughIndex) {
-        long last = Math.min(throughIndex, disk.log.last().index());
-        for (long index = disk.snapshot.last().index() + 1; index <= last; index++) {
-            InputBatch batch = disk.log.get(index).batch();
-            if (batch != null) {
-                replica.execute(disk.skips.apply(batch), outcome -> {});
-            }
+        for (InputBatch batch : inputsBetween(replica.lastIndex(), throughIndex)) {
+            replica.execute(disk.skips.apply(batch), outcome -> {});
         }
     }
 
     /** Has some instance write a snapshot of what it has executed, or publishes what was written, if it is committed by now. */
-    void snapshotIfPossible() {
+    void snapshotIfPossible(int durationTicks) {
         if (isLoading()) {
             return;
         }
@@ -373,12 +398,18 @@ final class SimHost implements ArbiterEffects, EachRelease {
         for (SimInstance instance : instances) {
             long index = instance.replica.lastIndex();
             if (index > disk.snapshot.last().index()
-                    && !instance.isDead
+                    && instance.life.isTrusted()
+                    && !instance.replica.isSuspended()
                     && instance.machine.isHonest()
                     && arbiter.isTrusted(instance.ordinal)) {
                 EntryId last = new EntryId(instance.replica.lastTerm(), index);
                 long undone = instance.isToRevert() ? Long.MAX_VALUE : truncations;
-                written = new Written(SimSnapshot.of(instance.replica, last), instance, undone);
+                written = new Written(
+                        SimSnapshot.of(instance.replica, last),
+                        instance,
+                        instance.life.rebuilds(),
+                        undone,
+                        node.clock + durationTicks);
                 return;
             }
         }
@@ -386,19 +417,25 @@ final class SimHost implements ArbiterEffects, EachRelease {
 
     private void publishIfCommitted(Written waiting) {
         SimSnapshot snapshot = waiting.snapshot;
-        if (snapshot.last().index() > tail.committed().index()) {
+        if (snapshot.last().index() > tail.committed().index() || node.clock < waiting.readyClock) {
             return;
         }
-        boolean isSound = waiting.truncations == truncations && arbiter.isTrusted(waiting.by.ordinal);
+        boolean isSound = waiting.truncations == truncations
+                && waiting.rebuilds == waiting.by.life.rebuilds()
+                && arbiter.isTrusted(waiting.by.ordinal);
         if (!isSound && scenario.rules.discardsTruncatedSnapshots()) {
             written = null;
         } else if (snapshot.position() <= arbiter.decidedPosition() && hasCheckpoint(waiting)) {
             written = null;
-            if (snapshot.last().index() > disk.snapshot.last().index()
-                    && !checkpoints.decisions().isRevoked(snapshot.last().index(), snapshot.sequence())) {
-                disk.snapshot = snapshot;
-                disk.log.rebase(snapshot.last());
-            }
+            publish(snapshot);
+        }
+    }
+
+    void publish(SimSnapshot snapshot) {
+        if (snapshot.last().index() > disk.snapshot.last().index()
+                && !checkpoints.decisions().isRevoked(snapshot.last().index(), snapshot.sequence())) {
+            disk.snapshot = snapshot;
+            disk.log.rebase(snapshot.last());
         }
     }
 
@@ -469,7 +506,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         return loading == null && applied >= lastInputIndex() ? disk.log.last().index() : applied;
     }
 
-    private long lastInputIndex() {
+    long lastInputIndex() {
         for (long index = disk.log.last().index(); index > disk.snapshot.last().index(); index--) {
             if (disk.log.get(index).batch() != null) {
                 return index;
@@ -493,7 +530,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
     }
 
     long nextDeadlineNanos() {
-        return instances[0].isDead ? Long.MAX_VALUE : instances[0].replica.nextDeadlineNanos();
+        return instances[0].isStopped() ? Long.MAX_VALUE : instances[0].replica.nextDeadlineNanos();
     }
 
     @Override
@@ -530,6 +567,9 @@ final class SimHost implements ArbiterEffects, EachRelease {
 
     @Override
     public void quarantine(int instance, QuarantineReason reason) {
+        if (!reason.isReported()) {
+            instances[instance].life.onDistrusted(reason, true);
+        }
         queries.onQuarantined(instance);
         written = scenario.hasStuckCalls() ? null : written; // it may reflect a skipped call
         if (!scenario.hasVariants() && reason == QuarantineReason.DISAGREED && instances[instance].machine.isHonest()) {

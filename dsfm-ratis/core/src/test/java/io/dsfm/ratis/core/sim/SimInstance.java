@@ -3,12 +3,15 @@ package io.dsfm.ratis.core.sim;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.core.base.outcome.CheckpointAt;
 import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.core.base.outcome.OutcomeListener;
 import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
 import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -22,35 +25,117 @@ final class SimInstance implements OutcomeListener {
     /** It was done. */
     record Reverted(long truncation) {}
 
+    /** The instance asks to be trusted again. */
+    record Rebuilt(long truncation, long position, long chainDigest) {}
+
+    record Contradicted(CheckpointAt result, boolean wasRebuilding) {}
+
+    final InstanceLife life = new InstanceLife();
     final int ordinal;
     final ArrayDeque<Object> work = new ArrayDeque<>();
     /** Outcomes, and what else the release thread is to know in their order. */
     final ArrayDeque<Object> out = new ArrayDeque<>();
 
     private final SimHost host;
-    private final Checker checker;
+    private final SimNode node;
     SimMachine machine;
     Replica replica;
-    boolean isDead;
     final SimLimits limits;
 
-    SimInstance(int ordinal, SimHost host, Checker checker, SimMachine machine, Replica replica) {
+    /** Whether it may have executed a skipped call while the arbiter did not see its outcomes. */
+    boolean isRebuildWrong;
+
+    /** The sequence at which the current machine has thrown, or 0. */
+    private long threwAt;
+
+    SimInstance(int ordinal, SimNode node, SimHost host) {
         this.ordinal = ordinal;
+        this.node = node;
         this.host = host;
-        this.checker = checker;
-        this.machine = machine;
-        this.replica = replica;
-        this.limits = host.calls.limitsOf(this);
+        this.machine = newMachine();
+        this.replica = node.scenario.rules.replica(machine, node.id);
+        this.limits = new SimLimits(node, this);
+    }
+
+    /** Returns a machine of this instance's variant, including its bug. */
+    SimMachine newMachine() {
+        return node.scenario.machine(node.id, ordinal, node.disk.starts);
     }
 
     /** Does the next piece of work; gives whether there was one. */
     boolean step() {
-        if (!isDead && !host.isLoading() && limits.stuck() != null) {
+        if (host.isLoading()) {
+            return false;
+        }
+        if (limits.stuck() != null) {
             return tryResume();
         }
-        Object next = isDead || host.isLoading() ? null : work.poll();
+        return switch (life.betweenEntries(replica.lastIndex())) {
+            case TRUSTED, OFFERED -> tryWork();
+            case STOPPED -> tryRebuild();
+            case LAGGING -> tryEndLag();
+            case REBUILDING -> {
+                catchUp();
+                yield true;
+            }
+            case QUARANTINED, RESTORING -> throw new AssertionError("not a state between entries: " + life.state());
+        };
+    }
+
+    private boolean tryRebuild() {
+        if (!life.canRebuild()) {
+            return false;
+        }
+        life.onRebuildTried();
+        restore(host.rebuilds.newestState());
+        life.onRebuilding();
+        return true;
+    }
+
+    private boolean tryEndLag() {
+        boolean isInLog = node.disk.log.termAt(replica.lastIndex()) == replica.lastTerm();
+        boolean isCommitted = host.committedIndex() >= replica.lastIndex();
+        boolean mayWait = host.isFit() || !node.scenario.rules.endsLagOfUnfitNode();
+        if (isInLog && !isCommitted && mayWait) {
+            return false;
+        }
+        life.onLagEnded(isInLog && isCommitted);
+        return true;
+    }
+
+    private void catchUp() {
+        List<InputBatch> committed = host.inputsBetween(replica.lastIndex(), host.committedIndex());
+        if (replica.lastIndex() < host.snapshot().last().index()) {
+            fail(QuarantineReason.OVERTAKEN, 0);
+        } else if (committed.isEmpty() || host.isNeeded(this) || host.isBlocked()) {
+            long truncation = host.restartReader(this);
+            life.offer();
+            out.add(new Rebuilt(truncation, replica.position(), replica.chainDigest()));
+        } else {
+            begin(committed.get(0));
+        }
+    }
+
+    private void fail(QuarantineReason reason, long unsoundThrough) {
+        if (life.stop(unsoundThrough)) {
+            out.add(reason);
+        }
+    }
+
+    boolean isStopped() {
+        return life.state() == State.STOPPED;
+    }
+
+    /** Returns the sequence of the call in which it has thrown or hangs, or 0. */
+    long faultSequence() {
+        MachineCall stuck = limits.stuck();
+        return stuck == null ? threwAt : stuck.sequence();
+    }
+
+    private boolean tryWork() {
+        Object next = work.poll();
         if (next instanceof InputBatch batch) {
-            execute(limits.read(host.checkpoints.decisions().apply(batch)));
+            begin(batch);
         } else if (next instanceof Revert revert) {
             revert(replica.canRevertTo(revert.toIndex) ? revert : withThoseAfter(revert));
         }
@@ -58,9 +143,9 @@ final class SimInstance implements OutcomeListener {
     }
 
     private boolean tryResume() {
-        if (limits.tryGiveUp()) {
-            isDead = true;
-            out.add(QuarantineReason.SKIPPED);
+        if (life.isCallGivenUp() || limits.tryGiveUp()) {
+            limits.clear();
+            fail(QuarantineReason.ABANDONED, InstanceLife.SOUND);
             return true;
         }
         InputBatch resumed = limits.tryResume();
@@ -72,7 +157,7 @@ final class SimInstance implements OutcomeListener {
 
     @Override
     public void onResult(ResultRun start, long position) {
-        if (limits.isRepeated(position)) {
+        if (life.isCatchingUp() || limits.isRepeated(position)) {
             return;
         }
         long from = position > start.firstPosition()
@@ -85,7 +170,7 @@ final class SimInstance implements OutcomeListener {
 
     @Override
     public void onOutcome(Outcome outcome) {
-        if (!limits.isRepeated(outcome.position())) {
+        if (!life.isCatchingUp() && !limits.isRepeated(outcome.position())) {
             out.add(outcome);
         }
     }
@@ -100,25 +185,30 @@ final class SimInstance implements OutcomeListener {
         return next;
     }
 
+    private void begin(InputBatch batch) {
+        execute(limits.read(host.checkpoints.decisions().apply(batch)));
+    }
+
     private void execute(InputBatch batch) {
         if (batch.index() > host.committedIndex()) {
             replica.mark();
         }
-        host.onExecuted(new EntryId(batch.term(), batch.index())); // even in part: earlier inputs have outcomes
+        EntryId entry = new EntryId(batch.term(), batch.index());
+        host.onExecuted(entry); // even in part: earlier inputs have outcomes
         try {
             CheckpointMismatch mismatch = limits.execute(batch);
-            if (mismatch != null) {
-                isDead = true;
-                out.add(new CheckpointAt(
-                        new EntryId(batch.term(), batch.index()), mismatch.sequence(), mismatch.leaderChainDigest()));
+            if (mismatch != null && life.state() != State.QUARANTINED) {
+                CheckpointAt result = new CheckpointAt(entry, mismatch.sequence(), mismatch.leaderChainDigest());
+                out.add(new Contradicted(result, life.isCatchingUp()));
+                life.stop(InstanceLife.DISSENTING);
             }
         } catch (ExecutionException e) {
-            isDead = true;
-            out.add(QuarantineReason.THREW);
+            threwAt = replica.sequence();
+            fail(QuarantineReason.THREW, batch.index());
             return;
         }
-        if (machine.isHonest()) {
-            checker.onExecuted(new EntryId(batch.term(), batch.index()), replica.digest());
+        if (machine.isHonest() && limits.stuck() == null) {
+            node.checker.onExecuted(entry, replica.digest());
         }
     }
 
@@ -149,11 +239,10 @@ final class SimInstance implements OutcomeListener {
             replica.revertTo(revert.toIndex);
         } else if (host.snapshot().last().index() > revert.toIndex) {
             // Others were faster, and the log before their snapshot is gone: this one restarts from that snapshot.
-            isDead = true;
-            out.add(QuarantineReason.OVERTAKEN);
+            fail(QuarantineReason.OVERTAKEN, 0);
             return;
         } else {
-            host.snapshot().restore(replica);
+            host.rebuilds.newestState().restore(replica);
             host.replay(replica, revert.toIndex);
         }
         out.add(new Reverted(revert.truncation));
@@ -163,15 +252,22 @@ final class SimInstance implements OutcomeListener {
         replica.forgetBefore(index);
     }
 
-    /** Starts from a state, with another machine; whatever was queued is dropped. */
-    void rebuild(SimMachine newMachine, Replica newReplica, SimSnapshot from) {
-        machine = newMachine;
-        replica = newReplica;
+    /** Restores a state together with the node's other instances. */
+    void reload(SimSnapshot from) {
+        life.onReloading();
+        restore(from);
+        out.clear();
+        isRebuildWrong = false;
+        life.onRestored();
+    }
+
+    private void restore(SimSnapshot from) {
+        machine = newMachine();
+        replica = node.scenario.rules.replica(machine, node.id);
         from.restore(replica);
         work.clear();
         limits.clear();
-        out.clear();
-        isDead = false;
+        threwAt = 0;
     }
 
     /** Up to which index it has executed what stays: what is to be undone does not count. */
@@ -183,6 +279,11 @@ final class SimInstance implements OutcomeListener {
             }
         }
         return applied;
+    }
+
+    @Override
+    public String toString() {
+        return life.state() + " sequence=" + replica.sequence() + " unsoundThrough=" + life.unsoundThrough();
     }
 
     boolean isToRevert() {

@@ -24,6 +24,8 @@ final class SimLimits implements MachineCall.Listener {
         }
     }
 
+    private static final int SLOW_CALL_TICKS = 40;
+
     private final SimNode node;
     private final SimInstance instance;
 
@@ -58,7 +60,7 @@ final class SimLimits implements MachineCall.Listener {
     @Nullable
     CheckpointMismatch execute(InputBatch batch) {
         Replica replica = instance.replica;
-        if (!node.scenario.hasStuckCalls()) {
+        if (!node.scenario.hasStuckCalls() && !node.scenario.isSlow(instance.ordinal)) {
             return replica.executePacked(batch, instance);
         }
         SimSnapshot before = SimSnapshot.of(replica, EntryId.NONE);
@@ -112,15 +114,17 @@ final class SimLimits implements MachineCall.Listener {
 
     /**
      * Returns the entry if the call ends now. During the faults that can happen at any time, and afterwards only with a decision or
-     * a checkpoint. The latter stands for the rebuild from another node.
+     * a checkpoint. The latter stands for the rebuild from another node. A slow variant finishes only if its node keeps waiting for it.
      */
     @Nullable
     InputBatch tryResume() {
         boolean hasCheckpoint =
                 Math.max(node.disk.log.lastCheckpoint().sequence(), node.disk.snapshot.sequence()) >= stuck.sequence();
+        boolean hasBeenAwaited = instance.life.isTrusted() && node.clock - stuckSince > SLOW_CALL_TICKS;
+        boolean isDue = node.scenario.isSlow(instance.ordinal) ? hasBeenAwaited : hasCheckpoint;
         if (skipOf(stuck) != null) {
             failed.add(stuck.position());
-        } else if (!(hasCheckpoint ? node.simulation.isSoon() : node.simulation.isFault(12))) {
+        } else if (!(isDue ? node.simulation.isSoon() : node.simulation.isFault(12))) {
             return null;
         }
         resumedPosition = stuck.position();

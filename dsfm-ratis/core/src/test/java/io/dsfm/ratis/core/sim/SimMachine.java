@@ -35,7 +35,7 @@ class SimMachine implements StateMachine {
     /** What it does there. */
     enum Wrong {
         NOTHING,
-        /** Throws, once: when it executes the input again, all is well. */
+        /** Throws whenever it executes that input. */
         THROWS,
         /** Gives other replies from there on. */
         LIES,

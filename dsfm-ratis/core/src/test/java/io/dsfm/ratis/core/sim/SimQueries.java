@@ -79,7 +79,7 @@ final class SimQueries {
     private boolean execute(Waiting query) {
         SimInstance instance = host.instances[query.ordinal];
         long from = node.scenario.rules.indexToAskAt(host.committedIndex(), host.gate.releasedIndex());
-        if (host.isLoading() || instance.isDead || instance.replica.lastIndex() < from) {
+        if (host.isLoading() || instance.isStopped() || instance.replica.lastIndex() < from) {
             return false;
         }
         if (!instance.isToRevert() || !node.scenario.rules.failsTruncatedAnswers()) {

@@ -138,9 +138,9 @@ final class Simulation {
         } else if (choice < 985) {
             node.host.queries.ask(random.nextInt(scenario.instances));
         } else if (choice < 993) {
-            node.host.rebuild(random.nextInt(scenario.instances));
+            node.host.rebuilds.step(random.nextInt(scenario.instances));
         } else {
-            node.host.snapshotIfPossible();
+            node.host.snapshotIfPossible(0);
         }
     }
 
@@ -160,6 +160,9 @@ final class Simulation {
             if (random.nextInt(100) < scenario.flushPercent) {
                 node.flush();
             }
+            if (scenario.trouble != Scenario.Trouble.NONE) {
+                node.host.rebuilds.step(random.nextInt(scenario.instances));
+            }
             if (scenario.changesMembers && node.role == SimNode.Role.LEADER && random.nextInt(8) == 0) {
                 node.changeVote(random.nextInt(nodes.length));
             }
@@ -174,7 +177,7 @@ final class Simulation {
             crash(target, false);
             start(target);
         } else {
-            node.host.snapshotIfPossible();
+            node.host.snapshotIfPossible(0);
         }
     }
 
@@ -491,7 +494,7 @@ final class Simulation {
         for (SimNode node : nodes) {
             node.tick();
             for (int i = 0; i < scenario.instances; i++) {
-                node.host.rebuild(i);
+                node.host.rebuilds.step(i);
             }
         }
         for (SimClient client : clients) {
@@ -553,6 +556,8 @@ final class Simulation {
                 text.append(", unsettled=").append(node.host.gate.unsettled());
                 text.append(", isRestoring=").append(node.host.isRestoring());
                 text.append(", isFit=").append(node.host.isFit());
+                text.append(", snapshot=").append(disks[i].snapshot.last());
+                text.append(", instances=").append(Arrays.toString(node.host.instances));
                 text.append(", stuck=").append(node.host.instances[0].limits.stuck());
                 text.append(", stances=").append(node.host.checkpoints.stances());
                 text.append(", ").append(node.host.checkpoints.decisions());
