@@ -296,7 +296,11 @@ final class StreamSubscriber implements NodeLink.Listener {
         buffer.limitWindow(subscribed.getCreditMaxBytes());
         disconnectedNanos = CONNECTED;
         backoff.reset();
-        endpoints.onFound();
+        if (hasLeader
+                || newestSequence
+                        >= next) { // a node that is cut off may never get the results that the others have dropped
+            endpoints.onFound();
+        }
         started.countDown();
     }
 

@@ -144,10 +144,8 @@ final class NodeParts {
         maintenance = new MaintenanceParts(network, storage, execution, snapshotParts, group, requests);
         streamWatch = new StreamWatch(
                 execution.stream(),
-                group.peers().sender::isLeader,
                 group.catchUp()::leaderSilentNanos,
-                () -> stored.recovery().watermark().sequence(),
-                group.catchUp().tolerance());
+                () -> stored.recovery().watermark().sequence());
         ShardGate shard = new ShardGate(config);
         calls = new CallParts(config, surroundings, execution, group, requests.features(), shard, fatal);
 

@@ -112,10 +112,10 @@ final class FailedCallTest {
                     .isFalse();
 
             group.start("n3");
-eventually("n3 leads", () -> group.node("n3").isLeaderReady());
-group.start("n1"); // the rebuild needs a majority to confirm the state
-awaitOneState(group);
-assertThat(skipsOf(group, "n2").stored().all()).isEmpty();
+            eventually("n3 leads", () -> group.node("n3").isLeaderReady());
+            group.start("n1"); // the rebuild needs a majority to confirm the state
+            awaitOneState(group);
+            assertThat(skipsOf(group, "n2").stored().all()).isEmpty();
         }
     }
 

@@ -31,166 +31,204 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** One variant's bug, in any method, neither destroys the state nor stops the group. A layout lists each node's variants. */
 @Tag("slow")
 final class FaultyVariantTest {
-private static final int DIGEST_INTERVAL = 16;
+    private static final int DIGEST_INTERVAL = 16;
 
-@TempDir
-Path directory;
+    @TempDir
+    Path directory;
 
-private final PlantedBugs bugs = new PlantedBugs();
-private TestGroup group;
-private GroupClient client;
+    private final PlantedBugs bugs = new PlantedBugs();
+    private TestGroup group;
+    private GroupClient client;
 
-private void start(String policy, String layout) throws Exception {
-group = new TestGroup(directory, layout.split(" ")).with(bugs.catalog())
-.with(new NodeConfig.Arbitration(policy, NodeConfig.Dispute.HALT, Duration.ofSeconds(1), DIGEST_INTERVAL)).start();
-group.lead("n1");
-client = group.client();
-submit("first");
-group.awaitCaughtUp();
-}
+    private void start(String policy, String layout) throws Exception {
+        group = new TestGroup(directory, layout.split(" "))
+                .with(bugs.catalog())
+                .with(new NodeConfig.Arbitration(
+                        policy, NodeConfig.Dispute.HALT, Duration.ofSeconds(1), DIGEST_INTERVAL))
+                .start();
+        group.lead("n1");
+        client = group.client();
+        submit("first");
+        group.awaitCaughtUp();
+    }
 
-@AfterEach
-void stop() {
-bugs.close();
-client.close();
-group.close();
-}
+    @AfterEach
+    void stop() {
+        bugs.close();
+        client.close();
+        group.close();
+    }
 
-@ParameterizedTest
-@CsvSource({"a+b, a, FORGETS", "a+b, b, FORGETS", "a+b, b, THROWS", "a+b, b, HANGS", "a b c, b, FORGETS", "a b c, b, THROWS"})
-void anotherVariantReplacesAFaultyWriter(String layout, String faulty, Symptom symptom) throws Exception {
-start("earliest", layout);
-bugs.plant(faulty, "writeSnapshot", symptom);
+    @ParameterizedTest
+    @CsvSource({
+        "a+b, a, FORGETS",
+        "a+b, b, FORGETS",
+        "a+b, b, THROWS",
+        "a+b, b, HANGS",
+        "a b c, b, FORGETS",
+        "a b c, b, THROWS"
+    })
+    void anotherVariantReplacesAFaultyWriter(String layout, String faulty, Symptom symptom) throws Exception {
+        start("earliest", layout);
+        bugs.plant(faulty, "writeSnapshot", symptom);
 
-assertSnapshotRestores(group.isRunning("n2") ? "n2" : "n1");
-}
+        assertSnapshotRestores(group.isRunning("n2") ? "n2" : "n1");
+    }
 
-@Test
-void aVariantThatCannotRestoreItsOwnSnapshotDoesNotVetoAnothers() throws Exception {
-start("earliest", "a+b");
-bugs.plant("b", "writeSnapshot", Symptom.FORGETS);
-bugs.plant("b", "restoreSnapshot", Symptom.FORGETS);
+    @Test
+    void aVariantThatCannotRestoreItsOwnSnapshotDoesNotVetoAnothers() throws Exception {
+        start("earliest", "a+b");
+        bugs.plant("b", "writeSnapshot", Symptom.FORGETS);
+        bugs.plant("b", "restoreSnapshot", Symptom.FORGETS);
 
-assertSnapshotRestores("n1");
-}
+        assertSnapshotRestores("n1");
+    }
 
-@Test
-void aFieldThatTheOnlyVariantForgetsIsFoundBeforeAnyNodeStoresIt() throws Exception {
-start("earliest", "a a a");
-bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
+    @Test
+    void aFieldThatTheOnlyVariantForgetsIsFoundBeforeAnyNodeStoresIt() throws Exception {
+        start("earliest", "a a a");
+        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
 
-for (String node : List.of("n1", "n2", "n3")) {
-assertThatThrownBy(() -> await(group.node(node).snapshot()), "a snapshot that forgets a field was stored").hasMessageContaining("does not restore");
-assertThat(group.snapshotStore(node).files()).isEmpty();
-}
-submit("second");
-assertThat(Set.copyOf(group.digestsAt(2))).hasSize(1);
-}
+        for (String node : List.of("n1", "n2", "n3")) {
+            assertThatThrownBy(() -> await(group.node(node).snapshot()), "a snapshot that forgets a field was stored")
+                    .hasMessageContaining("does not restore");
+            assertThat(group.snapshotStore(node).files()).isEmpty();
+        }
+        submit("second");
+        assertThat(Set.copyOf(group.digestsAt(2))).hasSize(1);
+    }
 
-/** A single node tries no snapshot. */
-@Test
-void aNodeWhoseSnapshotDoesNotRestoreReplaysItsLog() throws Exception {
-start("earliest", "a");
-bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
-await(group.node("n1").snapshot());
-group.stop("n1");
-bugs.fixAll();
+    /** A single node tries no snapshot. */
+    @Test
+    void aNodeWhoseSnapshotDoesNotRestoreReplaysItsLog() throws Exception {
+        start("earliest", "a");
+        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
+        await(group.node("n1").snapshot());
+        group.stop("n1");
+        bugs.fixAll();
 
-group.start("n1");
+        group.start("n1");
 
-assertThat(submit("second")).isEqualTo(2);
-eventually("the snapshot is replaced", () -> !group.snapshotStore("n1").isLatestRefused());
-}
+        assertThat(submit("second")).isEqualTo(2);
+        eventually("the snapshot is replaced", () -> !group.snapshotStore("n1").isLatestRefused());
+    }
 
-@Test
-void aNodeWhoseOnlySnapshotDoesNotRestoreGetsAnother() throws Exception {
-start("earliest", "a a a");
-await(group.node("n2").snapshot()); // later ones are not tried
-bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
-group.compact("n2");
-group.stop("n2");
-bugs.fixAll();
+    @Test
+    void aNodeWhoseOnlySnapshotDoesNotRestoreGetsAnother() throws Exception {
+        start("earliest", "a a a");
+        await(group.node("n2").snapshot()); // later ones are not tried
+        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
+        group.compact("n2");
+        group.stop("n2");
+        bugs.fixAll();
 
-group.start("n2");
+        group.start("n2");
 
-submit("second");
-assertThat(Set.copyOf(group.digestsAt(2))).hasSize(1);
-}
+        submit("second");
+        assertThat(Set.copyOf(group.digestsAt(2))).hasSize(1);
+    }
 
-@ParameterizedTest
-@CsvSource({"create, THROWS", "create, HANGS", "restoreSnapshot, THROWS", "restoreSnapshot, HANGS", "hasBackgroundWork, THROWS", "mark, THROWS", "forgetBefore, THROWS"})
-void aFailureOutsideAnInputCostsOnlyItsInstance(String method, Symptom symptom) throws Exception {
-start("agree:2", "a+b+c");
-group.compact("n1");
-group.stop("n1");
-bugs.plant("a", method, symptom);
+    @ParameterizedTest
+    @CsvSource({
+        "create, THROWS",
+        "create, HANGS",
+        "restoreSnapshot, THROWS",
+        "restoreSnapshot, HANGS",
+        "hasBackgroundWork, THROWS",
+        "mark, THROWS",
+        "forgetBefore, THROWS"
+    })
+    void aFailureOutsideAnInputCostsOnlyItsInstance(String method, Symptom symptom) throws Exception {
+        start("agree:2", "a+b+c");
+        group.compact("n1");
+        group.stop("n1");
+        bugs.plant("a", method, symptom);
 
-group.start("n1");
-eventually("the bug strikes", () -> submit("next") > 0 && execution("n1").alarm().quarantines(0) > 0);
-submit("without it");
+        group.start("n1");
+        eventually(
+                "the bug strikes",
+                () -> submit("next") > 0 && execution("n1").alarm().quarantines(0) > 0);
+        submit("without it");
 
-bugs.fixAll();
-bugs.close();
-eventually("the instance is rebuilt", () -> execution("n1").instances().get(0).isTrusted());
-}
+        bugs.fixAll();
+        bugs.close();
+        eventually(
+                "the instance is rebuilt",
+                () -> execution("n1").instances().get(0).isTrusted());
+    }
 
-@Test
-void aLeaderThatHangsOutsideAnInputTransfersLeadership() throws Exception {
-start("majority", "a b c");
-bugs.plant("a", "mark", Symptom.HANGS);
+    @Test
+    void aLeaderThatHangsOutsideAnInputTransfersLeadership() throws Exception {
+        start("majority", "a b c");
+        bugs.plant("a", "mark", Symptom.HANGS);
 
-eventually("another node leads", () -> submit("next") > 0 && !group.node("n1").isLeaderReady());
-}
+        eventually(
+                "another node leads",
+                () -> submit("next") > 0 && !group.node("n1").isLeaderReady());
+    }
 
-@Test
-void slowDigestsAreStillCompared() throws Exception {
-Stream.of("a", "b", "c").forEach(variant -> bugs.plant(variant, "digest", Symptom.SLOW));
-start("majority", "a b c");
-eventually("the nodes know the cost", () -> submit("next") > 4 * DIGEST_INTERVAL);
+    @Test
+    void slowDigestsAreStillCompared() throws Exception {
+        Stream.of("a", "b", "c").forEach(variant -> bugs.plant(variant, "digest", Symptom.SLOW));
+        start("majority", "a b c");
+        eventually("the nodes know the cost", () -> submit("next") > 4 * DIGEST_INTERVAL);
 
-submit("drift b");
+        submit("drift b");
 
-eventually("the wrong state is outvoted", () -> submit("next") > 0 && execution("n2").alarm().quarantines() > 0);
-}
+        eventually(
+                "the wrong state is outvoted",
+                () -> submit("next") > 0 && execution("n2").alarm().quarantines() > 0);
+    }
 
-@ParameterizedTest
-@CsvSource({"agree:2, a+b+c, throw b, throw c", "agree:2, a+b+c, throw b, differ a", "majority, a b c, throw b, throw c", "majority, a b c, differ b, differ c", "majority, a b c, differ a, differ c"})
-void twoVariantsFailOnDifferentInputsThatAreBothInTheLog(String policy, String layout, String one, String other) throws Exception {
-start(policy, layout);
-List<Instance> all = Stream.of("n1", "n2", "n3").filter(group::isRunning).flatMap(node -> execution(node).instances().stream()).toList();
-all.forEach(Instance::pause);
-var inputs = group.node("n1").parts().monitoring().metrics().counter("input.inputs");
-long before = inputs.getCount();
-CompletableFuture<Result> first = client.submit(LedgerMachine.input(one));
-CompletableFuture<Result> second = client.submit(LedgerMachine.input(other));
-eventually("both are in the log", () -> inputs.getCount() >= before + 2);
+    @ParameterizedTest
+    @CsvSource({
+        "agree:2, a+b+c, throw b, throw c",
+        "agree:2, a+b+c, throw b, differ a",
+        "majority, a b c, throw b, throw c",
+        "majority, a b c, differ b, differ c",
+        "majority, a b c, differ a, differ c"
+    })
+    void twoVariantsFailOnDifferentInputsThatAreBothInTheLog(String policy, String layout, String one, String other)
+            throws Exception {
+        start(policy, layout);
+        List<Instance> all = Stream.of("n1", "n2", "n3")
+                .filter(group::isRunning)
+                .flatMap(node -> execution(node).instances().stream())
+                .toList();
+        all.forEach(Instance::pause);
+        var inputs = group.node("n1").parts().monitoring().metrics().counter("input.inputs");
+        long before = inputs.getCount();
+        CompletableFuture<Result> first = client.submit(LedgerMachine.input(one));
+        CompletableFuture<Result> second = client.submit(LedgerMachine.input(other));
+        eventually("both are in the log", () -> inputs.getCount() >= before + 2);
 
-all.forEach(Instance::resume);
+        all.forEach(Instance::resume);
 
-assertThat(await(first).events().get(0).payload()).isEqualTo(LedgerMachine.input(one));
-assertThat(await(second).events().get(0).payload()).isEqualTo(LedgerMachine.input(other));
-assertThat(submit("next")).isEqualTo(4);
-}
+        assertThat(await(first).events().get(0).payload()).isEqualTo(LedgerMachine.input(one));
+        assertThat(await(second).events().get(0).payload()).isEqualTo(LedgerMachine.input(other));
+        assertThat(submit("next")).isEqualTo(4);
+    }
 
-private void assertSnapshotRestores(String node) throws Exception {
-await(group.node(node).snapshot());
-SnapshotStore store = group.snapshotStore(node);
-try (Replica correct = new Replica(LedgerMachine.provider("plain").create(), 1 << 10)) {
-SnapshotFile.read(store.files().get(0), store.identity(), (version, in) -> correct.restoreSnapshot(in));
-assertThat(correct.sequence()).isEqualTo(1);
-}
-}
+    private void assertSnapshotRestores(String node) throws Exception {
+        await(group.node(node).snapshot());
+        SnapshotStore store = group.snapshotStore(node);
+        try (Replica correct = new Replica(LedgerMachine.provider("plain").create(), 1 << 10)) {
+            SnapshotFile.read(store.files().get(0), store.identity(), (version, in) -> correct.restoreSnapshot(in));
+            assertThat(correct.sequence()).isEqualTo(1);
+        }
+    }
 
-/** Returns the ledger's count. */
-private long submit(String input) {
-return ByteBuffer.wrap(await(client.submit(LedgerMachine.input(input))).reply()).getLong();
-}
+    /** Returns the ledger's count. */
+    private long submit(String input) {
+        return ByteBuffer.wrap(await(client.submit(LedgerMachine.input(input))).reply())
+                .getLong();
+    }
 
-private Execution execution(String node) {
-return group.node(node).parts().execution();
-}
+    private Execution execution(String node) {
+        return group.node(node).parts().execution();
+    }
 
-private static <T> T await(CompletableFuture<T> future) {
-return future.orTimeout(TestGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
-}
+    private static <T> T await(CompletableFuture<T> future) {
+        return future.orTimeout(TestGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    }
 }

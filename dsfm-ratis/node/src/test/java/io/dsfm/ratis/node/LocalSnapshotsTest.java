@@ -307,8 +307,8 @@ final class LocalSnapshotsTest {
         restart("n1");
 
         NodeParts alone = group.node("n1").parts();
-long index = alone.execution().feed().committed().index();
-alone.log().purge(index);
+        long index = alone.execution().feed().committed().index();
+        alone.log().purge(index);
         assertThat(group.node("n1").parts().storage().log().appliedIndex()).isLessThan(index);
         group.startAllOf("n2", "n3");
 

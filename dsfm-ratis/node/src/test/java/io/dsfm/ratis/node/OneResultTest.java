@@ -232,10 +232,10 @@ final class OneResultTest {
             }
 
             wrong.resume();
-var problems = group.node("n1").parts().storage().snapshotProblems();
-eventually("n1 is asked for a snapshot", () -> problems.isOwnFailing() || wrong.rebuilds() > 0);
-assertThat(wrong.rebuilds()).as("copies of an unconfirmed state").isZero();
-group.start("n3");
+            var problems = group.node("n1").parts().storage().snapshotProblems();
+            eventually("n1 is asked for a snapshot", () -> problems.isOwnFailing() || wrong.rebuilds() > 0);
+            assertThat(wrong.rebuilds()).as("copies of an unconfirmed state").isZero();
+            group.start("n3");
 
             eventually("n2 is rebuilt", () -> wrong.rebuilds() > 0 && wrong.isTrusted());
             assertThat(count(client.submit(input("next")))).isEqualTo(isPending ? 3 : 2);

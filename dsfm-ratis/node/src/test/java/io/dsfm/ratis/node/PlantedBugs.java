@@ -25,113 +25,122 @@ import java.util.stream.Stream;
  * {@code differ b} and {@code drift b} make that variant throw, reply wrongly, or have another digest from then on.
  */
 final class PlantedBugs implements AutoCloseable {
-enum Symptom {
-THROWS,
-HANGS,
-/** Takes longer than a quick digest may. */
-SLOW,
-/** For the snapshot methods: the ledger's count is lost. */
-FORGETS
-}
+    enum Symptom {
+        THROWS,
+        HANGS,
+        /** Takes longer than a quick digest may. */
+        SLOW,
+        /** For the snapshot methods: the ledger's count is lost. */
+        FORGETS
+    }
 
-private final Map<String, Symptom> bugs = new ConcurrentHashMap<>();
-private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final Map<String, Symptom> bugs = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-void plant(String variant, String method, Symptom symptom) {
-bugs.put(variant + "." + method, symptom);
-}
+    void plant(String variant, String method, Symptom symptom) {
+        bugs.put(variant + "." + method, symptom);
+    }
 
-void fixAll() {
-bugs.clear();
-}
+    void fixAll() {
+        bugs.clear();
+    }
 
-StateMachineCatalog catalog() {
-return new StateMachineCatalog(Stream.of("a", "b", "c").<StateMachineProvider>map(Provider::new).toList());
-}
+    StateMachineCatalog catalog() {
+        return new StateMachineCatalog(Stream.of("a", "b", "c")
+                .<StateMachineProvider>map(Provider::new)
+                .toList());
+    }
 
-/** Ends the calls that hang. */
-@Override
-public void close() {
-closed.complete(null);
-}
+    /** Ends the calls that hang. */
+    @Override
+    public void close() {
+        closed.complete(null);
+    }
 
-private final class Provider implements StateMachineProvider {
-private final String variant;
+    private final class Provider implements StateMachineProvider {
+        private final String variant;
 
-Provider(String variant) {
-this.variant = variant;
-}
+        Provider(String variant) {
+            this.variant = variant;
+        }
 
-@Override
-public String application() {
-return LedgerMachine.APPLICATION;
-}
+        @Override
+        public String application() {
+            return LedgerMachine.APPLICATION;
+        }
 
-@Override
-public String variant() {
-return variant;
-}
+        @Override
+        public String variant() {
+            return variant;
+        }
 
-@Override
-public int specificationVersion() {
-return 1;
-}
+        @Override
+        public int specificationVersion() {
+            return 1;
+        }
 
-@Override
-public StateMachine create() {
-strike("create");
-StateMachine ledger = LedgerMachine.provider("undoing").create();
-AtomicLong drift = new AtomicLong();
-return (StateMachine) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {StateMachine.class, Revertible.class}, (proxy, method, arguments) -> {
-try {
-return call(ledger, drift, method, arguments);
-} catch (InvocationTargetException e) {
-throw e.getCause();
-}
-});
-}
+        @Override
+        public StateMachine create() {
+            strike("create");
+            StateMachine ledger = LedgerMachine.provider("undoing").create();
+            AtomicLong drift = new AtomicLong();
+            return (StateMachine) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {StateMachine.class, Revertible.class},
+                    (proxy, method, arguments) -> {
+                        try {
+                            return call(ledger, drift, method, arguments);
+                        } catch (InvocationTargetException e) {
+                            throw e.getCause();
+                        }
+                    });
+        }
 
-private Object call(StateMachine ledger, AtomicLong drift, Method method, Object[] arguments) throws Exception {
-String name = method.getName();
-if (strike(name) == Symptom.FORGETS) {
-forget(ledger, arguments[0]);
-return null;
-}
-String input = name.equals("execute") ? StandardCharsets.UTF_8.decode(((ByteBuffer) arguments[1]).duplicate()).toString() : "";
-if (input.equals("throw " + variant)) {
-throw new IllegalStateException("injected");
-} else if (input.equals("differ " + variant)) {
-arguments[1] = ByteBuffer.wrap(LedgerMachine.input("wrong in " + variant));
-} else if (input.equals("drift " + variant)) {
-drift.incrementAndGet();
-}
-return name.equals("digest") ? (Object) (ledger.digest() + drift.get()) : method.invoke(ledger, arguments);
-}
+        private Object call(StateMachine ledger, AtomicLong drift, Method method, Object[] arguments) throws Exception {
+            String name = method.getName();
+            if (strike(name) == Symptom.FORGETS) {
+                forget(ledger, arguments[0]);
+                return null;
+            }
+            String input = name.equals("execute")
+                    ? StandardCharsets.UTF_8
+                            .decode(((ByteBuffer) arguments[1]).duplicate())
+                            .toString()
+                    : "";
+            if (input.equals("throw " + variant)) {
+                throw new IllegalStateException("injected");
+            } else if (input.equals("differ " + variant)) {
+                arguments[1] = ByteBuffer.wrap(LedgerMachine.input("wrong in " + variant));
+            } else if (input.equals("drift " + variant)) {
+                drift.incrementAndGet();
+            }
+            return name.equals("digest") ? (Object) (ledger.digest() + drift.get()) : method.invoke(ledger, arguments);
+        }
 
-private Symptom strike(String method) {
-Symptom symptom = bugs.get(variant + "." + method);
-if (symptom == Symptom.THROWS) {
-throw new IllegalStateException("injected in " + method);
-} else if (symptom == Symptom.HANGS) {
-closed.join();
-} else if (symptom == Symptom.SLOW) {
-closed.copy().completeOnTimeout(null, 10, TimeUnit.MILLISECONDS).join();
-}
-return symptom;
-}
-}
+        private Symptom strike(String method) {
+            Symptom symptom = bugs.get(variant + "." + method);
+            if (symptom == Symptom.THROWS) {
+                throw new IllegalStateException("injected in " + method);
+            } else if (symptom == Symptom.HANGS) {
+                closed.join();
+            } else if (symptom == Symptom.SLOW) {
+                closed.copy().completeOnTimeout(null, 10, TimeUnit.MILLISECONDS).join();
+            }
+            return symptom;
+        }
+    }
 
-private static void forget(StateMachine ledger, Object stream) throws IOException {
-if (stream instanceof InputStream in) {
-ledger.restoreSnapshot(new ByteArrayInputStream(withoutCount(in.readAllBytes())));
-} else {
-ByteArrayOutputStream whole = new ByteArrayOutputStream();
-ledger.writeSnapshot(whole);
-((OutputStream) stream).write(withoutCount(whole.toByteArray()));
-}
-}
+    private static void forget(StateMachine ledger, Object stream) throws IOException {
+        if (stream instanceof InputStream in) {
+            ledger.restoreSnapshot(new ByteArrayInputStream(withoutCount(in.readAllBytes())));
+        } else {
+            ByteArrayOutputStream whole = new ByteArrayOutputStream();
+            ledger.writeSnapshot(whole);
+            ((OutputStream) stream).write(withoutCount(whole.toByteArray()));
+        }
+    }
 
-private static byte[] withoutCount(byte[] snapshot) {
-return ByteBuffer.wrap(snapshot).putLong(0, 0).array();
-}
+    private static byte[] withoutCount(byte[] snapshot) {
+        return ByteBuffer.wrap(snapshot).putLong(0, 0).array();
+    }
 }

@@ -10,7 +10,6 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Arbitration;
 import io.dsfm.ratis.config.NodeConfig.Dispute;
-import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.proto.InstanceStatus;
 import java.nio.ByteBuffer;
@@ -224,14 +223,14 @@ final class QuarantineTest {
                 eventually("both have caught up", () -> stalled.progress().sequence() == 5);
                 stalled.pause();
                 submit(client, "without it", 5);
-                eventually("it is quarantined", () -> stalled.state() == State.LAGGING);
+                eventually("it is quarantined", () -> stalled.life().isQuarantined());
                 stalled.resume();
                 submit(client, "after", 5);
             }
             List<Long> digests = group.digestsAt(15);
             assertThat(digests).hasSize(6).containsOnly(digests.get(0));
             awaitAllTrusted(group, leader);
-assertThat(stalled.rebuilds()).as("rebuilds of a slow instance").isZero();
+            assertThat(stalled.rebuilds()).as("rebuilds of a slow instance").isZero();
         }
     }
 

@@ -194,11 +194,11 @@ final class RestoringNodeTest {
 
     @Test
     void aFailedRestoreFailsTheStartAndReleasesTheDataDirectory() throws Exception {
-group.start();
-submit(INPUTS);
-String victim = group.othersThan(group.awaitLeader()).get(0);
-group.compact(victim); // or it would replay its log
-group.stop(victim);
+        group.start();
+        submit(INPUTS);
+        String victim = group.othersThan(group.awaitLeader()).get(0);
+        group.compact(victim); // or it would replay its log
+        group.stop(victim);
         DsfmNode node = group.launch(victim, catalog(() -> {
             throw new IOException("injected");
         }));

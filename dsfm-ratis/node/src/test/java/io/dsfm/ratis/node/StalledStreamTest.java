@@ -2,15 +2,15 @@ package io.dsfm.ratis.node;
 
 import static io.dsfm.ratis.node.LedgerMachine.input;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.ResultStream;
 import io.dsfm.ratis.client.StreamOptions;
-import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.network.gateway.StreamSink;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
-import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribe;
 import io.dsfm.ratis.proto.Subscribed;
@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -71,24 +72,31 @@ final class StalledStreamTest {
     }
 
     @Test
-    void aCutOffNodeServesOnlyItsRetainedResults() throws Exception {
-        try (TestGroup group = start("plain");
-                GroupClient client = group.client()) {
-            HostPort address = group.config("n3").self().clientAddress();
-            RawStream waiting = RawStream.subscribe(address, 1);
-            client.submit(input("one")).join();
-            assertThat(waiting.next().sequence()).isEqualTo(1);
-
+    void aCutOffNodeDoesNotHideThatTheOthersHaveDroppedTheResults() throws Exception {
+        NodeConfig.Stream briefly = new NodeConfig.Stream(4, 1 << 20, 0, 0, TIMEOUT);
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain")
+                .with(briefly)
+                .start()) {
+            group.lead("n1");
+            group.awaitCaughtUp();
             group.isolate("n3");
+            try (GroupClient client = group.clientOf("n1")) {
+                TestGroup.eventually(
+                        "the first result is dropped",
+                        () -> client.submit(input("next")).join().sequence() > 0
+                                && Stream.of("n1", "n2")
+                                        .allMatch(node -> group.node(node).parts().execution().stream()
+                                                        .oldest()
+                                                > 1));
+            }
+            TestGroup.eventually(
+                    "n3 misses its leader",
+                    () -> group.node("n3").parts().group().catchUp().leaderId() == null);
 
-            assertThat(waiting.ended().getReason()).isEqualTo(StreamEndReason.STREAM_TOO_MANY);
-            assertThat(RawStream.subscribe(address, 2).isConfirmed())
-                    .as("a redirect without a confirmation")
-                    .isFalse();
-            assertThat(RawStream.subscribe(address, 1).next().sequence()).isEqualTo(1);
-            RawStream filtered = RawStream.subscribe(
-                    address, Subscribe.newBuilder().setFromSequence(1).addEventTypes(77));
-            assertThat(filtered.ended().getResumeSequence()).isEqualTo(2);
+            try (ResultStream stream = subscribeAtN3(group)) {
+                assertThatThrownBy(() -> stream.take(TIMEOUT), "the end of the stream")
+                        .hasMessageContaining("TOO_OLD");
+            }
             group.heal();
         }
     }

@@ -443,17 +443,17 @@ public final class TestGroup implements AutoCloseable {
         }
     }
 
-/** Leaves a node with one snapshot, and without the start of its log. */
-void compact(String node) throws Exception {
-NodeParts parts = node(node).parts();
-awaitCaughtUp();
-parts.log().closeSegment();
-client().close(); // adds an entry to the next segment
-awaitCaughtUp();
-long index = node(node).snapshot().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-parts.snapshotParts().snapshots().deleteBefore(index);
-eventually(node + " has purged its log", () -> !parts.execution().feed().continuesFrom(0));
-}
+    /** Leaves a node with one snapshot, and without the start of its log. */
+    void compact(String node) throws Exception {
+        NodeParts parts = node(node).parts();
+        awaitCaughtUp();
+        parts.log().closeSegment();
+        client().close(); // adds an entry to the next segment
+        awaitCaughtUp();
+        long index = node(node).snapshot().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        parts.snapshotParts().snapshots().deleteBefore(index);
+        eventually(node + " has purged its log", () -> !parts.execution().feed().continuesFrom(0));
+    }
 
     /** Lists a directory in a node's Raft storage, which unlike a walk is safe while the node deletes files. */
     List<Path> raftFiles(String node, String folder, String pattern) {

@@ -236,11 +236,11 @@ final class FallbackTest extends ReplayedGroup {
             assertThat(released("n1")).isEqualTo(1);
             late.resume();
 
-assertThat(count(client, "good")).isEqualTo(3);
-group.stop("n2");
-group.heal();
-group.start("n2"); // the rebuild needs a majority to confirm the state
-awaitRebuilt("n1", 3);
+            assertThat(count(client, "good")).isEqualTo(3);
+            group.stop("n2");
+            group.heal();
+            group.start("n2"); // the rebuild needs a majority to confirm the state
+            awaitRebuilt("n1", 3);
         }
     }
 

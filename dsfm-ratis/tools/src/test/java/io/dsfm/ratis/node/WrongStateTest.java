@@ -122,21 +122,17 @@ final class WrongStateTest {
         assertThat(execution("n2").alarm().quarantines()).isZero();
     }
 
+    @Test
+    void aStateThatNoMajorityCanConfirmIsNotStored() throws Exception {
+        start(Dispute.HALT, NEVER, "plain", "drifting", "plain");
+        submit(1);
+        group.awaitCaughtUp();
+        group.stop("n3");
+        group.stop("n1");
 
-
-
-
-@Test
-void aStateThatNoMajorityCanConfirmIsNotStored() throws Exception {
-start(Dispute.HALT, NEVER, "plain", "drifting", "plain");
-submit(1);
-group.awaitCaughtUp();
-group.stop("n3");
-group.stop("n1");
-
-assertThatThrownBy(() -> await(take("n2"))).hasMessageContaining("no majority");
-assertThat(group.node("n2").parts().storage().store().files()).isEmpty();
-}
+        assertThatThrownBy(() -> await(take("n2"))).hasMessageContaining("no majority");
+        assertThat(group.node("n2").parts().storage().store().files()).isEmpty();
+    }
 
     @Test
     void aTieHaltsThroughARestartUntilAStateIsChosen() throws Exception {

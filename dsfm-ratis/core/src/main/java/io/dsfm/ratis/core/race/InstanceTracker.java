@@ -74,13 +74,13 @@ final class InstanceTracker {
 
     /** Whether an instance holds up results, and lags behind another by more than {@code stallNanos}. */
     boolean isStalled(int instance, OutcomeRing ring, long decided, long nowNanos, long stallNanos) {
-        // A rebuilt instance that is still replaying holds up nothing but a fallback.
+        // A rebuilt instance that is still replaying holds up only a fallback, or a result that needs agreement.
         boolean isReplaying = offered[instance] < admittedAt[instance];
         long due = (isReplaying ? Math.max(offered[instance], decided) : offered[instance]) + 1;
         OutcomeSet next = ring.at(due);
         long sinceNanos = isCatchingUp[instance] ? Math.max(next.firstNanos, lastNanos[instance]) : next.firstNanos;
         boolean isLate = next.position == due && nowNanos - sinceNanos > stallNanos;
-        return isTrusted[instance] && isLate && (!isReplaying || next.fallback(isTrusted) != null);
+        return isTrusted[instance] && isLate && (!isReplaying || needed > 1 || next.fallback(isTrusted) != null);
     }
 
     /**

@@ -545,11 +545,12 @@ public final class Instance implements Runnable {
     private boolean tryEndLag() {
         boolean isCommitted = feed.committed().index() >= replica.lastIndex(); // read before the term
         boolean isInLog = feed.isOpen() && feed.termAt(replica.lastIndex()) == replica.lastTerm();
-        if (isInLog && !isCommitted) {
+        // Without a trusted instance, the node cannot win the election that the commit may need.
+        if (isInLog && !isCommitted && leadLimit.instances().stream().anyMatch(Instance::isTrusted)) {
             return false;
         }
         feed.restartReader(ordinal);
-        life.onLagEnded(isInLog);
+        life.onLagEnded(isInLog && isCommitted);
         return true;
     }
 

@@ -73,7 +73,7 @@ final class Rebuilder {
             Replica standby = replacement.inherit();
             return standby == null ? store.restore(feed.committed().index()) : standby;
         } catch (VersionException | OutOfMemoryError e) {
-throw e; // the instance reports it
+            throw e; // the instance reports it
         } catch (IOException | RuntimeException | Error e) {
             if (e instanceof MachineLostException) {
                 store.allowMoreTime();

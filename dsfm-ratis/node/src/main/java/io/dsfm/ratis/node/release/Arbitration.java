@@ -259,6 +259,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
             } else if (next instanceof OutcomeQueue.Rebuilt rebuilt) {
                 takeTruncation();
                 readmit(instance, rebuilt);
+                arbiter.excuse(instance.ordinal(), nowNanos); // its stall timeout starts now
             } else if (next instanceof OutcomeQueue.Replayed replayed) {
                 isRebuildWrong[instance.ordinal()] |= arbiter.hasSucceeded(replayed.fallback());
             } else if (next instanceof OutcomeQueue.Contradicted contradicted) {

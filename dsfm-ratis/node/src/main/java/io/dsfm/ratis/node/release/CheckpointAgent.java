@@ -269,10 +269,8 @@ public final class CheckpointAgent {
 
     /** Returns why no results are released, or null. */
     @Nullable
-
     Wait problem() {
         return Wait.ofResults(
                 feed.decisions(), rule.needsReplay(), arbitration.isHalted(), rule.hold(), arbitration.states.hold());
-        
     }
 }

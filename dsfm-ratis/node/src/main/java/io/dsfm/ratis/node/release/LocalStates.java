@@ -114,5 +114,4 @@ public final class LocalStates {
     public boolean isDisputed() {
         return hold.isDispute();
     }
-
 }

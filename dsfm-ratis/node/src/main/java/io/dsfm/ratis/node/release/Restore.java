@@ -184,8 +184,8 @@ public final class Restore {
             try {
                 replica.restoreSnapshot(version, new WatchedInput(in, watcher));
             } catch (VersionException | MachineLostException | OutOfMemoryError | IOError e) {
-throw e;
-} catch (IOException | RuntimeException | Error e) {
+                throw e;
+            } catch (IOException | RuntimeException | Error e) {
                 if (isUnwanted.getAsBoolean()) {
                     throw e;
                 }
@@ -245,7 +245,8 @@ throw e;
                     .toList();
             if (waiting.isInterrupted() && !busy.isEmpty() || busy.stream().anyMatch(Instance::isEnded)) {
                 throw new IOException(
-                        "cannot restore the snapshot: no reply, because the thread has stopped or the node is shutting down: instance=" + busy.get(0));
+                        "cannot restore the snapshot: no reply, because the thread has stopped or the node is shutting down: instance="
+                                + busy.get(0));
             }
             boolean hasState =
                     started.values().stream().anyMatch(each -> each.isDone() && !each.isCompletedExceptionally());

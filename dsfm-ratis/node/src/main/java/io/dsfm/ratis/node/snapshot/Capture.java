@@ -32,11 +32,11 @@ final class Capture {
 
     private static final int ATTEMPTS_MAX = 32;
 
-/** Bounds the guess, since the first round trip includes the wait for a silent voter. */
-private static final long FIRST_LEAD_MAX = 32;
+    /** Bounds the guess, since the first round trip includes the wait for a silent voter. */
+    private static final long FIRST_LEAD_MAX = 32;
 
-/** An appointment at this index costs no digest, and only shows who is willing. */
-private static final long NEVER = Long.MAX_VALUE - 1;
+    /** An appointment at this index costs no digest, and only shows who is willing. */
+    private static final long NEVER = Long.MAX_VALUE - 1;
 
     /** Runs on the writer's thread. */
     interface Task<T> {
@@ -69,9 +69,9 @@ private static final long NEVER = Long.MAX_VALUE - 1;
         steps.report(() -> "agreeing with the voters on the snapshot's last entry");
         try {
             // A first guess from one round trip, because a late appointment can waste a slow digest.
-long before = lastIndex();
-appoint(NEVER);
-long lead = Math.min(FIRST_LEAD_MAX, 2 * Math.max(0, lastIndex() - before));
+            long before = lastIndex();
+            appoint(NEVER);
+            long lead = Math.min(FIRST_LEAD_MAX, 2 * Math.max(0, lastIndex() - before));
             for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
                 long index = lastIndex() + lead;
                 Confirmation.Answer answer = appoint(index);
@@ -149,9 +149,9 @@ long lead = Math.min(FIRST_LEAD_MAX, 2 * Math.max(0, lastIndex() - before));
             case PENDING -> Standing.PENDING;
             case CONFIRMED -> Standing.SOUND;
             case UNCONFIRMED -> {
-steps.isUnconfirmed = true;
-yield Standing.VOID;
-}
+                steps.isUnconfirmed = true;
+                yield Standing.VOID;
+            }
         };
     }
 }

@@ -60,8 +60,9 @@ final class JobSteps {
     private final AtomicLong steps = new AtomicLong();
     private final Headway headway = new Headway();
 
-/** Whether the state was written, but got no majority. */
-volatile boolean isUnconfirmed;
+    /** Whether the state was written, but got no majority. */
+    volatile boolean isUnconfirmed;
+
     private volatile Supplier<CommandProgress> progress = () -> working("starting a snapshot");
 
     /** The attempt has been overtaken by events. Nothing is wrong with this node, and another attempt can succeed. */
@@ -269,20 +270,26 @@ volatile boolean isUnconfirmed;
                 .orElse(0);
     }
 
-/** Waits until each trusted instance is between two entries, and so is not restoring an older snapshot. */
-void awaitRollbacks() {
-for (Instance instance : execution.instances()) {
-long sinceNanos = System.nanoTime();
-try {
-await(instance.execute(replica -> true), () -> !instance.isTrusted() || isCancelled() || System.nanoTime() - sinceNanos > execution.release().stallNanos());
-} catch (IOException e) {
-// It is not trusted, or it hangs. An instance that loses its snapshot starts again with the newer one.
-}
-}
-}
+    /** Waits until each trusted instance is between two entries, and so is not restoring an older snapshot. */
+    void awaitRollbacks() {
+        for (Instance instance : execution.instances()) {
+            long sinceNanos = System.nanoTime();
+            try {
+                await(
+                        instance.execute(replica -> true),
+                        () -> !instance.isTrusted()
+                                || isCancelled()
+                                || System.nanoTime() - sinceNanos
+                                        > execution.release().stallNanos());
+            } catch (IOException e) {
+                // It is not trusted, or it hangs. An instance that loses its snapshot starts again with the newer one.
+            }
+        }
+    }
 
     private void requireNoHalt() throws NothingToTakeException {
-        if (execution.release().isHalted() || execution.release().states().hold().refusesRequests()) {
+        if (execution.release().isHalted()
+                || execution.release().states().hold().refusesRequests()) {
             throw new NothingToTakeException("the state is disputed; see 'dsfm dispute'");
         }
     }

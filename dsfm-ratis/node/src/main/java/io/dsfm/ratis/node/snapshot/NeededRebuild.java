@@ -56,6 +56,7 @@ public final class NeededRebuild {
     private final NodeRebuild nodeRebuild;
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final Headway releases = new Headway();
+    private final RebuildBackoff retries = new RebuildBackoff();
 
     /** The state that each instance was last given. If it has failed again, the same state would not help. */
     private final Map<Instance, Attempt> attempts = new HashMap<>();
@@ -64,7 +65,7 @@ public final class NeededRebuild {
 
     private int fetches;
 
-private record Attempt(Input.Checkpoint result, long decisionIndex) {}
+    private record Attempt(Input.Checkpoint result, long decisionIndex) {}
 
     public NeededRebuild(
             Leadership leadership,
@@ -106,15 +107,14 @@ private record Attempt(Input.Checkpoint result, long decisionIndex) {}
                     JobSteps.await(execution.release().checkpoints().lastReleased(), this::isStopped);
             Attempt attempt = new Attempt(result, execution.feed().decisions().lastIndex());
             List<Instance> waiting = execution.instances().stream()
-                    .filter(each -> !attempt.equals(attempts.get(each))
-                            && !ReleasedStates.failsAfter(each, result)
-                            && wantsState(each))
+                    .filter(each -> canHelp(each, attempt) && wantsState(each))
                     .toList();
             if (releases.idleNanos(result.sequence(), System.nanoTime()) < STANDSTILL_NANOS || waiting.isEmpty()) {
                 return;
             }
             boolean isDone = execution.instances().size() > 1 ? tryFromOwn(result, waiting) : tryFromVoters(result);
             if (isDone) {
+                retries.onAttempt(System.nanoTime(), System.nanoTime());
                 waiting.forEach(instance -> attempts.put(instance, attempt));
             }
         } catch (IOException | RuntimeException e) {
@@ -126,6 +126,19 @@ private record Attempt(Input.Checkpoint result, long decisionIndex) {}
                         "cannot rebuild from the last released result, will retry: " + e.getMessage());
             }
         }
+    }
+
+    /** An instance that has thrown in a later call may still supply the outputs before it, which its quarantine has discarded. */
+    private boolean canHelp(Instance instance, Attempt attempt) {
+        boolean isFirst = !attempt.equals(attempts.get(instance));
+        long released = attempt.result().sequence();
+        if (!ReleasedStates.failsAfter(instance, released)) {
+            return isFirst;
+        }
+        return execution.instances().size() > 1
+                && instance.state() == InstanceLife.State.STOPPED
+                && ReleasedStates.failsAfter(instance, released + 1)
+                && (isFirst || retries.isDue(System.nanoTime()));
     }
 
     private boolean isStopped() {
@@ -168,14 +181,14 @@ private record Attempt(Input.Checkpoint result, long decisionIndex) {}
         Map<String, Peer.ReleasedStateReport> reports = poll(result, true);
         OptionalLong digest = StateCount.confirmed(votes(reports), voters, ignoresAbsent);
         List<Map.Entry<String, Peer.ReleasedStateReport>> sources = new ArrayList<>(reports.entrySet());
-Collections.rotate(sources, fetches); // the last source may have written bad bytes
-for (Map.Entry<String, Peer.ReleasedStateReport> report : sources) {
+        Collections.rotate(sources, fetches); // the last source may have written bad bytes
+        for (Map.Entry<String, Peer.ReleasedStateReport> report : sources) {
             EntryId entry = PeerCodec.decode(report.getValue().getEntry());
             boolean isConfirmed = digest.isPresent()
                     && PeerCodec.decode(report.getValue().getVote()).equals(StateVote.of(digest.getAsLong()));
             if (isConfirmed && entry.index() <= execution.feed().committed().index()) {
                 fetches++;
-SnapshotName copy = fetch(report.getKey(), entry);
+                SnapshotName copy = fetch(report.getKey(), entry);
                 nodeRebuild.restore(new ReleasedState(copy, result, digest.getAsLong(), choiceIndex), report.getKey());
                 return true;
             }
@@ -214,10 +227,10 @@ SnapshotName copy = fetch(report.getKey(), entry);
         return reports;
     }
 
-/** A node that merely lacks a usable snapshot has shown no fault, so the faulty variant may be among the others. */
-private StateVote ownVote() {
-return execution.isUnloaded() ? StateVote.MISSING : StateVote.NO_SAY;
-}
+    /** A node that merely lacks a usable snapshot has shown no fault, so the faulty variant may be among the others. */
+    private StateVote ownVote() {
+        return execution.isUnloaded() ? StateVote.MISSING : StateVote.NO_SAY;
+    }
 
     private static List<List<StateVote>> votes(Map<String, Peer.ReleasedStateReport> reports) {
         return reports.values().stream()

@@ -100,7 +100,7 @@ final class ReleasedStates {
     /** A node that is still executing may yet complete the majority, which is cheaper than a replay. */
     private StateVote prospect(Input.Checkpoint result) {
         if (execution.isLoading() || execution.release().checkpoints().needsReplay()) {
-return execution.release().checkpoints().hasLostChoice() ? StateVote.NO_SAY : StateVote.MISSING;
+            return execution.release().checkpoints().hasLostChoice() ? StateVote.NO_SAY : StateVote.MISSING;
         }
         if (witnesses(result).isEmpty()) {
             boolean isFaulty = execution.isStalled()
@@ -114,10 +114,10 @@ return execution.release().checkpoints().hasLostChoice() ? StateVote.NO_SAY : St
                 : StateVote.MISSING;
     }
 
-    /** Whether the instance has thrown or hangs in a call after this result. */
-    static boolean failsAfter(Instance instance, Input.Checkpoint result) {
+    /** Whether the instance has thrown or hangs in a call after this sequence. */
+    static boolean failsAfter(Instance instance, long sequence) {
         Fault fault = instance.faults().current();
-        return fault != null && fault.call().isSkippable() && fault.call().sequence() > result.sequence();
+        return fault != null && fault.call().isSkippable() && fault.call().sequence() > sequence;
     }
 
     /** Returns the instances that have computed the result and are not stuck, the trusted ones first. */
@@ -125,7 +125,7 @@ return execution.release().checkpoints().hasLostChoice() ? StateVote.NO_SAY : St
         return execution.instances().stream()
                 .filter(each -> each.isTrusted()
                         ? each.faults().current() == null && each.progress().sequence() >= result.sequence()
-                        : each.state() == InstanceLife.State.STOPPED && failsAfter(each, result))
+                        : each.state() == InstanceLife.State.STOPPED && failsAfter(each, result.sequence()))
                 .sorted(Comparator.comparing(each -> !each.isTrusted()))
                 .toList();
     }
@@ -137,13 +137,13 @@ return execution.release().checkpoints().hasLostChoice() ? StateVote.NO_SAY : St
             List<ReleasedState> states = new CopyOnWriteArrayList<>();
             for (Instance witness : witnesses) {
                 try {
-JobSteps.await(witness.rewind(() -> replay(witness, result, file, states)), witness::isEnded);
-} catch (IOException e) {
-if (witness.isTrusted()) {
-throw e;
-}
-LOG.warn("a stopped instance cannot confirm the state: instance={}, {}", witness, e.getMessage());
-}
+                    JobSteps.await(witness.rewind(() -> replay(witness, result, file, states)), witness::isEnded);
+                } catch (IOException e) {
+                    if (witness.isTrusted()) {
+                        throw e;
+                    }
+                    LOG.warn("a stopped instance cannot confirm the state: instance={}, {}", witness, e.getMessage());
+                }
             }
             if (states.stream().distinct().count() != 1) {
                 throw new IOException("the instances do not agree on it: instances=" + witnesses);

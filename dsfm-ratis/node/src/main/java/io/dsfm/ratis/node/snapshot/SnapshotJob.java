@@ -77,7 +77,9 @@ final class SnapshotJob {
             SnapshotStore store,
             JobSteps steps,
             SnapshotWriters writers,
-            TrialRestores trials, TrialRestores.Kind trial, boolean isPausing) {
+            TrialRestores trials,
+            TrialRestores.Kind trial,
+            boolean isPausing) {
         this.writers = writers;
         this.trials = trials;
         this.trial = trial;
@@ -114,10 +116,10 @@ final class SnapshotJob {
             return null;
         }
         trials.requireHope(trial);
-// Without trials, the variants take turns, even if only one of them can freeze.
-boolean takesTurns = trial == TrialRestores.Kind.NONE && trials.hasSeveralVariants();
-List<Instance> candidates = writers.candidates();
-for (Instance instance : takesTurns ? candidates.stream().limit(1).toList() : candidates) {
+        // Without trials, the variants take turns, even if only one of them can freeze.
+        boolean takesTurns = trial == TrialRestores.Kind.NONE && trials.hasSeveralVariants();
+        List<Instance> candidates = writers.candidates();
+        for (Instance instance : takesTurns ? candidates.stream().limit(1).toList() : candidates) {
             if (steps.call(instance, SnapshotJob::freezesQuickly)) {
                 steps.awaitExecuted(() -> instance);
                 Frozen frozen =
@@ -180,7 +182,7 @@ for (Instance instance : takesTurns ? candidates.stream().limit(1).toList() : ca
         try {
             steps.awaitCommitted(draft.file().stored().index(), draft.sequence(), draft.position(), draft.standing());
             trials.run(trial, draft.file().file(), writer, steps);
-awaitCommitted(draft); // again, since the instance may have to replay
+            awaitCommitted(draft); // again, since the instance may have to replay
             return draft;
         } catch (IOException | RuntimeException | Error e) {
             store.discard(draft.file());

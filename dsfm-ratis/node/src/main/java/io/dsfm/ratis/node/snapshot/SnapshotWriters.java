@@ -27,9 +27,9 @@ final class SnapshotWriters {
     private final Set<Instance> failed = new HashSet<>();
 
     /** The instances that cannot restore their own snapshot. Their refusal of another's proves nothing. */
-private final Set<Instance> selfRefused = new HashSet<>();
+    private final Set<Instance> selfRefused = new HashSet<>();
 
-private long demotions;
+    private long demotions;
 
     SnapshotWriters(Execution execution) {
         this.execution = execution;
@@ -91,12 +91,12 @@ private long demotions;
         demote(writer);
     }
 
-/** Gives the writers that this instance may have refused another attempt. */
-synchronized void onSelfRefused(Instance instance) {
-if (selfRefused.add(instance)) {
-failed.clear();
-}
-}
+    /** Gives the writers that this instance may have refused another attempt. */
+    synchronized void onSelfRefused(Instance instance) {
+        if (selfRefused.add(instance)) {
+            failed.clear();
+        }
+    }
 
     /** Prefers the other instances from now on. */
     synchronized void demote(Instance instance) {

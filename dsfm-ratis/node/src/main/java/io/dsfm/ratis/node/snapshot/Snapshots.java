@@ -55,8 +55,8 @@ public final class Snapshots {
 
     private static final int HANG_STALLS = 3;
 
-/** A snapshot fails once this many attempts in a row were written in vain. */
-private static final int UNCONFIRMED_MAX = 4;
+    /** A snapshot fails once this many attempts in a row were written in vain. */
+    private static final int UNCONFIRMED_MAX = 4;
 
     private final NodeConfig.Snapshots policy;
     private final SnapshotStore store;
@@ -68,7 +68,7 @@ private static final int UNCONFIRMED_MAX = 4;
     private final SnapshotProblems problems;
     private final Runnable beforeSeal;
     private final SnapshotWriters writers;
-private final AtomicInteger unconfirmed = new AtomicInteger();
+    private final AtomicInteger unconfirmed = new AtomicInteger();
     final TrialRestores trials;
     final ReleasedStates releasedStates;
     private final RateLimitedWarning warning = new RateLimitedWarning();
@@ -394,7 +394,13 @@ private final AtomicInteger unconfirmed = new AtomicInteger();
             return;
         }
         SnapshotJob started = new SnapshotJob(
-                execution, store, new JobSteps(execution, states, control, neededIndex), writers, trials, trials.next(isLeaderAlone || states == null), isPausing);
+                execution,
+                store,
+                new JobSteps(execution, states, control, neededIndex),
+                writers,
+                trials,
+                trials.next(isLeaderAlone || states == null),
+                isPausing);
         startThread(() -> run(started, drafting));
         job = started;
         isJobLocal = false;
@@ -455,9 +461,9 @@ private final AtomicInteger unconfirmed = new AtomicInteger();
                     .forEach(need -> need.taken().complete(taken));
         } catch (IOException | RuntimeException | Error e) { // a frozen view runs application code on this thread
             if (running.steps().isUnconfirmed && unconfirmed.incrementAndGet() >= UNCONFIRMED_MAX) {
-onSettled();
-onFailed(new Capture.NoMajorityException());
-} else if (e instanceof JobSteps.ObsoleteException || running.isCancelled()) {
+                onSettled();
+                onFailed(new Capture.NoMajorityException());
+            } else if (e instanceof JobSteps.ObsoleteException || running.isCancelled()) {
                 LOG.debug("snapshot abandoned, will retry: {}", e.getMessage());
                 end(false, need -> false);
             } else if (tryOtherWriter(running.writer(), e)) {
@@ -475,9 +481,9 @@ onFailed(new Capture.NoMajorityException());
                 || failure instanceof UncheckedIOException
                 || DiskFault.isEnvironmental(failure);
         if (writer != null) {
-writers.demote(writer); // a variant can also throw what looks like a disk error
-}
-if (writer == null
+            writers.demote(writer); // a variant can also throw what looks like a disk error
+        }
+        if (writer == null
                 || isOfStorage
                 || failure instanceof JobSteps.NothingToTakeException
                 || !trials.hasSeveralVariants()) {
@@ -501,7 +507,7 @@ if (writer == null
 
     private void onSettled() {
         writers.onSettled();
-unconfirmed.set(0);
+        unconfirmed.set(0);
         writeFailure = null;
         isBorrowing = false;
     }

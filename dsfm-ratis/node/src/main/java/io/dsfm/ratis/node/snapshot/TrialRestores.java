@@ -56,10 +56,10 @@ final class TrialRestores {
     private final SnapshotStore store;
     private final SnapshotWriters writers;
     private final IntToLongFunction buildOfVersion;
-/** What the members have told this node as their leader, and what its own leader has told it. */
-private final Map<String, Peer.Trials> members = new ConcurrentHashMap<>();
+    /** What the members have told this node as their leader, and what its own leader has told it. */
+    private final Map<String, Peer.Trials> members = new ConcurrentHashMap<>();
 
-private volatile List<String> leadersVariants = List.of();
+    private volatile List<String> leadersVariants = List.of();
     private final Set<Long> triedBuilds = ConcurrentHashMap.newKeySet();
     private final Map<Long, Integer> failures = new ConcurrentHashMap<>();
     private volatile String lastFailure = "";
@@ -74,43 +74,46 @@ private volatile List<String> leadersVariants = List.of();
         this.buildOfVersion = buildOfVersion;
     }
 
-Peer.Trials describe() {
-Peer.Trials.Builder known = Peer.Trials.newBuilder().addAllVariants(variants());
-long build = build();
-if (triedBuilds.contains(build)) {
-return known.setTriedBuild(build).build();
-}
-return known.setRefusal(failures.containsKey(build) ? lastFailure : "").build();
-}
+    Peer.Trials describe() {
+        Peer.Trials.Builder known = Peer.Trials.newBuilder().addAllVariants(variants());
+        long build = build();
+        if (triedBuilds.contains(build)) {
+            return known.setTriedBuild(build).build();
+        }
+        return known.setRefusal(failures.containsKey(build) ? lastFailure : "").build();
+    }
 
-private Set<String> variants() {
-Set<String> variants = new TreeSet<>();
-execution.instances().forEach(instance -> variants.add(instance.provider().variant()));
-members.values().forEach(member -> variants.addAll(member.getVariantsList()));
-return variants;
-}
+    private Set<String> variants() {
+        Set<String> variants = new TreeSet<>();
+        execution
+                .instances()
+                .forEach(instance -> variants.add(instance.provider().variant()));
+        members.values().forEach(member -> variants.addAll(member.getVariantsList()));
+        return variants;
+    }
 
-void onMember(String node, Peer.Trials report) {
-members.put(node, report);
-learn(report);
-}
+    void onMember(String node, Peer.Trials report) {
+        members.put(node, report);
+        learn(report);
+    }
 
-void onLeader(Peer.Trials poll) {
-leadersVariants = poll.getVariantsList();
-members.clear();
-learn(poll);
-}
+    void onLeader(Peer.Trials poll) {
+        leadersVariants = poll.getVariantsList();
+        members.clear();
+        learn(poll);
+    }
 
-private void learn(Peer.Trials other) {
-if (other.hasTriedBuild()) {
-triedBuilds.add(other.getTriedBuild());
-}
-}
+    private void learn(Peer.Trials other) {
+        if (other.hasTriedBuild()) {
+            triedBuilds.add(other.getTriedBuild());
+        }
+    }
 
     /** Whether the group is known to run more than one variant. */
     boolean hasSeveralVariants() {
         Instance first = execution.instances().get(0);
-        return variants().size() > 1 || leadersVariants.size() > 1
+        return variants().size() > 1
+                || leadersVariants.size() > 1
                 || execution.instances().stream().anyMatch(each -> SnapshotWriters.differ(each, first));
     }
 
@@ -119,22 +122,23 @@ triedBuilds.add(other.getTriedBuild());
         return Digest64.append(buildOfVersion.applyAsLong(version), version);
     }
 
-/**
- * Returns the trial that this node's next snapshot needs.
- *
- * @param isAlone whether no follower can take the snapshot, so that results would wait for a trial in place
- */
-Kind next(boolean isAlone) {
-if (hasSeveralVariants() && allowsSpare && hasRoom()) {
-return Kind.BESIDE;
-}
-return isUntried() && !isAlone ? Kind.IN_PLACE : Kind.NONE;
-}
+    /**
+     * Returns the trial that this node's next snapshot needs.
+     *
+     * @param isAlone whether no follower can take the snapshot, so that results would wait for a trial in place
+     */
+    Kind next(boolean isAlone) {
+        if (hasSeveralVariants() && allowsSpare && hasRoom()) {
+            return Kind.BESIDE;
+        }
+        return isUntried() && !isAlone ? Kind.IN_PLACE : Kind.NONE;
+    }
 
-private boolean isUntried() {
-boolean areServices = execution.instances().stream().noneMatch(each -> each.provider().callTimeLimit().isZero());
-return !areServices && !triedBuilds.contains(build());
-}
+    private boolean isUntried() {
+        boolean areServices = execution.instances().stream()
+                .noneMatch(each -> each.provider().callTimeLimit().isZero());
+        return !areServices && !triedBuilds.contains(build());
+    }
 
     /** Only the old generation counts, since the young one is mostly garbage. A host process's memory is unknown. */
     private boolean hasRoom() {
@@ -147,20 +151,22 @@ return !areServices && !triedBuilds.contains(build());
                 && usedBytes + spareBytes < Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT_MAX;
     }
 
-/** Fails early if this build's snapshots are known not to restore. */
-void requireHope(Kind kind) throws IOException {
-if (kind == Kind.BESIDE || !isUntried()) {
-return;
-}
-if (failures.getOrDefault(build(), 0) >= (kind == Kind.NONE ? 1 : FAILURES_MAX * execution.instances().size())) {
-throw new IOException(lastFailure);
-}
-for (Map.Entry<String, Peer.Trials> member : members.entrySet()) {
-if (!member.getValue().getRefusal().isEmpty() && !hasSeveralVariants()) {
-throw new IOException("on " + member.getKey() + ", " + member.getValue().getRefusal());
-}
-}
-}
+    /** Fails early if this build's snapshots are known not to restore. */
+    void requireHope(Kind kind) throws IOException {
+        if (kind == Kind.BESIDE || !isUntried()) {
+            return;
+        }
+        if (failures.getOrDefault(build(), 0)
+                >= (kind == Kind.NONE ? 1 : FAILURES_MAX * execution.instances().size())) {
+            throw new IOException(lastFailure);
+        }
+        for (Map.Entry<String, Peer.Trials> member : members.entrySet()) {
+            if (!member.getValue().getRefusal().isEmpty() && !hasSeveralVariants()) {
+                throw new IOException(
+                        "on " + member.getKey() + ", " + member.getValue().getRefusal());
+            }
+        }
+    }
 
     /**
      * Returns once an instance's variant has restored the file.
@@ -175,20 +181,23 @@ throw new IOException("on " + member.getKey() + ", " + member.getValue().getRefu
         long build = build();
         List<String> refusals = new ArrayList<>();
         List<Instance> readers = writers.readersOf(writer);
-for (Instance reader : readers) {
-String refusal = refusalOf(reader, kind, file, steps);
-if (refusal == null) {
-if (writer != null && triedBuilds.add(build)) {
-LOG.info("this build's first snapshot has passed a trial restore: writer={}, reader={}", writer, reader);
-}
-return;
-}
-refusals.add(refusal);
-}
-if (writer != null && !readers.contains(writer) && refusalOf(writer, kind, file, steps) != null) {
-writers.onSelfRefused(writer);
-}
-if (refusals.isEmpty()) {
+        for (Instance reader : readers) {
+            String refusal = refusalOf(reader, kind, file, steps);
+            if (refusal == null) {
+                if (writer != null && triedBuilds.add(build)) {
+                    LOG.info(
+                            "this build's first snapshot has passed a trial restore: writer={}, reader={}",
+                            writer,
+                            reader);
+                }
+                return;
+            }
+            refusals.add(refusal);
+        }
+        if (writer != null && !readers.contains(writer) && refusalOf(writer, kind, file, steps) != null) {
+            writers.onSelfRefused(writer);
+        }
+        if (refusals.isEmpty()) {
             throw new JobSteps.ObsoleteException("no instance can try the snapshot");
         }
         failures.merge(build, kind == Kind.IN_PLACE ? 1 : 0, Integer::sum);
@@ -197,18 +206,19 @@ if (refusals.isEmpty()) {
         throw new IOException(lastFailure);
     }
 
-/** Returns why the reader's variant does not restore the file, or null if it does. */
-private @Nullable String refusalOf(Instance reader, Kind kind, Path file, JobSteps steps) throws IOException {
-try {
-steps.inCodeOf(reader, () -> kind == Kind.BESIDE ? beside(reader, file, steps) : inPlace(reader, file, steps));
-return null;
-} catch (RefusedSnapshotException | MachineCreationException e) {
-if (DiskFault.isEnvironmental(e)) {
-throw e;
-}
-return "reader=" + reader + ": " + RestoreFailure.describe(Objects.requireNonNull(e.getCause()));
-}
-}
+    /** Returns why the reader's variant does not restore the file, or null if it does. */
+    private @Nullable String refusalOf(Instance reader, Kind kind, Path file, JobSteps steps) throws IOException {
+        try {
+            steps.inCodeOf(
+                    reader, () -> kind == Kind.BESIDE ? beside(reader, file, steps) : inPlace(reader, file, steps));
+            return null;
+        } catch (RefusedSnapshotException | MachineCreationException e) {
+            if (DiskFault.isEnvironmental(e)) {
+                throw e;
+            }
+            return "reader=" + reader + ": " + RestoreFailure.describe(Objects.requireNonNull(e.getCause()));
+        }
+    }
 
     private boolean beside(Instance reader, Path file, JobSteps steps) throws IOException {
         ReplicaStore spare = Objects.requireNonNull(reader.store().spare());

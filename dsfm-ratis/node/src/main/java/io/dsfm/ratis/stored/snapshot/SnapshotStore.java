@@ -66,8 +66,8 @@ public final class SnapshotStore {
 
     private volatile @Nullable ReleasedState releasedState;
 
-/** Numbers the temporary files, because an abandoned job may still delete its own. */
-private final AtomicLong temporaries = new AtomicLong();
+    /** Numbers the temporary files, because an abandoned job may still delete its own. */
+    private final AtomicLong temporaries = new AtomicLong();
 
     public record Temporary(Path file, SnapshotName stored) {}
 
@@ -211,7 +211,9 @@ private final AtomicLong temporaries = new AtomicLong();
 
     private Temporary createTemporary(EntryId entry, WriteControl control, Creation creation) throws IOException {
         SnapshotName stored = directory.snapshot(entry);
-        Path file = directory.temporary().resolve(stored.file().getFileName() + "." + temporaries.incrementAndGet() + TEMPORARY_SUFFIX);
+        Path file = directory
+                .temporary()
+                .resolve(stored.file().getFileName() + "." + temporaries.incrementAndGet() + TEMPORARY_SUFFIX);
         try {
             creation.create(file);
             return new Temporary(file, stored);
@@ -365,12 +367,12 @@ private final AtomicLong temporaries = new AtomicLong();
 
     /** Keeps a snapshot that does not restore from being used or sent. */
     public void refuse(SnapshotName snapshot) throws IOException {
-ReleasedState released = releasedState;
-if (released != null && released.name().equals(snapshot)) {
-keep(null);
-} else {
-refused.add(snapshot.entry());
-}
+        ReleasedState released = releasedState;
+        if (released != null && released.name().equals(snapshot)) {
+            keep(null);
+        } else {
+            refused.add(snapshot.entry());
+        }
     }
 
     /** Gives the refused snapshots another chance, because the failure may have been the instance's. */

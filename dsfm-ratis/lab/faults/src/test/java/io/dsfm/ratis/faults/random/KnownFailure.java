@@ -22,8 +22,6 @@ enum KnownFailure {
     /** The leader is ready, although a faulty disk keeps the group from serving. */
     STUCK_BUT_READY;
 
-
-
     static Optional<KnownFailure> of(Outcome outcome, Violation violation) {
         return Stream.of(values())
                 .filter(known -> known.matches(outcome, violation))
@@ -35,13 +33,13 @@ enum KnownFailure {
         Check check = violation.check();
         boolean isStuck = check == Check.PROGRESS || check == Check.COLD_RESTART;
         boolean isLate = isStuck || check == Check.SUBSCRIBER || check == Check.CATCH_UP;
-        
+
         // That node may have just stepped down.
         boolean hasHungLeader = plan.steps().stream()
                 .anyMatch(step -> step.action() == Action.HUNG_DISK
                         && step.target() == Target.LEADER
                         && step.atMillis() == Step.ON_RECOVERY);
-        
+
         return switch (this) {
             case HUNG_LEADER_DISK -> isLate && violation.mentions(hasHungLeader ? "hung-disk" : "hung-disk.*]: LEADER");
             case DAMAGED_LEADER_LOG ->
@@ -50,8 +48,7 @@ enum KnownFailure {
                 check == Check.RETENTION && plan.has(Action.FULL_DISK) && outcome.hasLogged("results in memory only");
             case CUT_OFF_SHUTDOWN_HANGS ->
                 check == Check.SHUTDOWN && has(plan, "restart.*") && has(plan, "pause|.*partition");
-            case STUCK_BUT_READY ->
-                check == Check.FALSE_READY && violation.mentions("hung-disk|flipped-bit");
+            case STUCK_BUT_READY -> check == Check.FALSE_READY && violation.mentions("hung-disk|flipped-bit");
         };
     }
 

@@ -176,8 +176,10 @@ final class Liveness {
     /** Whether every faulty instance must become healthy again, without an operator. */
     private boolean mustRebuild() {
         // A node's only instance needs a state that a majority of the voters confirm.
-boolean canConfirm = nemesis.afflicted().isEmpty() || plan.layout().variantsOn("n1").size() > 1;
-return canConfirm && !plan.bugs().isEmpty()
+        boolean canConfirm =
+                nemesis.afflicted().isEmpty() || plan.layout().variantsOn("n1").size() > 1;
+        return canConfirm
+                && !plan.bugs().isEmpty()
                 && plan.bugs().stream().allMatch(Bug::endsWithRebuild)
                 && Promise.of(plan.layout(), plan.bugs()).remedy() == Remedy.NONE;
     }

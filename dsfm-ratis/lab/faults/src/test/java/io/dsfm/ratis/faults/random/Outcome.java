@@ -28,7 +28,6 @@ record Outcome(Plan plan, List<Violation> violations, boolean isUndecided, Cover
                 .map(this::nameOf);
     }
 
-
     boolean hasLogged(String text) {
         return coverage.lines().stream().anyMatch(line -> line.contains(text));
     }

@@ -8,6 +8,8 @@ import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.wire.Transport;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -37,13 +39,16 @@ final class Subscriber implements AutoCloseable {
             Consumer<StreamResult> check) {
         this.name = name;
         this.results = results;
-        StreamOptions options = StreamOptions.builder(Clients.addressesOf(nodes))
-                .from(StreamOptions.OLDEST)
-                .filter(filter)
-                .build();
+        List<String> order = new ArrayList<>(nodes);
         Threads.start(() -> {
             while (!isClosed) {
+                StreamOptions options = StreamOptions.builder(Clients.addressesOf(order))
+                        .from(StreamOptions.OLDEST)
+                        .filter(filter)
+                        .build();
                 follow(ResultStream.open(options, noting(hosts.transport(Clients.ENDPOINT))), filter.isAll(), check);
+                Collections.rotate(
+                        order, -1); // the first node may be cut off, and have only results that lead to a gap
                 Threads.pause(POLL);
             }
         });

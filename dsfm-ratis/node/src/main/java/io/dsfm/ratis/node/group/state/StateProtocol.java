@@ -118,19 +118,22 @@ public final class StateProtocol {
             }
             case READ, UNRECOGNIZED -> {}
         }
-        return new Reply(
-                execution.feed().lastIndex(), votes(point), false);
+        return new Reply(execution.feed().lastIndex(), votes(point), false);
     }
 
     /** The snapshot's writer needs no appointment, because it takes the digest anyway. */
     Reply appoint(String from, Request request, @Nullable Instance writer) {
         // A digest at a later entry would be wasted.
-long index = execution.feed().lastIndex() > request.point().index() ? Long.MAX_VALUE : request.point().index();
-List<StateVote> votes = new ArrayList<>(votes(request.point()));
+        long index = execution.feed().lastIndex() > request.point().index()
+                ? Long.MAX_VALUE
+                : request.point().index();
+        List<StateVote> votes = new ArrayList<>(votes(request.point()));
         for (Instance instance : execution.instances()) {
-            if (!votes.get(instance.ordinal()).equals(StateVote.NO_SAY) && instance.isTrusted() && instance.faults().current() == null) {
-                boolean willVote = instance.equals(writer)
-                        || instance.samples.tryAppoint(from, index, isWorthPause(request));
+            if (!votes.get(instance.ordinal()).equals(StateVote.NO_SAY)
+                    && instance.isTrusted()
+                    && instance.faults().current() == null) {
+                boolean willVote =
+                        instance.equals(writer) || instance.samples.tryAppoint(from, index, isWorthPause(request));
                 votes.set(instance.ordinal(), willVote ? StateVote.PENDING : StateVote.MISSING);
                 instance.signal();
             }
@@ -138,10 +141,12 @@ List<StateVote> votes = new ArrayList<>(votes(request.point()));
         return new Reply(execution.feed().lastIndex(), votes, true);
     }
 
-/** A node whose results an operator has revoked may need the very snapshot that is being confirmed. */
-private List<StateVote> votes(StatePoint point) {
-return execution.release().checkpoints().hasLostChoice() ? Collections.nCopies(execution.instances().size(), StateVote.NO_SAY) : execution.release().states().votes(point);
-}
+    /** A node whose results an operator has revoked may need the very snapshot that is being confirmed. */
+    private List<StateVote> votes(StatePoint point) {
+        return execution.release().checkpoints().hasLostChoice()
+                ? Collections.nCopies(execution.instances().size(), StateVote.NO_SAY)
+                : execution.release().states().votes(point);
+    }
 
     private boolean isWorthPause(Request request) {
         return request.purpose() == Purpose.DISPUTE

@@ -1,8 +1,6 @@
 package io.dsfm.ratis.node.release.stream;
 
 import io.dsfm.ratis.support.thread.Daemons;
-import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -10,11 +8,11 @@ import java.util.function.LongSupplier;
  *
  * <ul>
  *   <li><i>Behind:</i> the leader reports released results, and none of them arrives, whatever the cause.
- *   <li><i>Leaderless:</i> no leader was heard for longer than an election takes, so the node may be cut off.
  *   <li><i>Blocked:</i> the stream thread makes no progress. Only then are the retained results unavailable too.
  * </ul>
  *
- * <p>Readiness would not do: no node is ready in a halt, although a subscriber misses nothing there.
+ * <p>Readiness would not do: no node is ready in a halt, although a subscriber misses nothing there. A client leaves a node
+ * without a leader by itself.
  *
  * <p>Threading: its own thread, because a hung disk can block both the stream thread and the tick thread. It counts checks instead
  * of time, so that a pause of the whole process is not a stall.
@@ -27,30 +25,24 @@ public final class StreamWatch {
     private static final long HEARD_NANOS = 700_000_000L;
 
     private final StreamAgent stream;
-    private final BooleanSupplier isLeader;
+
     private final LongSupplier leaderSilentNanos;
     private final LongSupplier releasedSequence;
-    private final long leaderlessChecksMax;
+
     private final Thread thread = Daemons.named("stream-watch").newThread(this::run);
 
     private long newestBefore;
     private long stepsBefore;
     private long behindChecks;
-    private long leaderlessChecks;
+
     private long blockedChecks;
 
-    /** {@code tolerance} is how long the node may be without a leader. */
-    public StreamWatch(
-            StreamAgent stream,
-            BooleanSupplier isLeader,
-            LongSupplier leaderSilentNanos,
-            LongSupplier releasedSequence,
-            Duration tolerance) {
+    public StreamWatch(StreamAgent stream, LongSupplier leaderSilentNanos, LongSupplier releasedSequence) {
+
         this.stream = stream;
-        this.isLeader = isLeader;
+
         this.leaderSilentNanos = leaderSilentNanos;
         this.releasedSequence = releasedSequence;
-        this.leaderlessChecksMax = tolerance.toMillis() / CHECK_MILLIS;
     }
 
     public void start() {
@@ -82,7 +74,6 @@ public final class StreamWatch {
 
     private void checkResults() {
         boolean hearsLeader = leaderSilentNanos.getAsLong() < HEARD_NANOS;
-        leaderlessChecks = hearsLeader || isLeader.getAsBoolean() ? 0 : leaderlessChecks + 1;
 
         long released = releasedSequence.getAsLong();
         long newest = stream.newest();
@@ -93,8 +84,6 @@ public final class StreamWatch {
         String stall = null;
         if (behindChecks >= BEHIND_CHECKS) {
             stall = "this node's result stream is stalled: newestSequence=" + newest + ", releasedSequence=" + released;
-        } else if (leaderlessChecks >= leaderlessChecksMax) {
-            stall = "this node has no leader, and no further results: newestSequence=" + newest;
         }
         stream.onStall(stall);
     }
