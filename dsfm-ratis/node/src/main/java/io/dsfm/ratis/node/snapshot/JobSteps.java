@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Instances execute speculatively, but a snapshot must contain only committed entries. It may therefore be published
  * only when its last entry and the checkpoint of its results are committed, all trusted instances agree up to that
  * entry, and no dispute is open. A portable snapshot also needs a
- * {@link Confirmation}. For a local one, it is enough that no instance contradicts it.
+ * majority's confirmation. For a local one, it is enough that no instance contradicts it.
  *
  * <p>Threading: a dedicated thread runs the job and blocks in it. Any thread may cancel it or ask for its progress.
  */

@@ -492,7 +492,7 @@ public final class StreamAgent implements Runnable {
         }
         long nowNanos = nanoClock.getAsLong();
         boolean isBusy = false;
-        for (Subscription subscription : subscriptions) {
+        for (Subscription subscription : subscriptions.toArray(new Subscription[0])) {
             if (queue.isFilling()) {
                 takeResults(); // the queue must not overflow while many subscribers catch up from disk
             }
