@@ -167,6 +167,20 @@ final class FaultyVariantTest {
                 () -> submit("next") > 0 && !group.node("n1").isLeaderReady());
     }
 
+@Test
+void aSlowThirdInstanceBreaksATie() throws Exception {
+start("agree:2", "a+b+c");
+Instance slow = execution("n1").instances().get(2);
+slow.pause();
+CompletableFuture<Result> tied = client.submit(LedgerMachine.input("differ a"));
+eventually("the third instance is overdue", () -> execution("n1").release().checkpoints().isBlocked());
+assertThat(slow.isTrusted()).isTrue();
+
+slow.resume();
+
+assertThat(await(tied).events().get(0).payload()).isEqualTo(LedgerMachine.input("differ a"));
+}
+
     @Test
     void slowDigestsAreStillCompared() throws Exception {
         Stream.of("a", "b", "c").forEach(variant -> bugs.plant(variant, "digest", Symptom.SLOW));

@@ -436,7 +436,7 @@ public class Arbiter {
 
     /**
      * Quarantines instances that lag behind another instance by more than {@code stallNanos}. One that the next result needs
-     * stays trusted, because its rebuild would wait for that result.
+     * stays trusted.
      *
      * @param nowNanos on the clock of {@link #offer}
      */
@@ -444,7 +444,7 @@ public class Arbiter {
         awaitsStalled = false;
         for (int i = 0; i < offered.length; i++) {
             boolean isStalled = tracker.isStalled(i, ring, decided, nowNanos, stallNanos) && trustedCount() > 1;
-            if (isStalled && tracker.isNeeded(i, ring, decided, isChoosing)) {
+            if (isStalled && (breaksTie(i) || tracker.isNeeded(i, ring, decided, isChoosing))) {
                 tracker.onSpared(i);
                 awaitsStalled = true;
             } else if (isStalled) {
@@ -453,6 +453,10 @@ public class Arbiter {
         }
         decide();
     }
+
+private boolean breaksTie(int instance) {
+return isChoosing && disputePolicy == DisputePolicy.HALT && ring.at(decided + 1).isDisputed && offered[instance] <= decided;
+}
 
     /**
      * Exempts an instance from stall detection while it is busy with other work, such as a snapshot.

@@ -99,7 +99,7 @@ public final class StallWatch {
     private boolean isBlockingRestore(MachineCall call) {
         return call.kind() != MachineCall.Kind.QUERY
                 && watchedNanos >= stallNanos
-                && (instance.state() == State.RESTORING && call.isSkippable()
+                && (instance.state() == State.RESTORING
                         || instance.life().isCallGivenUp());
     }
 

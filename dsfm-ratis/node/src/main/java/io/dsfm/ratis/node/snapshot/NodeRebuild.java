@@ -215,7 +215,7 @@ public final class NodeRebuild {
             return null;
         }
         MachineCall call = fault.call();
-        boolean isReleased = call.isSkippable() && checkpoints.isReleased(call.sequence());
+        boolean isReleased = call.isSkippable() ? checkpoints.isReleased(call.sequence()) : call.kind() == MachineCall.Kind.MIGRATION && checkpoints.isReleased(call.sequence() + 1);
         boolean isOver = instance.progress().index() >= call.index(); // the fault is cleared a moment later
         return isReleased && !isOver && !execution.release().isDisputed() ? call : null;
     }

@@ -196,7 +196,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         daemon = Thread.currentThread();
         while (isRunning()) {
             SnapshotInfo snapshot = shouldInstallSnapshot();
-            // The comparison behind maySend counts only once, so it waits until the follower is back.
+            // The delay behind maySend starts once the follower is back.
             boolean isDue = snapshot != null && snapshots.waitMillis() == 0 && snapshots.isReachable(snapshot);
             isSnapshotWithheld = isDue && !rpc.wiring().snapshots().maySend(snapshot.getTerm(), snapshot.getIndex());
             if (isDue && !isSnapshotWithheld) {

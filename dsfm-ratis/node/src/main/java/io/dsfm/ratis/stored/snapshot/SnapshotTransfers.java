@@ -1,6 +1,7 @@
 package io.dsfm.ratis.stored.snapshot;
 
 import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.fault.recovery.Headway;
 import io.dsfm.ratis.raft.SnapshotListener;
 import java.io.IOException;
 import java.util.Map;
@@ -30,7 +31,10 @@ public final class SnapshotTransfers implements SnapshotListener {
     /** The name for failures of incoming snapshots, regardless of the leader. */
     private static final String RECEIVED = "the snapshot from the leader";
 
-    private final SnapshotStore store;
+    private static final long WITHHELD_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+private final Headway withheld = new Headway();
+private final SnapshotStore store;
     private final SnapshotProblems problems;
     private final Map<String, Sending> sending = new ConcurrentHashMap<>();
 
@@ -87,10 +91,14 @@ public final class SnapshotTransfers implements SnapshotListener {
         return purgeable;
     }
 
-    @Override
-    public boolean maySend(long term, long index) {
-        return store.maySend(new EntryId(term, index));
-    }
+/**
+ * An unusable snapshot is normally replaced soon. But its replacement may need the receiver for a quorum, so it is sent in the end.
+ * The receiver then stores entries, and is rebuilt like any node that has such a snapshot.
+ */
+@Override
+public synchronized boolean maySend(long term, long index) {
+return store.maySend(new EntryId(term, index)) || withheld.idleNanos(index, System.nanoTime()) > WITHHELD_NANOS_MAX;
+}
 
     @Override
     public void onSending(String to, long index) {

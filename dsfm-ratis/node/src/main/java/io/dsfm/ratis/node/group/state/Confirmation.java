@@ -176,7 +176,9 @@ public final class Confirmation {
             isConfirmed = digest == majority.getAsLong();
             return isConfirmed ? Verdict.CONFIRMED : Verdict.UNCONFIRMED;
         }
-        if (isOpen && waiting.idleNanos(0, System.nanoTime()) < (effort == Effort.ALL ? ALL_NANOS : FOLLOWERS_NANOS)) {
+        // A difference soon becomes a dispute, which another attempt would not end.
+boolean mayChange = isOpen || current.digests().size() > 1;
+if (mayChange && waiting.idleNanos(0, System.nanoTime()) < (isOpen && effort == Effort.ALL ? ALL_NANOS : FOLLOWERS_NANOS)) {
             current.advance();
             return Verdict.PENDING;
         }
