@@ -294,22 +294,22 @@ final class DisputeCommandTest {
         awaitReady();
     }
 
-@Test
-void oneStateAgainstOneIsSettledWithoutTheThirdVoter() throws Exception {
-policy = "majority";
-race.complete(null);
-startGroup("late", "drifting", "late");
-awaitReady();
-stop(3);
-submit("drift");
-run("snapshot"); // compares the states
-await("dispute", "start any missing voter");
+    @Test
+    void oneStateAgainstOneIsSettledWithoutTheThirdVoter() throws Exception {
+        policy = "majority";
+        race.complete(null);
+        startGroup("late", "drifting", "late");
+        awaitReady();
+        stop(3);
+        submit("drift");
+        run("snapshot"); // compares the states
+        await("dispute", "start any missing voter");
 
-run(0, "dispute --continue-from n1");
+        run(0, "dispute --continue-from n1");
 
-submit("next");
-assertThat(replies(1, 3)).containsExactly("before", "drift", "next");
-}
+        submit("next");
+        assertThat(replies(1, 3)).containsExactly("before", "drift", "next");
+    }
 
     @Test
     void theRecoveryFromATieSurvivesRestartsAndEndsTheWaiver() throws Exception {

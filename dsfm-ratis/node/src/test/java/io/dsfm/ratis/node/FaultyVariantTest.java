@@ -98,6 +98,17 @@ final class FaultyVariantTest {
         assertThat(Set.copyOf(group.digestsAt(2))).hasSize(1);
     }
 
+    @Test
+    void anEarlySnapshotDoesNotUseUpTheTrial() throws Exception {
+        start("earliest", "a a a");
+        await(group.node("n2").snapshot());
+        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
+        eventually("the state has grown", () -> submit("next") > 8);
+        group.awaitCaughtUp();
+
+        assertThatThrownBy(() -> await(group.node("n2").snapshot())).hasMessageContaining("does not restore");
+    }
+
     /** A single node tries no snapshot. */
     @Test
     void aNodeWhoseSnapshotDoesNotRestoreReplaysItsLog() throws Exception {
@@ -167,19 +178,21 @@ final class FaultyVariantTest {
                 () -> submit("next") > 0 && !group.node("n1").isLeaderReady());
     }
 
-@Test
-void aSlowThirdInstanceBreaksATie() throws Exception {
-start("agree:2", "a+b+c");
-Instance slow = execution("n1").instances().get(2);
-slow.pause();
-CompletableFuture<Result> tied = client.submit(LedgerMachine.input("differ a"));
-eventually("the third instance is overdue", () -> execution("n1").release().checkpoints().isBlocked());
-assertThat(slow.isTrusted()).isTrue();
+    @Test
+    void aSlowThirdInstanceBreaksATie() throws Exception {
+        start("agree:2", "a+b+c");
+        Instance slow = execution("n1").instances().get(2);
+        slow.pause();
+        CompletableFuture<Result> tied = client.submit(LedgerMachine.input("differ a"));
+        eventually(
+                "the third instance is overdue",
+                () -> execution("n1").release().checkpoints().isBlocked());
+        assertThat(slow.isTrusted()).isTrue();
 
-slow.resume();
+        slow.resume();
 
-assertThat(await(tied).events().get(0).payload()).isEqualTo(LedgerMachine.input("differ a"));
-}
+        assertThat(await(tied).events().get(0).payload()).isEqualTo(LedgerMachine.input("differ a"));
+    }
 
     @Test
     void slowDigestsAreStillCompared() throws Exception {
@@ -221,6 +234,21 @@ assertThat(await(tied).events().get(0).payload()).isEqualTo(LedgerMachine.input(
         assertThat(await(first).events().get(0).payload()).isEqualTo(LedgerMachine.input(one));
         assertThat(await(second).events().get(0).payload()).isEqualTo(LedgerMachine.input(other));
         assertThat(submit("next")).isEqualTo(4);
+    }
+
+    @Test
+    void aReplayThatMeetsTwoBugsDoesNotHalt() throws Exception {
+        start("agree:2", "a+b+c");
+        submit("one");
+        submit("differ b later");
+        submit("two");
+        submit("differ c later");
+        group.stop("n1");
+        bugs.strikeOnLaterInputs();
+
+        group.start("n1");
+
+        assertThat(submit("next")).isEqualTo(6);
     }
 
     private void assertSnapshotRestores(String node) throws Exception {

@@ -37,8 +37,15 @@ final class PlantedBugs implements AutoCloseable {
     private final Map<String, Symptom> bugs = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
+    private volatile String ignoredSuffix = "";
+
     void plant(String variant, String method, Symptom symptom) {
         bugs.put(variant + "." + method, symptom);
+    }
+
+    /** From now on, an input that ends with {@code later} triggers its bug too. */
+    void strikeOnLaterInputs() {
+        ignoredSuffix = " later";
     }
 
     void fixAll() {
@@ -106,6 +113,7 @@ final class PlantedBugs implements AutoCloseable {
                     ? StandardCharsets.UTF_8
                             .decode(((ByteBuffer) arguments[1]).duplicate())
                             .toString()
+                            .replace(ignoredSuffix, "")
                     : "";
             if (input.equals("throw " + variant)) {
                 throw new IllegalStateException("injected");

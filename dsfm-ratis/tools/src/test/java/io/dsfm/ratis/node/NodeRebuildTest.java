@@ -313,24 +313,24 @@ final class NodeRebuildTest extends ReplayedGroup {
         awaitHealthy("n2", 3);
     }
 
-@Test
-void aLeaderWithOnlyARevokedSnapshotCatchesUpANode() throws Exception {
-prepare("deviant", "deviant", "plain");
-group.start().lead("n1");
-submit(List.of("before"));
-awaitHealthy("n3", 1);
-group.stop("n3");
-submit(List.of("differ"));
-awaitHealthy("n2", 2);
-Input.Checkpoint correct = replayedBy("plain");
-group.compact("n1");
-choose(correct, 0);
-group.stop("n2");
+    @Test
+    void aLeaderWithOnlyARevokedSnapshotCatchesUpANode() throws Exception {
+        prepare("deviant", "deviant", "plain");
+        group.start().lead("n1");
+        submit(List.of("before"));
+        awaitHealthy("n3", 1);
+        group.stop("n3");
+        submit(List.of("differ"));
+        awaitHealthy("n2", 2);
+        Input.Checkpoint correct = replayedBy("plain");
+        group.compact("n1");
+        choose(correct, 0);
+        group.stop("n2");
 
-group.start("n3");
+        group.start("n3");
 
-eventually("n3 has the choice", () -> execution("n3").feed().decisions().lastChoiceIndex() > 0);
-}
+        eventually("n3 has the choice", () -> execution("n3").feed().decisions().lastChoiceIndex() > 0);
+    }
 
     private boolean cannotReplay(String node, long sequence) {
         return new DisputeReader(group.node(node).parts().log(), execution(node), store(node))

@@ -137,15 +137,15 @@ public final class DisputeCommand extends GroupCommand {
     }
 
     private ExitCode decide(GroupWait wait, String name) throws Exception {
-boolean hasHalted = false;
-while (true) {
+        boolean hasHalted = false;
+        while (true) {
             DisputeSurvey survey = survey(wait);
             Dispute dispute = survey.dispute();
             Optional<DisputeReport> leader = survey.leader();
             if (dispute == null && leader.isPresent() && !hasHalted && survey.leadersReason() == WaitReason.UNDECIDED) {
-hasHalted = tryHaltForStates(wait, leader.get(), name);
-}
-if (dispute == null && leader.isPresent() && !hasHalted && !survey.awaitsRuling()) {
+                hasHalted = tryHaltForStates(wait, leader.get(), name);
+            }
+            if (dispute == null && leader.isPresent() && !hasHalted && !survey.awaitsRuling()) {
                 throw CommandException.failed("nothing was changed, because there is no dispute");
             }
             if (dispute != null && leader.isPresent() && !survey.problem().isEmpty()) {
@@ -167,16 +167,21 @@ if (dispute == null && leader.isPresent() && !hasHalted && !survey.awaitsRuling(
         }
     }
 
-/** Only a halt makes all instances take a digest that a choice can name. A leader of version 1.1 refuses it. */
-private boolean tryHaltForStates(GroupWait wait, DisputeReport leader, String name) throws Exception {
-var unused = NodeRequests.member(nodes, name.split("/", 2)[0]); // a mistyped node must not halt the group
-DecideRequest halt = DecideRequest.newBuilder().setDecisionIndex(leader.getDecisionIndex()).setReleasedSequence(leader.getReleasedSequence()).setHaltForStates(true).build();
-boolean hasHalted = wait.ask(NodeRequests.member(nodes, leader.getNode()), client -> client.decide(halt)).isOk();
-if (hasHalted) {
-print("halted the group, to choose a state without the missing voters");
-}
-return hasHalted;
-}
+    /** Only a halt makes all instances take a digest that a choice can name. A leader of version 1.1 refuses it. */
+    private boolean tryHaltForStates(GroupWait wait, DisputeReport leader, String name) throws Exception {
+        var unused = NodeRequests.member(nodes, name.split("/", 2)[0]); // a mistyped node must not halt the group
+        DecideRequest halt = DecideRequest.newBuilder()
+                .setDecisionIndex(leader.getDecisionIndex())
+                .setReleasedSequence(leader.getReleasedSequence())
+                .setHaltForStates(true)
+                .build();
+        boolean hasHalted = wait.ask(NodeRequests.member(nodes, leader.getNode()), client -> client.decide(halt))
+                .isOk();
+        if (hasHalted) {
+            print("halted the group, to choose a state without the missing voters");
+        }
+        return hasHalted;
+    }
 
     private void record(GroupWait wait, NodeAddress leader, Dispute dispute, String name) throws Exception {
         Dispute.Side side = dispute.sideOf(name);

@@ -454,9 +454,12 @@ public class Arbiter {
         decide();
     }
 
-private boolean breaksTie(int instance) {
-return isChoosing && disputePolicy == DisputePolicy.HALT && ring.at(decided + 1).isDisputed && offered[instance] <= decided;
-}
+    private boolean breaksTie(int instance) {
+        return isChoosing
+                && disputePolicy == DisputePolicy.HALT
+                && ring.at(decided + 1).isDisputed
+                && offered[instance] <= decided;
+    }
 
     /**
      * Exempts an instance from stall detection while it is busy with other work, such as a snapshot.

@@ -142,13 +142,21 @@ final class ArbiterStallTest implements EachResult {
     }
 
     @Test
-    void theStalledOneDoesNotKeepADisputeOpen() {
+    void aStalledInstanceMayStillBreakATie() {
         Arbiter agreeing = arbiter(3, new ReleasePolicy.Agree(2), DisputePolicy.HALT);
         agreeing.offer(0, outcome(OutcomeKind.EXECUTED, 1, 7, 0), 0);
         agreeing.offer(1, outcome(OutcomeKind.EXECUTED, 1, 8, 0), 0);
         agreeing.tick(101, 100);
 
-        assertThat(effects).containsExactly("quarantined 2 STALLED", "halted 1");
+        assertThat(effects).isEmpty();
+        assertThat(agreeing.lacksInstances())
+                .as("so that an operator can choose")
+                .isTrue();
+
+        agreeing.offer(2, outcome(OutcomeKind.EXECUTED, 1, 8, 0), 200);
+
+        assertThat(effects).containsExactly("quarantined 0 DISAGREED");
+        assertThat(positions()).containsExactly(1L);
     }
 
     private static Outcome executed(long position) {

@@ -99,8 +99,7 @@ public final class StallWatch {
     private boolean isBlockingRestore(MachineCall call) {
         return call.kind() != MachineCall.Kind.QUERY
                 && watchedNanos >= stallNanos
-                && (instance.state() == State.RESTORING
-                        || instance.life().isCallGivenUp());
+                && (instance.state() == State.RESTORING || instance.life().isCallGivenUp());
     }
 
     /** The call may be filling the heap, so this process may end before the call notices that it is aborted. */

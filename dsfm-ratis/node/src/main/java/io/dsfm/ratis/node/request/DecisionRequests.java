@@ -19,7 +19,7 @@ public record DecisionRequests(ReleaseAgent release, DisputeProtocol.DecisionLog
     /** Returns the decision's index once it is committed. */
     public CompletableFuture<Long> decide(DecideRequest request) {
         return release.checkpoints().lastReleased().thenComposeAsync(released -> {
-long releasedSequence = released.sequence();
+            long releasedSequence = released.sequence();
             if (release.problem() == null || release.checkpoints().needsReplay()) {
                 throw new RefusedException(
                         RefusalReason.FAILED, "this node knows of no dispute that waits for a decision");
@@ -30,16 +30,17 @@ long releasedSequence = released.sequence();
                         "the released results have changed: releasedSequence=" + releasedSequence
                                 + "; check with 'dsfm dispute'");
             }
-            return log.decide(request.getHaltForStates() ? halt(released) : decision(request), request.getDecisionIndex());
+            return log.decide(
+                    request.getHaltForStates() ? halt(released) : decision(request), request.getDecisionIndex());
         });
     }
 
-private Input.Decision halt(Input.Checkpoint released) {
-if (!release.states().isDisputed() || released.sequence() == 0) {
-throw new RefusedException(RefusalReason.FAILED, "this node knows of no states that differ after a result");
-}
-return new Input.Decision(DecisionKind.HALT_STATE, released.sequence(), released.chainDigest());
-}
+    private Input.Decision halt(Input.Checkpoint released) {
+        if (!release.states().isDisputed() || released.sequence() == 0) {
+            throw new RefusedException(RefusalReason.FAILED, "this node knows of no states that differ after a result");
+        }
+        return new Input.Decision(DecisionKind.HALT_STATE, released.sequence(), released.chainDigest());
+    }
 
     private static Input.Decision decision(DecideRequest request) {
         if (request.getUphold()) {

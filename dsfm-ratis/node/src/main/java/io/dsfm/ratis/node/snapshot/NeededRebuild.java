@@ -180,6 +180,9 @@ public final class NeededRebuild {
         }
         Map<String, Peer.ReleasedStateReport> reports = poll(result, true);
         OptionalLong digest = StateCount.confirmed(votes(reports), voters, ignoresAbsent);
+        if (StateCount.of(votes(reports), voters).isTie()) {
+            throw new IOException("the other voters have different states there: sequence=" + result.sequence());
+        }
         List<Map.Entry<String, Peer.ReleasedStateReport>> sources = new ArrayList<>(reports.entrySet());
         Collections.rotate(sources, fetches); // the last source may have written bad bytes
         for (Map.Entry<String, Peer.ReleasedStateReport> report : sources) {

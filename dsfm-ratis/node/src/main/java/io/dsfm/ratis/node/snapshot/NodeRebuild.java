@@ -215,7 +215,9 @@ public final class NodeRebuild {
             return null;
         }
         MachineCall call = fault.call();
-        boolean isReleased = call.isSkippable() ? checkpoints.isReleased(call.sequence()) : call.kind() == MachineCall.Kind.MIGRATION && checkpoints.isReleased(call.sequence() + 1);
+        boolean isReleased = call.isSkippable()
+                ? checkpoints.isReleased(call.sequence())
+                : call.kind() == MachineCall.Kind.MIGRATION && checkpoints.isReleased(call.sequence() + 1);
         boolean isOver = instance.progress().index() >= call.index(); // the fault is cleared a moment later
         return isReleased && !isOver && !execution.release().isDisputed() ? call : null;
     }
@@ -249,6 +251,9 @@ public final class NodeRebuild {
                 store.forgetRefusals();
             }
         } catch (IOException | RuntimeException e) {
+            if (e.getCause() instanceof RefusedSnapshotException refusal) {
+                snapshots.trials.onRefused(refusal);
+            }
             rebuilds.onAttempt(startNanos, System.nanoTime());
             if (!isPointless()) {
                 warning.log(LOG, Level.WARN, "failed", "cannot rebuild this node, will retry: " + e.getMessage());

@@ -44,6 +44,9 @@ final class TrialRestores {
     /** A trial in place costs a replay, so a build that has failed this often is not tried again. */
     private static final int FAILURES_MAX = 2;
 
+    /** Until the log is first compacted, a trial is repeated once the sequence has grown by this factor. */
+    private static final int GROWTH_MAX = 4;
+
     enum Kind {
         NONE,
         /** On a spare machine, while all instances continue. */
@@ -60,7 +63,10 @@ final class TrialRestores {
     private final Map<String, Peer.Trials> members = new ConcurrentHashMap<>();
 
     private volatile List<String> leadersVariants = List.of();
-    private final Set<Long> triedBuilds = ConcurrentHashMap.newKeySet();
+
+    /** By build: the sequence at its last successful trial. */
+    private final Map<Long, Long> tried = new ConcurrentHashMap<>();
+
     private final Map<Long, Integer> failures = new ConcurrentHashMap<>();
     private volatile String lastFailure = "";
 
@@ -77,10 +83,12 @@ final class TrialRestores {
     Peer.Trials describe() {
         Peer.Trials.Builder known = Peer.Trials.newBuilder().addAllVariants(variants());
         long build = build();
-        if (triedBuilds.contains(build)) {
-            return known.setTriedBuild(build).build();
+        Long sequence = tried.get(build);
+        if (sequence != null) {
+            known.setTriedBuild(build).setTriedSequence(sequence);
         }
-        return known.setRefusal(failures.containsKey(build) ? lastFailure : "").build();
+        return known.setRefusal(isUntried() && failures.containsKey(build) ? lastFailure : "")
+                .build();
     }
 
     private Set<String> variants() {
@@ -105,7 +113,7 @@ final class TrialRestores {
 
     private void learn(Peer.Trials other) {
         if (other.hasTriedBuild()) {
-            triedBuilds.add(other.getTriedBuild());
+            tried.merge(other.getTriedBuild(), other.getTriedSequence(), Math::max);
         }
     }
 
@@ -137,7 +145,13 @@ final class TrialRestores {
     private boolean isUntried() {
         boolean areServices = execution.instances().stream()
                 .noneMatch(each -> each.provider().callTimeLimit().isZero());
-        return !areServices && !triedBuilds.contains(build());
+        Long sequence = tried.get(build());
+        // An early snapshot proves little, because a forgotten field may still be empty.
+        boolean isOutgrown = sequence != null
+                && execution.feed().isOpen()
+                && execution.feed().continuesFrom(0)
+                && execution.mostAdvanced().progress().sequence() > GROWTH_MAX * sequence;
+        return !areServices && (sequence == null || isOutgrown);
     }
 
     /** Only the old generation counts, since the young one is mostly garbage. A host process's memory is unknown. */
@@ -149,6 +163,13 @@ final class TrialRestores {
         long spareBytes = Math.max(usedBytes / execution.instances().size(), store.latestBytes());
         return execution.instances().stream().allMatch(each -> each.profile().process() == null)
                 && usedBytes + spareBytes < Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT_MAX;
+    }
+
+    /** A rebuild has failed on another node's snapshot, which is as telling as a trial. */
+    void onRefused(RefusedSnapshotException refusal) {
+        lastFailure =
+                "the snapshot does not restore: " + RestoreFailure.describe(Objects.requireNonNull(refusal.getCause()));
+        failures.putIfAbsent(build(), 0);
     }
 
     /** Fails early if this build's snapshots are known not to restore. */
@@ -179,12 +200,13 @@ final class TrialRestores {
         }
         steps.report(() -> "trying to restore the snapshot");
         long build = build();
+        long sequence = execution.mostAdvanced().progress().sequence();
         List<String> refusals = new ArrayList<>();
         List<Instance> readers = writers.readersOf(writer);
         for (Instance reader : readers) {
             String refusal = refusalOf(reader, kind, file, steps);
             if (refusal == null) {
-                if (writer != null && triedBuilds.add(build)) {
+                if (writer != null && tried.put(build, sequence) == null) {
                     LOG.info(
                             "this build's first snapshot has passed a trial restore: writer={}, reader={}",
                             writer,

@@ -33,8 +33,8 @@ public final class SnapshotTransfers implements SnapshotListener {
 
     private static final long WITHHELD_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-private final Headway withheld = new Headway();
-private final SnapshotStore store;
+    private final Headway withheld = new Headway();
+    private final SnapshotStore store;
     private final SnapshotProblems problems;
     private final Map<String, Sending> sending = new ConcurrentHashMap<>();
 
@@ -91,14 +91,15 @@ private final SnapshotStore store;
         return purgeable;
     }
 
-/**
- * An unusable snapshot is normally replaced soon. But its replacement may need the receiver for a quorum, so it is sent in the end.
- * The receiver then stores entries, and is rebuilt like any node that has such a snapshot.
- */
-@Override
-public synchronized boolean maySend(long term, long index) {
-return store.maySend(new EntryId(term, index)) || withheld.idleNanos(index, System.nanoTime()) > WITHHELD_NANOS_MAX;
-}
+    /**
+     * An unusable snapshot is normally replaced soon. But its replacement may need the receiver for a quorum, so it is sent in the end.
+     * The receiver then stores entries, and is rebuilt like any node that has such a snapshot.
+     */
+    @Override
+    public synchronized boolean maySend(long term, long index) {
+        return store.maySend(new EntryId(term, index))
+                || withheld.idleNanos(index, System.nanoTime()) > WITHHELD_NANOS_MAX;
+    }
 
     @Override
     public void onSending(String to, long index) {

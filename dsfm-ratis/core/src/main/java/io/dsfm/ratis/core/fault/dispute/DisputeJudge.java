@@ -34,6 +34,7 @@ public final class DisputeJudge {
     private final String self;
     private final boolean trustsReleased;
     private final boolean needsMajority;
+    private final int instancesNeeded;
     private final long toleranceNanos;
     private final Decisions decisions;
     /** Whether a follower has reported other outputs than the leader's unreleased ones. */
@@ -62,6 +63,7 @@ public final class DisputeJudge {
         this.self = self;
         this.trustsReleased = trustsReleased;
         this.needsMajority = policy instanceof ReleasePolicy.Majority;
+        this.instancesNeeded = ReleasePolicy.instancesNeeded(policy);
         this.decisions = decisions;
         this.differs = differs;
         this.toleranceNanos = toleranceNanos;
@@ -103,7 +105,14 @@ public final class DisputeJudge {
                 DisputeCount.of(result.sequence(), stances, skipsAbsent ? stances.size() : voters, mayHaveAuthor);
         String fields = ": sequence=" + result.sequence() + ", agreeing=" + count.agreeing() + ", dissenting="
                 + count.dissenting() + ", missing=" + count.missing();
-        return switch (count.verdict(trustsReleased || result.sequence() <= decisions.settledSequence())) {
+        boolean isTrusted = trustsReleased
+                || result.sequence() <= decisions.settledSequence()
+                || 2
+                                * stances.stream()
+                                        .filter(node -> confirmsAgreement(node, result))
+                                        .count()
+                        > voters;
+        return switch (count.verdict(isTrusted)) {
             case UPHELD -> {
                 upheldSequence = result.sequence();
                 yield Hold.NONE;
@@ -121,6 +130,20 @@ public final class DisputeJudge {
                         nowNanos - sinceNanos < COUNT_NANOS ? Hold.Kind.COUNTING : Hold.Kind.UNDECIDED,
                         "waiting for missing instances, because the others disagree on a released output" + fields);
         };
+    }
+
+    /**
+     * Whether a voter's count fits the agreement that released the output. In a replay, an instance that agreed may not get that far,
+     * because it has a bug in an earlier input.
+     */
+    private boolean confirmsAgreement(List<Stance> node, CheckpointAt result) {
+        long dissenting = node.stream()
+                .map(Stance::dissent)
+                .filter(dissent -> dissent != null && dissent.sequence() > upheldSequence)
+                .count();
+        boolean isReproduced =
+                node.stream().anyMatch(each -> each.isRunning() && each.agreedSequence() >= result.sequence());
+        return instancesNeeded > 1 && isReproduced && node.size() > instancesNeeded && 2 * dissenting < node.size();
     }
 
     /** Finds out whether the leader cannot release its next output, and who could. */

@@ -177,8 +177,10 @@ public final class Confirmation {
             return isConfirmed ? Verdict.CONFIRMED : Verdict.UNCONFIRMED;
         }
         // A difference soon becomes a dispute, which another attempt would not end.
-boolean mayChange = isOpen || current.digests().size() > 1;
-if (mayChange && waiting.idleNanos(0, System.nanoTime()) < (isOpen && effort == Effort.ALL ? ALL_NANOS : FOLLOWERS_NANOS)) {
+        boolean mayChange = isOpen || current.digests().size() > 1;
+        if (mayChange
+                && waiting.idleNanos(0, System.nanoTime())
+                        < (isOpen && effort == Effort.ALL ? ALL_NANOS : FOLLOWERS_NANOS)) {
             current.advance();
             return Verdict.PENDING;
         }
