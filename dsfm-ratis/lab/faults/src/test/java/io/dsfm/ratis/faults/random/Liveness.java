@@ -2,6 +2,9 @@ package io.dsfm.ratis.faults.random;
 
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.ResultStream;
+import io.dsfm.ratis.client.StreamEndedException;
+import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.faults.Threads;
 import io.dsfm.ratis.faults.random.Plan.Trait;
 import io.dsfm.ratis.faults.random.Promise.Remedy;
@@ -167,9 +170,23 @@ final class Liveness {
                 && restarts < healthy().size()
                 && plan.bugs().stream().noneMatch(Bug::isHarmful);
         List<Long> oldest = readers.stream().map(Subscriber::first).toList();
-        if (mustRetainAll && !oldest.contains(1L)) {
+        if (mustRetainAll && !oldest.contains(1L) && !Patience.await(SUBSCRIBER_BOUND, this::findsFirstResult)) {
             report.accept(
                     new Violation(Check.RETENTION, "no node retains the first result: oldest=" + oldest + describe()));
+        }
+    }
+
+    /** Nodes that have just started may have redirected every reader to one node. A subscription to a sequence tries them all. */
+    private boolean findsFirstResult() {
+        Threads.pause(RETRY);
+        StreamOptions options =
+                StreamOptions.builder(Clients.addressesOf(healthy())).from(1).build();
+        try (ResultStream stream = ResultStream.open(options, hosts.transport(Clients.ENDPOINT))) {
+            return stream.take(Hosts.STALL) != null;
+        } catch (StreamEndedException e) {
+            return false;
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
         }
     }
 
