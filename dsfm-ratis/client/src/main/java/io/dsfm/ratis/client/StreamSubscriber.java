@@ -296,9 +296,8 @@ final class StreamSubscriber implements NodeLink.Listener {
         buffer.limitWindow(subscribed.getCreditMaxBytes());
         disconnectedNanos = CONNECTED;
         backoff.reset();
-        if (hasLeader
-                || newestSequence
-                        >= next) { // a node that is cut off may never get the results that the others have dropped
+        // A node that is cut off may never get the results that the others have dropped.
+        if (hasLeader || newestSequence >= next) {
             endpoints.onFound();
         }
         started.countDown();

@@ -5,6 +5,7 @@ import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.node.release.Execution;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** What was executed before it was committed, and is then truncated from the log, has never been. */
 @Tag("slow")
 final class TruncatedLogTest {
+/** An input that is not executed at once takes a second entry for its checkpoint, so three can fill the default pipeline. */
+private static final NodeConfig.Limits LONG_PIPELINE = new NodeConfig.Limits(1 << 10, 4 << 10, 4 << 10, 2_048, 8, 65_536, 65_536, 10_000, 16 << 20);
+
 
     private static final long CLIENT = 100;
 
@@ -25,7 +29,7 @@ final class TruncatedLogTest {
 
     @Test
     void anIsolatedLeadersTailIsUndoneWhenOthersWereCommittedInItsPlace() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain+other", "plain+other", "plain+other").start()) {
+        try (TestGroup group = new TestGroup(directory, "plain+other", "plain+other", "plain+other").with(LONG_PIPELINE).start()) {
             String old = group.awaitLeader();
             try (RawConnection connection = connect(group, old)) {
                 executeOnIsolated(group, old, connection, 3);

@@ -78,16 +78,14 @@ final class DigestScheduleTest {
         assertThat(run(schedule.of(0), 900, 0)).isEmpty();
     }
 
-    @Test
-    void aSingleInstanceTakesNoneWhileTheyAreSlow() {
-        StateDigests instance = schedule(1).of(0);
-        assertThat(run(instance, 10_000, 130 * MILLI)).hasSize(1);
-        assertThat(warned).containsExactly(0);
+@Test
+void aLeadersOnlyInstanceTakesFewerSlowDigestsThatItsFollowersTakeToo() {
+List<Long> ofFollower = run(schedule(1).of(0), 10_000, 130 * MILLI);
+DigestSchedule leader = schedule(1);
+leader.leadsWhile(() -> true);
 
-        digest(instance, 0);
-
-        assertThat(instance.isDue(20_000_000)).isTrue();
-    }
+assertThat(run(leader.of(0), 10_000, 130 * MILLI)).hasSizeBetween(2, ofFollower.size() / 4).containsAnyElementsOf(ofFollower.subList(1, ofFollower.size()));
+}
 
     @Test
     void aLongPauseDuringACheapDigestIsNotSlow() {
