@@ -18,9 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** What was executed before it was committed, and is then truncated from the log, has never been. */
 @Tag("slow")
 final class TruncatedLogTest {
-/** An input that is not executed at once takes a second entry for its checkpoint, so three can fill the default pipeline. */
-private static final NodeConfig.Limits LONG_PIPELINE = new NodeConfig.Limits(1 << 10, 4 << 10, 4 << 10, 2_048, 8, 65_536, 65_536, 10_000, 16 << 20);
-
+    /** An input that is not executed at once takes a second entry for its checkpoint, so three can fill the default pipeline. */
+    private static final NodeConfig.Limits LONG_PIPELINE =
+            new NodeConfig.Limits(1 << 10, 4 << 10, 4 << 10, 2_048, 8, 65_536, 65_536, 10_000, 16 << 20);
 
     private static final long CLIENT = 100;
 
@@ -29,7 +29,9 @@ private static final NodeConfig.Limits LONG_PIPELINE = new NodeConfig.Limits(1 <
 
     @Test
     void anIsolatedLeadersTailIsUndoneWhenOthersWereCommittedInItsPlace() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain+other", "plain+other", "plain+other").with(LONG_PIPELINE).start()) {
+        try (TestGroup group = new TestGroup(directory, "plain+other", "plain+other", "plain+other")
+                .with(LONG_PIPELINE)
+                .start()) {
             String old = group.awaitLeader();
             try (RawConnection connection = connect(group, old)) {
                 executeOnIsolated(group, old, connection, 3);

@@ -78,14 +78,16 @@ final class DigestScheduleTest {
         assertThat(run(schedule.of(0), 900, 0)).isEmpty();
     }
 
-@Test
-void aLeadersOnlyInstanceTakesFewerSlowDigestsThatItsFollowersTakeToo() {
-List<Long> ofFollower = run(schedule(1).of(0), 10_000, 130 * MILLI);
-DigestSchedule leader = schedule(1);
-leader.leadsWhile(() -> true);
+    @Test
+    void aLeadersOnlyInstanceTakesFewerSlowDigestsThatItsFollowersTakeToo() {
+        List<Long> ofFollower = run(schedule(1).of(0), 10_000, 130 * MILLI);
+        DigestSchedule leader = schedule(1);
+        leader.leadsWhile(() -> true);
 
-assertThat(run(leader.of(0), 10_000, 130 * MILLI)).hasSizeBetween(2, ofFollower.size() / 4).containsAnyElementsOf(ofFollower.subList(1, ofFollower.size()));
-}
+        assertThat(run(leader.of(0), 10_000, 130 * MILLI))
+                .hasSizeBetween(2, ofFollower.size() / 4)
+                .containsAnyElementsOf(ofFollower.subList(1, ofFollower.size()));
+    }
 
     @Test
     void aLongPauseDuringACheapDigestIsNotSlow() {
