@@ -107,7 +107,7 @@ final class ApplicationsIT {
         startGroup();
         // With several variants, all trial restores share one more copy of the classes.
         boolean hasSpare = layout.variants().stream().distinct().count() > 1;
-        long machines = layout.variants().size() + (hasSpare ? 1 : 0);
+        long machines = layout.variants().size() + (hasSpare ? 1L : 0L);
 
         for (NotaryNode node : nodes) {
             assertServes(node);
