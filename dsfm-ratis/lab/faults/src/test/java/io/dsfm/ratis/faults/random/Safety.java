@@ -78,7 +78,11 @@ record Safety(
         if (restored.size() < application.restored.size()) {
             results.onWrong("the state of a restored backup");
         }
-        if (Collections.indexOfSubList(journal, restored) != 0) {
+        // A backup may end with a stuck input that is skipped later, but that the restore's correct build executes.
+        boolean maySkip = !plan.has(Trait.SERVICE) && Promise.mayFailCalls(plan.layout(), plan.bugs());
+        List<Long> compared =
+                maySkip ? restored.stream().takeWhile(journal::contains).toList() : restored;
+        if (Collections.indexOfSubList(journal, compared) != 0) {
             report.accept(new Violation(Check.ONE_RESULT, "a restored backup has other results: restored=" + restored));
         }
         reportIf(
