@@ -78,16 +78,16 @@ record Safety(
         if (restored.size() < application.restored.size()) {
             results.onWrong("the state of a restored backup");
         }
-        // A backup may end with a stuck input that is skipped later, but that the restore's correct build executes.
+        // A backup may hold a stuck input that is skipped later, but that the restore's correct build executes.
         boolean maySkip = !plan.has(Trait.SERVICE) && Promise.mayFailCalls(plan.layout(), plan.bugs());
         List<Long> compared =
-                maySkip ? restored.stream().takeWhile(journal::contains).toList() : restored;
+                maySkip ? restored.stream().filter(journal::contains).toList() : restored;
         if (Collections.indexOfSubList(journal, compared) != 0) {
             report.accept(new Violation(Check.ONE_RESULT, "a restored backup has other results: restored=" + restored));
         }
         reportIf(
                 Check.ONE_RESULT,
-                results.missingFrom(restored, backup.throughIndex(), mayLoseReplies())
+                results.missingFrom(compared, backup.throughIndex(), mayLoseReplies())
                         .map(result -> "a restored backup lacks a result: " + result));
     }
 
