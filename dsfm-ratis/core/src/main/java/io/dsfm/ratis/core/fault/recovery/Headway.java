@@ -1,7 +1,7 @@
 package io.dsfm.ratis.core.fault.recovery;
 
 /**
- * Tells slow work from hung work, by how long a count of its steps has stood still.
+ * Tells slow work from hung work, by how long a count of its steps has not changed.
  *
  * <p>Threading: one thread.
  */
