@@ -332,7 +332,7 @@ final class NodeParts {
                 this::backupOrigin,
                 storage::durableCommitIndex,
                 index -> group.calls().mayYetFail(index, storage.log().leaderId() != null),
-                () -> execution.release().isDisputed()
+                () -> execution.release().doubtsState()
                         || execution.release().dissents().hasLostAll(),
                 BACKUP_TIMEOUT);
     }

@@ -10,6 +10,7 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Arbitration;
 import io.dsfm.ratis.config.NodeConfig.Dispute;
+import io.dsfm.ratis.core.fault.recovery.Wait;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.proto.InstanceStatus;
 import java.nio.ByteBuffer;
@@ -176,7 +177,8 @@ final class QuarantineTest {
                 client.submit(input("differ"));
                 eventually(
                         "the leader halts",
-                        () -> group.node(leader).parts().execution().release().isHalted());
+                        () -> Wait.isHalt(
+                                group.node(leader).parts().execution().release().problem()));
 
                 assertThat(group.node(leader)
                                 .parts()

@@ -10,6 +10,7 @@ import io.dsfm.ratis.config.NodeConfig.Dispute;
 import io.dsfm.ratis.core.base.log.DecisionKind;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.fault.recovery.Wait;
 import io.dsfm.ratis.node.instance.StateSamples;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Snapshots.Taken;
@@ -138,7 +139,8 @@ final class WrongStateTest {
     void aTieHaltsThroughARestartUntilAStateIsChosen() throws Exception {
         start(Dispute.HALT, 3, "drifting+plain");
         submit(1);
-        eventually("the group halts", () -> execution("n1").release().isHalted());
+        eventually(
+                "the group halts", () -> Wait.isHalt(execution("n1").release().problem()));
         group.stop("n1");
         group.start("n1");
         group.awaitLeader();
@@ -180,7 +182,9 @@ final class WrongStateTest {
 
         try (TestGroup drifting = new TestGroup(directory, "drifting")) {
             group.start("n1", drifting.config("n1"));
-            eventually("the group halts", () -> execution("n1").release().isHalted());
+            eventually(
+                    "the group halts",
+                    () -> Wait.isHalt(execution("n1").release().problem()));
         }
         assertThat(execution("n1").alarm().lastDescription()).contains("the state differs from the digest in the log");
     }

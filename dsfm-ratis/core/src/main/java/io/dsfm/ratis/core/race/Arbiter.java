@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * Chooses which instance's outcome becomes the result at each position, compares the other instances against it, and
  * quarantines faulty instances.
  *
- * <p>Only the leader chooses. Until it has, an instance that disagrees with the majority of trusted instances is
+ * <p>Only the leader chooses. Until it has, an instance that disagrees with the majority of counted instances is
  * quarantined, and without a majority the {@link DisputePolicy} applies. Any other node takes the outcomes that
  * {@linkplain #tryFollow match a checkpoint}, or on which all its instances agree. A decided result is never outvoted
  * here: an instance that contradicts it {@linkplain ArbiterEffects#dissent dissents}.
  *
  * <p>A {@linkplain Outcome#isFallback fallback} loses to any ordinary outcome, and its instance is quarantined as if it
- * had thrown. It waits for a matching checkpoint, or for all trusted instances and a {@linkplain ArbiterEffects#rule ruling}.
+ * had thrown. It waits for a matching checkpoint, or for all counted instances and a {@linkplain ArbiterEffects#rule ruling}.
  * A timer's fallback always needs the ruling, because its success may have the same output.
  *
  * <p>After a log truncation each instance rolls back at its own pace, so for a while some still offer outcomes of
@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one thread.
  *
  * <p>Invariants: each instance offers outcomes in position order, without gaps. {@code decided} is the position of the
- * last result. {@code highest} is the maximum of {@code decided} and the positions offered by trusted instances.
- * Outcomes up to {@code highest} are retained until every trusted instance has offered that position.
+ * last result. {@code highest} is the maximum of {@code decided} and the positions offered by counted instances.
+ * Outcomes up to {@code highest} are retained until every counted instance has offered that position.
  */
 public class Arbiter {
 
@@ -40,10 +40,6 @@ public class Arbiter {
 
     private final OutcomeRing ring;
     private final InstanceTracker tracker;
-    // The tracker's arrays, which only it writes.
-    private final boolean[] isTrusted;
-    private final long[] offered;
-
     private final Truncations truncations;
     private final ResultHistory history = new ResultHistory();
     private final OutcomeChooser chooser;
@@ -62,7 +58,7 @@ public class Arbiter {
     private @Nullable Outcome rejected;
 
     /**
-     * Creates an arbiter that trusts all instances.
+     * Creates an arbiter that counts all instances.
      *
      * @param leadMax how many positions one instance may be ahead of another
      */
@@ -73,10 +69,8 @@ public class Arbiter {
         isAlone = instances == 1 && ReleasePolicy.instancesNeeded(policy) == 1;
         ring = new OutcomeRing(instances, leadMax);
         tracker = new InstanceTracker(instances, ReleasePolicy.instancesNeeded(policy));
-        isTrusted = tracker.isTrusted;
-        offered = tracker.offered;
         truncations = new Truncations(instances);
-        chooser = new OutcomeChooser(policy, isTrusted);
+        chooser = new OutcomeChooser(policy, tracker);
     }
 
     /**
@@ -112,11 +106,12 @@ public class Arbiter {
      */
     public boolean tryFollow(CheckpointAt checkpoint, long missing) {
         long before = decided;
-        for (int i = 0; i < offered.length && decided == before; i++) {
-            long position = isTrusted[i] ? ring.positionOf(i, checkpoint.sequence(), decided + missing, offered[i]) : 0;
+        for (int i = 0; i < tracker.size() && decided == before; i++) {
+            long position =
+                    isCounted(i) ? ring.positionOf(i, checkpoint.sequence(), decided + missing, tracker.offered(i)) : 0;
             OutcomeRun run = position == 0 ? null : ring.at(position).byInstance[i];
             if (run != null && run.chainDigestAt(position) == checkpoint.chainDigest()) {
-                while (decided < position && isTrusted[i] && isPastFallback(ring.at(decided + 1), true)) {
+                while (decided < position && isCounted(i) && isPastFallback(ring.at(decided + 1), true)) {
                     accept(ring.at(decided + 1), i);
                 }
             } else if (run != null && ring.at(decided + 1).isDisputed) {
@@ -140,20 +135,20 @@ public class Arbiter {
      * @param nowNanos arrival time on a monotonic clock
      */
     public void offer(int instance, OutcomeRun run, long nowNanos) {
-        if (!isTrusted[instance] || isTruncated(instance, run)) {
+        if (!isCounted(instance) || isTruncated(instance, run)) {
             return;
         }
-        if (run.firstPosition() != offered[instance] + 1) {
+        if (run.firstPosition() != tracker.offered(instance) + 1) {
             throw new IllegalStateException("an instance's outcomes have a gap: instance=" + instance + ", position="
-                    + run.firstPosition() + ", expected=" + (offered[instance] + 1));
+                    + run.firstPosition() + ", expected=" + (tracker.offered(instance) + 1));
         }
-        boolean hasNothingToCompare = isAlone && offered[instance] == highest && discarded == highest;
+        boolean hasNothingToCompare = isAlone && tracker.offered(instance) == highest && discarded == highest;
         if (hasNothingToCompare && !run.isFallback()) {
             tracker.onOffered(instance, run.lastPosition(), highest, nowNanos);
             acceptUncontested(run);
             return;
         }
-        for (long position = run.firstPosition(); position <= run.lastPosition() && isTrusted[instance]; position++) {
+        for (long position = run.firstPosition(); position <= run.lastPosition() && isCounted(instance); position++) {
             offer(instance, run, position, nowNanos);
         }
         effects.flush();
@@ -204,12 +199,12 @@ public class Arbiter {
      * Quarantines the losing side if a fallback meets an ordinary outcome, so that the two are never compared. A result
      * that is already decided always wins.
      *
-     * @return whether the instance is still trusted
+     * @return whether the instance is still counted
      */
     private boolean weighFallbacks(int instance, OutcomeRun outcome, long position) {
         OutcomeSet outcomes = ring.at(position);
         if (outcome.isFallback()) {
-            OutcomeRun first = outcomes.firstOutcome(isTrusted);
+            OutcomeRun first = outcomes.firstOutcome(tracker);
             if (hasSucceeded(outcome.at(position)) || first != null && !first.isFallback()) {
                 quarantine(instance, QuarantineReason.FAILED);
             }
@@ -218,12 +213,12 @@ public class Arbiter {
         } else if (history.isFallback(position) && outcomes.result == null) {
             quarantine(instance, QuarantineReason.DISAGREED);
         }
-        return isTrusted[instance];
+        return isCounted(instance);
     }
 
     private void quarantineFallbacks(OutcomeSet outcomes) {
-        while (outcomes.fallback(isTrusted) != null) {
-            quarantine(outcomes.first(isTrusted), QuarantineReason.FAILED);
+        while (outcomes.fallback(tracker) != null) {
+            quarantine(outcomes.first(tracker), QuarantineReason.FAILED);
         }
     }
 
@@ -243,10 +238,10 @@ public class Arbiter {
         if (rejected != null && rejected.term() == term && rejected.position() == position) {
             return FallbackVerdict.SUCCEEDED;
         }
-        if (trustedCount() == 0) {
+        if (countedInstances() == 0) {
             return FallbackVerdict.UNKNOWN;
         }
-        Outcome fallback = ring.at(position).fallback(isTrusted);
+        Outcome fallback = ring.at(position).fallback(tracker);
         return fallback != null && fallback.term() == term && tracker.isOfferedByAll(position)
                 ? FallbackVerdict.FAILED
                 : FallbackVerdict.NOT_YET;
@@ -279,7 +274,7 @@ public class Arbiter {
 
     /** An outcome may arrive too late to be compared only if its position precedes the instance's readmission. */
     private void requireLate(int instance, long position) {
-        if (position > tracker.admittedAt[instance]) {
+        if (position > tracker.admittedAt(instance)) {
             throw new IllegalStateException("one instance is too far ahead of another: instance=" + instance
                     + ", position=" + position + ", highest=" + highest + ", accepted: " + ring.span());
         }
@@ -295,7 +290,7 @@ public class Arbiter {
         if (other != null && !OutcomeRun.agree(outcome, other, position)) {
             effects.divergence(Divergence.of(first, other.at(position), instance, outcome.at(position)));
             setDisputed(outcomes, true);
-        } else if (first >= 0 && !isTrusted[first] && !outcomes.isUnanimous(isTrusted)) {
+        } else if (first >= 0 && !isCounted(first) && !outcomes.isUnanimous(tracker)) {
             setDisputed(outcomes, true); // it agrees only with a quarantined instance
         }
         if (outcomes.isDisputed) {
@@ -313,7 +308,7 @@ public class Arbiter {
     /** Resolves a dispute if enough instances have offered their outcomes. */
     private void resolve(OutcomeSet outcomes) {
         removeDissenters(outcomes);
-        if (outcomes.isUnanimous(isTrusted)) {
+        if (outcomes.isUnanimous(tracker)) {
             setDisputed(outcomes, false);
             return;
         }
@@ -321,9 +316,9 @@ public class Arbiter {
         if (outcomes.position > (isChoosing ? decided + 1 : decided)) {
             return;
         }
-        int right = outcomes.mostShared(isTrusted);
-        int trusted = trustedCount();
-        boolean isMajority = outcomes.agreeing(right, isTrusted) * 2 > trusted;
+        int right = outcomes.mostShared(tracker);
+        int counted = countedInstances();
+        boolean isMajority = outcomes.agreeing(right, tracker) * 2 > counted;
         if (!isMajority && tracker.isAwaited(outcomes.position)) {
             return;
         }
@@ -335,7 +330,7 @@ public class Arbiter {
                 }
                 return;
             }
-            right = outcomes.first(isTrusted);
+            right = outcomes.first(tracker);
         }
         setDisputed(outcomes, false);
         quarantineOthers(outcomes, right);
@@ -344,9 +339,9 @@ public class Arbiter {
     private void removeDissenters(OutcomeSet outcomes) {
         long position = outcomes.position;
         OutcomeRun result = outcomes.result;
-        for (int i = 0; i < offered.length && result != null; i++) {
+        for (int i = 0; i < tracker.size() && result != null; i++) {
             OutcomeRun own = outcomes.byInstance[i];
-            if (isTrusted[i] && own != null && !own.at(position).agreesWith(result.at(position))) {
+            if (isCounted(i) && own != null && !own.at(position).agreesWith(result.at(position))) {
                 dissent(i, own.at(position), CheckpointAt.of(result, position), true);
             }
         }
@@ -354,9 +349,9 @@ public class Arbiter {
 
     private void quarantineOthers(OutcomeSet outcomes, int right) {
         OutcomeRun outcome = outcomes.byInstance[right];
-        for (int i = 0; i < offered.length; i++) {
+        for (int i = 0; i < tracker.size(); i++) {
             OutcomeRun other = outcomes.byInstance[i];
-            boolean areComparable = isTrusted[i] && outcome != null && other != null;
+            boolean areComparable = isCounted(i) && outcome != null && other != null;
             if (areComparable && !OutcomeRun.agree(outcome, other, outcomes.position)) {
                 quarantine(i, QuarantineReason.DISAGREED);
             }
@@ -404,7 +399,7 @@ public class Arbiter {
 
     /** Whether the first undecided position has an ordinary outcome, or a fallback that may become the result. */
     private boolean isPastFallback(OutcomeSet outcomes, boolean matchesCheckpoint) {
-        Outcome fallback = outcomes.fallback(isTrusted);
+        Outcome fallback = outcomes.fallback(tracker);
         if (fallback == null || matchesCheckpoint && fallback.kind() != OutcomeKind.TIMER_FIRED) {
             return true;
         }
@@ -420,7 +415,7 @@ public class Arbiter {
     /** Whether the next result is held up by a fallback, and not by a lack of agreeing instances. */
     public boolean isAtFallback() {
         OutcomeSet next = ring.at(decided + 1);
-        return next.fallback(isTrusted) != null && chooser.choose(next) >= 0;
+        return next.fallback(tracker) != null && chooser.choose(next) >= 0;
     }
 
     /**
@@ -436,14 +431,14 @@ public class Arbiter {
 
     /**
      * Quarantines instances that lag behind another instance by more than {@code stallNanos}. One that the next result needs
-     * stays trusted.
+     * stays counted.
      *
      * @param nowNanos on the clock of {@link #offer}
      */
     public void tick(long nowNanos, long stallNanos) {
         awaitsStalled = false;
-        for (int i = 0; i < offered.length; i++) {
-            boolean isStalled = tracker.isStalled(i, ring, decided, nowNanos, stallNanos) && trustedCount() > 1;
+        for (int i = 0; i < tracker.size(); i++) {
+            boolean isStalled = tracker.isStalled(i, ring, decided, nowNanos, stallNanos) && countedInstances() > 1;
             if (isStalled && (breaksTie(i) || tracker.isNeeded(i, ring, decided, isChoosing))) {
                 tracker.onSpared(i);
                 awaitsStalled = true;
@@ -458,7 +453,7 @@ public class Arbiter {
         return isChoosing
                 && disputePolicy == DisputePolicy.HALT
                 && ring.at(decided + 1).isDisputed
-                && offered[instance] <= decided;
+                && tracker.offered(instance) <= decided;
     }
 
     /**
@@ -472,14 +467,14 @@ public class Arbiter {
 
     /** Quarantines an instance that threw or was found faulty outside the arbiter. */
     public void onUntrusted(int instance, QuarantineReason reason) {
-        if (isTrusted[instance]) {
+        if (isCounted(instance)) {
             quarantine(instance, reason);
             decide();
         }
     }
 
     private void quarantine(int instance, QuarantineReason reason) {
-        tracker.distrust(instance);
+        tracker.exclude(instance);
         effects.quarantine(instance, reason);
         highest = Math.max(decided, tracker.mostOffered());
         dropAfterHighest();
@@ -491,7 +486,7 @@ public class Arbiter {
     }
 
     /**
-     * Trusts an instance again after it was rebuilt from a state that the other instances agree on.
+     * Counts an instance again after it was rebuilt from a state that the other instances agree on.
      *
      * @param position the position of the last outcome in that state
      * @param truncation the number of the last truncation reflected in that state or in the entries executed next
@@ -499,8 +494,8 @@ public class Arbiter {
      *     be rebuilt from another state
      */
     public boolean tryReadmit(int instance, long position, long truncation) {
-        if (isTrusted[instance]) {
-            throw new IllegalStateException("the instance is already trusted: instance=" + instance);
+        if (isCounted(instance)) {
+            throw new IllegalStateException("the instance is already counted: instance=" + instance);
         }
         if (position > decided || !truncations.tryAdmit(instance, truncation)) {
             return false;
@@ -523,7 +518,7 @@ public class Arbiter {
 
     /** Returns the new results that an instance has offered after the decided ones. */
     public Stream<Outcome> undecidedOf(int instance) {
-        return ring.resultsOf(instance, decided + 1, offered[instance]);
+        return ring.resultsOf(instance, decided + 1, tracker.offered(instance));
     }
 
     /**
@@ -533,7 +528,7 @@ public class Arbiter {
      * @param toPosition the position after which results resume, from {@code ReleaseGate.onTruncated}
      */
     public void truncate(long truncation, long toIndex, long toPosition) {
-        truncations.add(truncation, toIndex, isTrusted);
+        truncations.add(truncation, toIndex, tracker);
         boolean isDecidedTruncated = toPosition < decided;
         decided = Math.min(decided, toPosition);
         lastResult = isDecidedTruncated ? null : lastResult;
@@ -563,18 +558,21 @@ public class Arbiter {
         });
     }
 
-    public int trustedCount() {
-        return tracker.trustedCount();
+    public int countedInstances() {
+        return tracker.countedInstances();
     }
 
-    /** Whether some instances are trusted, but too few of them keep up for the release policy. */
+    /** Whether some instances are counted, but too few of them keep up for the release policy. */
     public boolean lacksInstances() {
-        return awaitsStalled || trustedCount() > 0 && trustedCount() < tracker.needed;
+        return awaitsStalled || countedInstances() > 0 && countedInstances() < tracker.needed;
     }
 
-    /** Whether the instance may supply results and counts towards the node's progress. */
-    public boolean isTrusted(int instance) {
-        return isTrusted[instance];
+    /**
+     * Whether the instance's outcomes count, as of those taken so far. Its trust is a matter for {@code InstanceLife}, which is ahead by
+     * what the instance has queued since.
+     */
+    public boolean isCounted(int instance) {
+        return tracker.isCounted(instance);
     }
 
     /** Whether results are blocked because instances disagree. */
@@ -583,10 +581,10 @@ public class Arbiter {
     }
 
     public long offeredPosition(int instance) {
-        return offered[instance];
+        return tracker.offered(instance);
     }
 
-    /** Returns the position, inclusive, up to which all trusted instances agree. */
+    /** Returns the position, inclusive, up to which all counted instances agree. */
     public long comparedPosition() {
         return Math.min(decided, tracker.leastOffered());
     }

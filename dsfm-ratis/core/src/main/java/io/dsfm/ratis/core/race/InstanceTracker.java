@@ -3,7 +3,10 @@ package io.dsfm.ratis.core.race;
 import io.dsfm.ratis.core.base.outcome.OutcomeRun;
 
 /**
- * Which instances an {@link Arbiter} trusts, how far each has come, and which it must wait for.
+ * Whose outcomes an {@link Arbiter} counts, how far each instance has come, and which it must wait for.
+ *
+ * <p>An instance's thread runs ahead of the arbiter. Outcomes that it has queued before a failure still count, and those after a rebuild
+ * count only from its readmission. So this view follows the instance's {@code InstanceLife} in the order of its outcomes.
  *
  * <p>Threading: one thread.
  */
@@ -12,11 +15,11 @@ final class InstanceTracker {
     /** How many instances must agree on a new result. */
     final int needed;
 
-    final boolean[] isTrusted;
+    private final boolean[] isCounted;
     /** By instance: the position of its last outcome. */
-    final long[] offered;
+    private final long[] offered;
     /** By instance: the highest position when it was admitted. The arbiter does not wait for its outcomes up to there. */
-    final long[] admittedAt;
+    private final long[] admittedAt;
     /**
      * By instance: whether it was paused or rebuilt and has not caught up yet. Such an instance is stalled only if it
      * has also made no progress since {@code lastNanos}.
@@ -27,12 +30,28 @@ final class InstanceTracker {
 
     InstanceTracker(int instances, int needed) {
         this.needed = needed;
-        isTrusted = new boolean[instances];
+        isCounted = new boolean[instances];
         offered = new long[instances];
         admittedAt = new long[instances];
         isCatchingUp = new boolean[instances];
         lastNanos = new long[instances];
         restart(0);
+    }
+
+    int size() {
+        return offered.length;
+    }
+
+    boolean isCounted(int instance) {
+        return isCounted[instance];
+    }
+
+    long offered(int instance) {
+        return offered[instance];
+    }
+
+    long admittedAt(int instance) {
+        return admittedAt[instance];
     }
 
     void restart(long position) {
@@ -42,14 +61,14 @@ final class InstanceTracker {
     }
 
     void admit(int instance, long position, long highest) {
-        isTrusted[instance] = true;
+        isCounted[instance] = true;
         offered[instance] = position;
         admittedAt[instance] = highest;
         isCatchingUp[instance] = position < highest;
     }
 
-    void distrust(int instance) {
-        isTrusted[instance] = false;
+    void exclude(int instance) {
+        isCounted[instance] = false;
     }
 
     void onOffered(int instance, long position, long highest, long nowNanos) {
@@ -80,7 +99,7 @@ final class InstanceTracker {
         OutcomeSet next = ring.at(due);
         long sinceNanos = isCatchingUp[instance] ? Math.max(next.firstNanos, lastNanos[instance]) : next.firstNanos;
         boolean isLate = next.position == due && nowNanos - sinceNanos > stallNanos;
-        return isTrusted[instance] && isLate && (!isReplaying || needed > 1 || next.fallback(isTrusted) != null);
+        return isCounted[instance] && isLate && (!isReplaying || needed > 1 || next.fallback(this) != null);
     }
 
     /**
@@ -90,28 +109,28 @@ final class InstanceTracker {
     boolean isNeeded(int instance, OutcomeRing ring, long decided, boolean isChoosing) {
         boolean isLagging = offered[instance] < decided;
         for (long position = decided + 1; position <= mostOffered(); position++) {
-            OutcomeRun next = ring.at(position).firstOutcome(isTrusted);
+            OutcomeRun next = ring.at(position).firstOutcome(this);
             if (next != null && next.isNewResult()) {
                 boolean mayWait =
-                        isChoosing ? !isLagging || trustedCount() == needed : !isLagging && !next.isFallback();
+                        isChoosing ? !isLagging || countedInstances() == needed : !isLagging && !next.isFallback();
                 return mayWait && couldSupplyMissing(position);
             }
         }
         return false;
     }
 
-    /** A stalled instance stays trusted. Once it moves again, it gets time to catch up. */
+    /** A stalled instance stays counted. Once it moves again, it gets time to catch up. */
     void onSpared(int instance) {
         isCatchingUp[instance] = true;
     }
 
-    /** Whether too few trusted instances have offered the position, and the others could make up for that. */
+    /** Whether too few counted instances have offered the position, and the others could make up for that. */
     private boolean couldSupplyMissing(long position) {
         int offering = 0;
         for (int i = 0; i < offered.length; i++) {
-            offering += isTrusted[i] && offered[i] >= position ? 1 : 0;
+            offering += isCounted[i] && offered[i] >= position ? 1 : 0;
         }
-        return offering < needed && needed <= trustedCount();
+        return offering < needed && needed <= countedInstances();
     }
 
     boolean isOfferedByAll(long position) {
@@ -120,35 +139,35 @@ final class InstanceTracker {
 
     boolean isAwaited(long position) {
         for (int i = 0; i < offered.length; i++) {
-            if (isTrusted[i] && offered[i] < position && admittedAt[i] < position) {
+            if (isCounted[i] && offered[i] < position && admittedAt[i] < position) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Returns the position of the slowest trusted instance, or {@link Long#MAX_VALUE}. */
+    /** Returns the position of the slowest counted instance, or {@link Long#MAX_VALUE}. */
     long leastOffered() {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < offered.length; i++) {
-            least = isTrusted[i] ? Math.min(least, offered[i]) : least;
+            least = isCounted[i] ? Math.min(least, offered[i]) : least;
         }
         return least;
     }
 
-    /** Returns the position of the fastest trusted instance, or 0. */
+    /** Returns the position of the fastest counted instance, or 0. */
     long mostOffered() {
         long most = 0;
         for (int i = 0; i < offered.length; i++) {
-            most = isTrusted[i] ? Math.max(most, offered[i]) : most;
+            most = isCounted[i] ? Math.max(most, offered[i]) : most;
         }
         return most;
     }
 
-    int trustedCount() {
+    int countedInstances() {
         int count = 0;
-        for (boolean trusted : isTrusted) {
-            count += trusted ? 1 : 0;
+        for (boolean each : isCounted) {
+            count += each ? 1 : 0;
         }
         return count;
     }

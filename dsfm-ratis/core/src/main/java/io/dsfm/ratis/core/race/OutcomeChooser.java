@@ -11,8 +11,7 @@ import java.util.Arrays;
 final class OutcomeChooser {
 
     private final ReleasePolicy policy;
-    /** The tracker's array, which it keeps up to date. */
-    private final boolean[] isTrusted;
+    private final InstanceTracker tracker;
 
     private final LeadTimes[] leadTimes;
     /** For {@link ReleasePolicy.Sticky}: how often each instance was first in the current window. */
@@ -20,13 +19,12 @@ final class OutcomeChooser {
 
     private int followed;
 
-    OutcomeChooser(ReleasePolicy policy, boolean[] isTrusted) {
-
+    OutcomeChooser(ReleasePolicy policy, InstanceTracker tracker) {
         this.policy = policy;
-        this.isTrusted = isTrusted;
-        leadTimes = new LeadTimes[isTrusted.length];
+        this.tracker = tracker;
+        leadTimes = new LeadTimes[tracker.size()];
         Arrays.setAll(leadTimes, i -> new LeadTimes());
-        windowWins = new int[isTrusted.length];
+        windowWins = new int[tracker.size()];
     }
 
     /** Scores an outcome that was just added to its set. */
@@ -57,16 +55,16 @@ final class OutcomeChooser {
     /** Returns the instance whose outcome becomes the result once it is there, or -1. */
     int choose(OutcomeSet outcomes) {
         if (policy instanceof ReleasePolicy.Sticky) {
-            return isTrusted[followed] ? followed : outcomes.first(isTrusted);
+            return tracker.isCounted(followed) ? followed : outcomes.first(tracker);
         }
-        int first = outcomes.first(isTrusted);
+        int first = outcomes.first(tracker);
         if (!(policy instanceof ReleasePolicy.Agree agree) || first < 0) {
             return first;
         }
-        for (int i = 0; i < isTrusted.length; i++) {
-            if (isTrusted[i]
+        for (int i = 0; i < tracker.size(); i++) {
+            if (tracker.isCounted(i)
                     && outcomes.byInstance[i] != null
-                    && outcomes.agreeing(i, isTrusted) >= agree.instances()) {
+                    && outcomes.agreeing(i, tracker) >= agree.instances()) {
                 return i;
             }
         }
@@ -74,7 +72,7 @@ final class OutcomeChooser {
     }
 
     /**
-     * Whether every trusted instance has computed the outcome, and it has no new output, like a retry's. No checkpoint
+     * Whether every counted instance has computed the outcome, and it has no new output, like a retry's. No checkpoint
      * would decide it, so it would hold up the snapshot for a rebuild.
      */
     private boolean isUncontested(OutcomeSet outcomes, int instance) {
@@ -82,17 +80,13 @@ final class OutcomeChooser {
         if (outcome == null || outcome.isNewResult()) {
             return false;
         }
-        int trusted = 0;
-        for (boolean each : isTrusted) {
-            trusted += each ? 1 : 0;
-        }
-        return outcomes.agreeing(instance, isTrusted) == trusted;
+        return outcomes.agreeing(instance, tracker) == tracker.countedInstances();
     }
 
     void onDecided(long decided) {
         if (policy instanceof ReleasePolicy.Sticky sticky && decided % sticky.window() == 0) {
             for (int i = 0; i < windowWins.length; i++) {
-                if (isTrusted[i] && (windowWins[i] > windowWins[followed] || !isTrusted[followed])) {
+                if (tracker.isCounted(i) && (windowWins[i] > windowWins[followed] || !tracker.isCounted(followed))) {
                     followed = i;
                 }
             }

@@ -66,18 +66,18 @@ final class OutcomeSet {
         arrival[instance] = 0;
     }
 
-    /** Returns the trusted instance that arrived first, or -1. */
-    int first(boolean[] isTrusted) {
+    /** Returns the counted instance that arrived first, or -1. */
+    int first(InstanceTracker tracker) {
         int first = -1;
         for (int i = 0; i < arrival.length; i++) {
-            if (isTrusted[i] && arrivedBefore(i, first)) {
+            if (tracker.isCounted(i) && arrivedBefore(i, first)) {
                 first = i;
             }
         }
         return first;
     }
 
-    /** Returns the first arrival other than {@code instance}, trusted or not, or -1. */
+    /** Returns the first arrival other than {@code instance}, counted or not, or -1. */
     int firstExcept(int instance) {
         int first = -1;
         for (int i = 0; i < arrival.length; i++) {
@@ -93,17 +93,17 @@ final class OutcomeSet {
         return arrival[instance] > 0 && (other < 0 || arrival[instance] < arrival[other]);
     }
 
-    /** Returns the first trusted outcome if it is a fallback. The other trusted outcomes then are too. */
+    /** Returns the first counted outcome if it is a fallback. The other counted outcomes then are too. */
     @Nullable
-    Outcome fallback(boolean[] isTrusted) {
-        OutcomeRun first = hasFallback ? firstOutcome(isTrusted) : null;
+    Outcome fallback(InstanceTracker tracker) {
+        OutcomeRun first = hasFallback ? firstOutcome(tracker) : null;
         return first != null && first.isFallback() ? first.at(position) : null;
     }
 
-    /** Returns the outcome of the trusted instance that arrived first, or null. */
+    /** Returns the outcome of the counted instance that arrived first, or null. */
     @Nullable
-    OutcomeRun firstOutcome(boolean[] isTrusted) {
-        int first = first(isTrusted);
+    OutcomeRun firstOutcome(InstanceTracker tracker) {
+        int first = first(tracker);
         return first < 0 ? null : byInstance[first];
     }
 
@@ -117,33 +117,33 @@ final class OutcomeSet {
         throw new IllegalStateException("no outcome at this position: position=" + position);
     }
 
-    /** Whether the outcomes of the trusted instances are equal, as far as they have arrived. */
-    boolean isUnanimous(boolean[] isTrusted) {
+    /** Whether the outcomes of the counted instances are equal, as far as they have arrived. */
+    boolean isUnanimous(InstanceTracker tracker) {
         int offering = 0;
         for (int i = 0; i < byInstance.length; i++) {
-            offering += isTrusted[i] && byInstance[i] != null ? 1 : 0;
+            offering += tracker.isCounted(i) && byInstance[i] != null ? 1 : 0;
         }
-        return offering == 0 || agreeing(first(isTrusted), isTrusted) == offering;
+        return offering == 0 || agreeing(first(tracker), tracker) == offering;
     }
 
-    /** Returns an instance whose outcome the most trusted instances share, preferring the first; or -1. */
-    int mostShared(boolean[] isTrusted) {
-        int most = first(isTrusted);
+    /** Returns an instance whose outcome the most counted instances share, preferring the first; or -1. */
+    int mostShared(InstanceTracker tracker) {
+        int most = first(tracker);
         for (int i = 0; i < byInstance.length && most >= 0; i++) {
-            if (agreeing(i, isTrusted) > agreeing(most, isTrusted)) {
+            if (agreeing(i, tracker) > agreeing(most, tracker)) {
                 most = i;
             }
         }
         return most;
     }
 
-    /** Counts the trusted instances whose outcome equals that of {@code instance}. */
-    int agreeing(int instance, boolean[] isTrusted) {
+    /** Counts the counted instances whose outcome equals that of {@code instance}. */
+    int agreeing(int instance, InstanceTracker tracker) {
         OutcomeRun outcome = byInstance[instance];
         int agreeing = 0;
         for (int i = 0; i < byInstance.length; i++) {
             OutcomeRun other = byInstance[i];
-            boolean areComparable = isTrusted[i] && other != null && outcome != null;
+            boolean areComparable = tracker.isCounted(i) && other != null && outcome != null;
             if (areComparable && OutcomeRun.agree(outcome, other, position)) {
                 agreeing++;
             }

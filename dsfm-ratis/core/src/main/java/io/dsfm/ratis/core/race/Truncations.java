@@ -7,7 +7,7 @@ import java.util.Arrays;
  * The log truncations that some instance has not rolled back yet. Used only by {@link Arbiter}.
  *
  * <p>Invariants: {@code pending} is ordered by number. It holds every truncation above the lowest {@code
- * rolledBackThrough} of the instances that were trusted at the last {@link #add}.
+ * rolledBackThrough} of the instances that were counted at the last {@link #add}.
  */
 final class Truncations {
 
@@ -33,14 +33,14 @@ final class Truncations {
         Arrays.fill(rolledBackThrough, newest);
     }
 
-    void add(long number, long toIndex, boolean[] isTrusted) {
+    void add(long number, long toIndex, InstanceTracker tracker) {
         if (number <= newest) {
             throw new IllegalStateException(
                     "truncation reported out of order: number=" + number + ", newest=" + newest);
         }
         long rolledBackByAll = newest;
         for (int i = 0; i < rolledBackThrough.length; i++) {
-            if (isTrusted[i]) {
+            if (tracker.isCounted(i)) {
                 rolledBackByAll = Math.min(rolledBackByAll, rolledBackThrough[i]);
             }
         }

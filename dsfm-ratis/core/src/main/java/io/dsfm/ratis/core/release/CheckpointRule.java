@@ -154,7 +154,7 @@ public final class CheckpointRule {
         }
 
         // Without a trusted instance, the results never reach the checkpoint that would judge such a dissent.
-        needsReplay |= next != null && arbiter.trustedCount() == 0 && instances.hasDissentFromOwnResult();
+        needsReplay |= next != null && arbiter.countedInstances() == 0 && instances.hasDissentFromOwnResult();
 
         CheckpointAt contradicted = check.contradicted();
         if (contradicted == null || needsReplay) {

@@ -51,7 +51,7 @@ final class ArbiterDissentTest implements EachResult {
 
         assertThat(results).containsExactly(99L);
         assertThat(dissenters).containsExactly(1, 2);
-        assertThat(arbiter.trustedCount()).isEqualTo(1);
+        assertThat(arbiter.countedInstances()).isEqualTo(1);
     }
 
     @Test

@@ -151,7 +151,7 @@ final class ArbiterFallbackTest implements EachResult {
 
         arbiter.tick(11, 10);
 
-        assertThat(arbiter.isTrusted(1)).isEqualTo(leads);
+        assertThat(arbiter.isCounted(1)).isEqualTo(leads);
     }
 
     @Test

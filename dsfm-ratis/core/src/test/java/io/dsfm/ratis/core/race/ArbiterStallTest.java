@@ -133,12 +133,12 @@ final class ArbiterStallTest implements EachResult {
         agreeing.offer(0, executed(2), 0);
         agreeing.onUntrusted(1, QuarantineReason.THREW);
         agreeing.tick(101, 100);
-        assertThat(agreeing.isTrusted(2)).isTrue();
+        assertThat(agreeing.isCounted(2)).isTrue();
 
         agreeing.onChoosing(false);
         agreeing.tick(102, 100);
 
-        assertThat(agreeing.isTrusted(2)).isFalse();
+        assertThat(agreeing.isCounted(2)).isFalse();
     }
 
     @Test

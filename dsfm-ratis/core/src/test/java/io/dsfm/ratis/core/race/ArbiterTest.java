@@ -56,7 +56,7 @@ final class ArbiterTest implements EachResult {
         assertThat(arbiter.tryReadmit(0, 7, 5)).isTrue();
 
         arbiter.truncate(6, 9, 7);
-        assertThat(arbiter.isTrusted(0)).isTrue();
+        assertThat(arbiter.isCounted(0)).isTrue();
     }
 
     @Test
@@ -123,8 +123,8 @@ final class ArbiterTest implements EachResult {
         assertThat(divergence.outputs().first())
                 .isNotEqualTo(divergence.outputs().other());
         assertThat(effects).containsExactly("quarantined 1 DISAGREED");
-        assertThat(arbiter.isTrusted(1)).isFalse();
-        assertThat(arbiter.isTrusted(0)).isTrue();
+        assertThat(arbiter.isCounted(1)).isFalse();
+        assertThat(arbiter.isCounted(0)).isTrue();
     }
 
     @Test

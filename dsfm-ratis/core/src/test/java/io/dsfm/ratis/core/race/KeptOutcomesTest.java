@@ -92,7 +92,7 @@ final class KeptOutcomesTest implements EachResult {
         for (int position = 2; position <= given; position++) {
             large.offer(1, executed(position), 0);
         }
-        assertThat(large.isTrusted(1)).isFalse();
+        assertThat(large.isCounted(1)).isFalse();
         assertThat(halts).as("only the group halts for a result").isEmpty();
 
         large.offer(0, executed(given + 1), 0);

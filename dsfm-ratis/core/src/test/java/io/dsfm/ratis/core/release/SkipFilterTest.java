@@ -54,8 +54,8 @@ final class SkipFilterTest implements ArbiterEffects {
 
         filter.onSkips(FAILED, index -> 1);
 
-        assertThat(arbiter.isTrusted(0)).isTrue();
-        assertThat(arbiter.isTrusted(1)).isFalse();
+        assertThat(arbiter.isCounted(0)).isTrue();
+        assertThat(arbiter.isCounted(1)).isFalse();
         assertThat(gate.check().isOverruled()).isFalse();
     }
 

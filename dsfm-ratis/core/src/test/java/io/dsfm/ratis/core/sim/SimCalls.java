@@ -108,7 +108,7 @@ final class SimCalls implements CallPoll.Effects {
     private @Nullable MachineCall stuck() {
         MachineCall last = null;
         for (SimInstance instance : instances) {
-            if (!arbiter.isTrusted(instance.ordinal)) {
+            if (!arbiter.isCounted(instance.ordinal)) {
                 continue;
             }
             MachineCall call = instance.limits.stuck();

@@ -168,7 +168,7 @@ final class SimCheckpoints implements CheckpointRule.Instances, AppendRule.View 
     }
 
     private void onContradicted(int instance, CheckpointAt result) {
-        if (arbiter.isTrusted(instance)
+        if (arbiter.isCounted(instance)
                 && !arbiter.isTruncated(instance, result.entry().index())) {
             onDissent(instance, result);
         }
@@ -208,7 +208,7 @@ final class SimCheckpoints implements CheckpointRule.Instances, AppendRule.View 
 
     /** Whether this node could lead only as a caretaker. */
     boolean isContradicting() {
-        return needsReplay() || arbiter.trustedCount() == 0 && (hasDissent() || mustPassOnLog());
+        return needsReplay() || arbiter.countedInstances() == 0 && (hasDissent() || mustPassOnLog());
     }
 
     /** A node that has lost a dispute may still have the longest log. */
@@ -227,7 +227,7 @@ final class SimCheckpoints implements CheckpointRule.Instances, AppendRule.View 
         CheckpointAt result = dissents.get(instance.ordinal);
         if (result == null) {
             long offered = instance.out.isEmpty() && !instance.isToRevert() ? instance.replica.sequence() : 0;
-            return new Stance(Math.min(offered, check.checked().sequence()), null, arbiter.isTrusted(instance.ordinal));
+            return new Stance(Math.min(offered, check.checked().sequence()), null, arbiter.isCounted(instance.ordinal));
         }
         boolean isCommitted = node.host.committedIndex() >= result.entry().index()
                 && check.lastCommitted().sequence() >= result.sequence()

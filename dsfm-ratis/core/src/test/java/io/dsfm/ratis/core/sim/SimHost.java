@@ -290,11 +290,11 @@ final class SimHost implements ArbiterEffects, EachRelease {
 
     private void onContradicted(SimInstance instance, SimInstance.Contradicted found) {
         long index = found.result().entry().index();
-        boolean isTrusted = arbiter.isTrusted(instance.ordinal);
-        boolean isVoid = isTrusted
+        boolean isCounted = arbiter.isCounted(instance.ordinal);
+        boolean isVoid = isCounted
                 ? arbiter.isTruncated(instance.ordinal, index)
                 : !found.wasRebuilding() && instance.life.isDistrustedFor(QuarantineReason.SKIPPED);
-        boolean isDissent = isTrusted ? !isVoid : found.wasRebuilding() && !instance.isRebuildWrong;
+        boolean isDissent = isCounted ? !isVoid : found.wasRebuilding() && !instance.isRebuildWrong;
         instance.isRebuildWrong = false;
         if (isDissent) {
             checkpoints.onDissent(instance.ordinal, found.result());
@@ -401,7 +401,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
                     && instance.life.isTrusted()
                     && !instance.replica.isSuspended()
                     && instance.machine.isHonest()
-                    && arbiter.isTrusted(instance.ordinal)) {
+                    && arbiter.isCounted(instance.ordinal)) {
                 EntryId last = new EntryId(instance.replica.lastTerm(), index);
                 long undone = instance.isToRevert() ? Long.MAX_VALUE : truncations;
                 written = new Written(
@@ -422,7 +422,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         }
         boolean isSound = waiting.truncations == truncations
                 && waiting.rebuilds == waiting.by.life.rebuilds()
-                && arbiter.isTrusted(waiting.by.ordinal);
+                && arbiter.isCounted(waiting.by.ordinal);
         if (!isSound && scenario.rules.discardsTruncatedSnapshots()) {
             written = null;
         } else if (snapshot.position() <= arbiter.decidedPosition() && hasCheckpoint(waiting)) {
@@ -468,14 +468,14 @@ final class SimHost implements ArbiterEffects, EachRelease {
         return tail.committed().index();
     }
 
-    boolean isTrusted(int ordinal) {
-        return arbiter.isTrusted(ordinal);
+    boolean isCounted(int ordinal) {
+        return arbiter.isCounted(ordinal);
     }
 
     /** Whether some instance can be relied on. */
     boolean isFit() {
         for (int i = 0; i < instances.length; i++) {
-            if (arbiter.isTrusted(i)) {
+            if (arbiter.isCounted(i)) {
                 return true;
             }
         }
@@ -499,7 +499,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
     long appliedIndex() {
         long applied = 0;
         for (SimInstance instance : instances) {
-            if (arbiter.isTrusted(instance.ordinal)) {
+            if (arbiter.isCounted(instance.ordinal)) {
                 applied = Math.max(applied, instance.appliedIndex());
             }
         }
@@ -522,7 +522,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         }
         EntryId last = EntryId.NONE;
         for (SimInstance instance : instances) {
-            if (arbiter.isTrusted(instance.ordinal) && !instance.isToRevert()) {
+            if (arbiter.isCounted(instance.ordinal) && !instance.isToRevert()) {
                 last = EntryId.newest(last, new EntryId(instance.replica.lastTerm(), instance.replica.lastIndex()));
             }
         }

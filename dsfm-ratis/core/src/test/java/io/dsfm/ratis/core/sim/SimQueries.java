@@ -45,7 +45,7 @@ final class SimQueries {
     void run() {
         for (Iterator<Waiting> all = waiting.iterator(); all.hasNext(); ) {
             Waiting next = all.next();
-            boolean isRefused = next.term != node.disk.term || !host.isTrusted(next.ordinal);
+            boolean isRefused = next.term != node.disk.term || !host.isCounted(next.ordinal);
             if (isRefused || isHeard(next) && execute(next)) {
                 all.remove();
             }

@@ -94,7 +94,7 @@ public final class NodeMetrics extends MetricRegistry {
         add("release.sequence", () -> execution.release().released().sequence());
         add("arbiter.divergences", () -> execution.alarm().count());
         add("arbiter.quarantines", () -> execution.alarm().quarantines());
-        add("arbiter.halted", () -> execution.release().isHalted() ? 1 : 0);
+        add("arbiter.halted", () -> Wait.isHalt(execution.release().problem()) ? 1 : 0);
         for (Instance instance : execution.instances()) {
             add(
                     "instance." + instance.ordinal() + ".sequence",

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.monitoring;
 
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
+import io.dsfm.ratis.core.fault.recovery.Wait;
 import io.dsfm.ratis.core.race.InstanceScore;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Fault;
@@ -89,7 +90,7 @@ public final class StatusReader {
                 .setRestoring(execution.isRestoring())
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
                 .setCaretaker(log.isLeader() && !execution.isFit() && !execution.isLoading())
-                .setHalted(execution.release().isHalted())
+                .setHalted(Wait.isHalt(execution.release().problem()))
                 .addAllReleaseTimes(execution.release().times().counted());
         divergenceText.describe(status);
         for (Instance instance : execution.instances()) {

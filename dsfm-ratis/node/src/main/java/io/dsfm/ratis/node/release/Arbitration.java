@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * The first half of the release pipeline. It feeds the instances' outcomes to the {@link Arbiter}, passes each result to
  * the {@link ReleaseGate}, and carries out quarantines and readmissions.
  *
- * <p>Threading: the release duty cycle. Any thread may call {@link #isHalted}.
+ * <p>Threading: the release duty cycle. Any thread may call {@link #isTied}.
  */
 final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
@@ -73,7 +73,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
     /** Not under the majority policy: one voter's success would quarantine the others, and could never get a majority. */
     private final boolean pollsOnFallback;
 
-    private volatile boolean isHalted;
+    private volatile boolean isTied;
     private volatile boolean isBlocked;
 
     Arbitration(
@@ -155,24 +155,24 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         for (Instance instance : instances) {
             takeContradiction(instance);
         }
-        isHalted = arbiter.isDisputed() && isHalted;
-        isBlocked = isHalted || arbiter.lacksInstances();
+        isTied = arbiter.isDisputed() && isTied;
+        isBlocked = isTied || arbiter.lacksInstances();
     }
 
     /** An instance that has failed on an input, or executed a skipped one, does not dispute the result. */
     private void takeContradiction(Instance instance) {
         int ordinal = instance.ordinal();
         OutcomeQueue.Contradicted found = contradictions[ordinal];
-        boolean isTrusted = arbiter.isTrusted(ordinal);
+        boolean isCounted = arbiter.isCounted(ordinal);
         if (found == null
-                || isTrusted && hasUndecidedFallback(ordinal, found.mismatch().sequence()) && !arbiter.isDisputed()) {
+                || isCounted && hasUndecidedFallback(ordinal, found.mismatch().sequence()) && !arbiter.isDisputed()) {
             return;
         }
         contradictions[ordinal] = null;
-        boolean isVoid = isTrusted
+        boolean isVoid = isCounted
                 ? arbiter.isTruncated(ordinal, found.entry().index())
                 : !found.wasRebuilding() && instance.life().isDistrustedFor(QuarantineReason.SKIPPED);
-        boolean isDissent = isTrusted ? !isVoid : found.wasRebuilding() && !isRebuildWrong[ordinal];
+        boolean isDissent = isCounted ? !isVoid : found.wasRebuilding() && !isRebuildWrong[ordinal];
         isRebuildWrong[ordinal] = false;
         if (isDissent) {
             CheckpointMismatch mismatch = found.mismatch();
@@ -199,7 +199,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
     public void onResultsContradict(CheckpointAt checkpoint) {
         ResultCheck check = gate.check();
         for (int i = 0; i < instances.size(); i++) {
-            if (arbiter.isTrusted(i)) {
+            if (arbiter.isCounted(i)) {
                 long own = Objects.requireNonNull(check.resultAt(checkpoint.sequence()))
                         .chainDigest();
                 onContradicted(i, checkpoint, own, check.checked().sequence());
@@ -289,7 +289,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
     /** Whether a rebuilt instance must wait for a fallback to be decided. Rejecting it would cost another rebuild. */
     private boolean isAheadOfFallback(Instance instance) {
-        OutcomeQueue.Rebuilt rebuilt = arbiter.isTrusted(instance.ordinal())
+        OutcomeQueue.Rebuilt rebuilt = arbiter.isCounted(instance.ordinal())
                 ? null
                 : instance.outcomes().peekRebuilt();
         return rebuilt != null && rebuilt.position() > arbiter.decidedPosition() && arbiter.isAtFallback();
@@ -356,7 +356,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
     @Override
     public void halted(long position) {
-        isHalted = true;
+        isTied = true;
         alarm.onHalted(position);
     }
 
@@ -406,7 +406,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         Progress most = null;
         for (Instance instance : instances) {
             Progress progress = instance.progress();
-            if (arbiter.isTrusted(instance.ordinal()) && (most == null || progress.index() > most.index())) {
+            if (arbiter.isCounted(instance.ordinal()) && (most == null || progress.index() > most.index())) {
                 most = progress;
             }
         }
@@ -415,7 +415,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
     /** The position of the instance's last outcome, or -1 if it cannot answer queries. */
     long offeredBy(Instance instance) {
-        boolean canAnswer = arbiter.isTrusted(instance.ordinal()) && instance.state() != State.RESTORING;
+        boolean canAnswer = arbiter.isCounted(instance.ordinal()) && instance.state() != State.RESTORING;
         return canAnswer ? arbiter.offeredPosition(instance.ordinal()) : -1;
     }
 
@@ -448,7 +448,8 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
         return isBlocked;
     }
 
-    boolean isHalted() {
-        return isHalted;
+    /** Whether the instances disagree on an output, and none has a majority. */
+    boolean isTied() {
+        return isTied;
     }
 }

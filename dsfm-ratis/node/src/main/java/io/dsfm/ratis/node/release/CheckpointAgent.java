@@ -250,27 +250,21 @@ public final class CheckpointAgent {
         return arbitration.isBlocked();
     }
 
-    /** Whether an output is disputed, or the group has halted. */
-    public boolean isDisputed() {
+    /** Whether a result of this node may be wrong. That starts with the first dissent, before there is any {@link #problem}. */
+    public boolean doubtsResults() {
         boolean isChoiceUnseen = feed.decisions().lastIndex() > rule.decisions().lastIndex();
         return isChoiceUnseen
+                || Wait.isHalt(problem()) // before the replay, which would hide it
                 || rule.needsReplay()
                 || rule.isContradicted()
-                || isHalted()
                 || rule.hold().isDispute()
                 || !arbitration.dissents.open().isEmpty();
-    }
-
-    boolean isHalted() {
-        return feed.decisions().isHalted()
-                || arbitration.isHalted()
-                || rule.hold().kind() == Hold.Kind.HALTED;
     }
 
     /** Returns why no results are released, or null. */
     @Nullable
     Wait problem() {
         return Wait.ofResults(
-                feed.decisions(), rule.needsReplay(), arbitration.isHalted(), rule.hold(), arbitration.states.hold());
+                feed.decisions(), rule.needsReplay(), arbitration.isTied(), rule.hold(), arbitration.states.hold());
     }
 }

@@ -79,11 +79,11 @@ public final class Dissents {
 
     /** An instance was quarantined for its state. Its node may still have the longest log. */
     void onOutvoted() {
-        hasLostAll = arbiter.trustedCount() == 0;
+        hasLostAll = arbiter.countedInstances() == 0;
     }
 
     void onQuarantined() {
-        hasLostAll = (hasLostAll || !open.isEmpty()) && arbiter.trustedCount() == 0;
+        hasLostAll = (hasLostAll || !open.isEmpty()) && arbiter.countedInstances() == 0;
     }
 
     /** Adds a dissent from a checkpoint. Call it before the quarantine, which discards the instance's outputs. */
@@ -122,7 +122,7 @@ public final class Dissents {
 
     /** Returns a trusted instance's new results after the last checked one. */
     Stream<Outcome> unconfirmedOf(int instance) {
-        if (!arbiter.isTrusted(instance)) {
+        if (!arbiter.isCounted(instance)) {
             return Stream.empty();
         }
         Stream<Outcome> decided =
@@ -177,7 +177,7 @@ public final class Dissents {
         if (dissent == null) {
             long agreed = Math.min(
                     offeredSequence[instance.ordinal()], check.checked().sequence());
-            return new Stance(agreed, null, arbiter.isTrusted(instance.ordinal()));
+            return new Stance(agreed, null, arbiter.isCounted(instance.ordinal()));
         }
         CheckpointAt result = dissent.result();
         boolean isCommitted = feed.committed().index() >= result.entry().index()

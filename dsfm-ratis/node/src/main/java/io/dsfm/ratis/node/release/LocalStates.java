@@ -4,7 +4,6 @@ import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.replica.StatePoint;
 import io.dsfm.ratis.core.fault.dispute.Hold;
 import io.dsfm.ratis.core.fault.dispute.StateVote;
-import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.core.race.Divergence;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.node.instance.Instance;
@@ -47,10 +46,7 @@ public final class LocalStates {
             StateVote vote = instance.samples.vote(point);
             return vote.isCast() || instance.faults().current() == null ? vote : StateVote.MISSING;
         }
-        // An instance that the node can spare may never return, for example from a call that hangs.
-        boolean isAwaited = instance.life().mayBeRight() && instance.isNeeded();
-        boolean mayBeRight = isAwaited || instance.state() == State.RESTORING || arbitration.dissents.isOpen(instance);
-        return mayBeRight ? StateVote.MISSING : StateVote.NO_SAY;
+        return instance.life().untrustedVote(instance.isNeeded(), arbitration.dissents.isOpen(instance));
     }
 
     /** Quarantines the instances that had another state than {@code digest}. */
@@ -102,16 +98,12 @@ public final class LocalStates {
                 : null;
     }
 
+    /** The verdict on states. During a dispute, one of this node's may be the wrong one. */
     public Hold hold() {
         return hold;
     }
 
     public void hold(Hold current) {
         hold = current;
-    }
-
-    /** Whether states differ, and one of this node's may be the wrong one. */
-    public boolean isDisputed() {
-        return hold.isDispute();
     }
 }

@@ -7,6 +7,7 @@ import io.dsfm.ratis.core.base.outcome.CheckpointAt;
 import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.core.fault.dispute.NodeStance;
 import io.dsfm.ratis.core.fault.recovery.Wait;
+import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.core.race.InstanceScore;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.core.release.CoverTracker;
@@ -196,18 +197,25 @@ public final class ReleaseAgent {
         if (isLeader && level != ReleaseLevel.COMMITTED) {
             countOwnAcknowledgement();
         }
-        Wait halt = isLeader && checkpoints.isHalted() ? checkpoints.problem() : null;
-        if (halt != null) {
-            pendingQueries.failAll(refusal(halt));
-        } else if (checkpoints.needsReplay() || checkpoints.isHalted()) {
-            pendingQueries.failAll();
-        }
+        failUnanswerableQueries();
         isBusy |= pendingQueries.release(gate, level);
         publish();
         publisher.flush();
         times.record();
         appendWait.onTurn();
         return isBusy;
+    }
+
+    private void failUnanswerableQueries() {
+        Wait problem = problem();
+        if (problem == null) {
+            return;
+        }
+        if (isLeader && Wait.isHalt(problem)) {
+            pendingQueries.failAll(refusal(problem));
+        } else if (problem.reason() == WaitReason.REPLAYING || Wait.isHalt(problem)) {
+            pendingQueries.failAll();
+        }
     }
 
     private void publish() {
@@ -444,14 +452,9 @@ public final class ReleaseAgent {
         return ask(() -> null);
     }
 
-    /** Whether release is halted because instances disagree and none has a majority. */
-    public boolean isHalted() {
-        return checkpoints.isHalted();
-    }
-
-    /** Whether this node's state may be on the losing side of a dispute. It must then supply no snapshot or backup. */
-    public boolean isDisputed() {
-        return checkpoints.isDisputed() || states().isDisputed();
+    /** Whether this node's state may lose a dispute, even one that is no {@link #problem} yet. It must then supply no snapshot or backup. */
+    public boolean doubtsState() {
+        return checkpoints.doubtsResults() || states().hold().isDispute();
     }
 
     public LocalStates states() {

@@ -36,7 +36,7 @@ public record DecisionRequests(ReleaseAgent release, DisputeProtocol.DecisionLog
     }
 
     private Input.Decision halt(Input.Checkpoint released) {
-        if (!release.states().isDisputed() || released.sequence() == 0) {
+        if (!release.states().hold().isDispute() || released.sequence() == 0) {
             throw new RefusedException(RefusalReason.FAILED, "this node knows of no states that differ after a result");
         }
         return new Input.Decision(DecisionKind.HALT_STATE, released.sequence(), released.chainDigest());

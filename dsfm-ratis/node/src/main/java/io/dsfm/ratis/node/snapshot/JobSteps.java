@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.base.replica.StatePoint;
 import io.dsfm.ratis.core.fault.recovery.Headway;
+import io.dsfm.ratis.core.fault.recovery.Wait;
 import io.dsfm.ratis.node.group.state.StatePoll;
 import io.dsfm.ratis.node.group.state.StateProtocol;
 import io.dsfm.ratis.node.instance.Instance;
@@ -188,7 +189,8 @@ final class JobSteps {
         return () -> {
             StatePoll poll = started.getNow(null);
             if (poll != null
-                    && (!poll.isComplete() || execution.release().states().isDisputed())) {
+                    && (!poll.isComplete()
+                            || execution.release().states().hold().isDispute())) {
                 return Standing.PENDING;
             }
             return poll != null && poll.supports(instance.ordinal()) ? Standing.SOUND : Standing.VOID;
@@ -241,7 +243,7 @@ final class JobSteps {
                     && leastExecuted() >= index
                     && execution.release().comparedPosition() >= position
                     && execution.release().checkpoints().finalSequence() >= sequence
-                    && !execution.release().isDisputed();
+                    && !execution.release().doubtsState();
             requireNoHalt();
             // Checked second: the entry that was committed may have replaced the snapshot's.
             Standing now = standing.get();
@@ -288,7 +290,7 @@ final class JobSteps {
     }
 
     private void requireNoHalt() throws NothingToTakeException {
-        if (execution.release().isHalted()
+        if (Wait.isHalt(execution.release().problem())
                 || execution.release().states().hold().refusesRequests()) {
             throw new NothingToTakeException("the state is disputed; see 'dsfm dispute'");
         }
@@ -345,7 +347,7 @@ final class JobSteps {
             return inCodeOf(instance, () -> task.run(replica));
         });
         BooleanSupplier isOutOfReach = () -> index > instance.progress().index()
-                && (isLogShort.getAsBoolean() || execution.release().isHalted());
+                && (isLogShort.getAsBoolean() || Wait.isHalt(execution.release().problem()));
         BooleanSupplier isUnwanted = () -> !instance.isTrusted() || isCancelled() || isOutOfReach.getAsBoolean();
         return () -> await(result, () -> instance.isEnded() || isUnwanted.getAsBoolean() && !isClaimed.getAndSet(true));
     }

@@ -119,7 +119,7 @@ public final class NodeRebuild {
         boolean isOutdated = choiceIndex > Math.max(0, store.latestIndex()) || store.isLatestRefused();
         if (isOutdated
                 && execution.executedOfLog() >= choiceIndex
-                && !execution.release().isDisputed()
+                && !execution.release().doubtsState()
                 && snapshots.isIdle()
                 && renewals.isDue(nowNanos)) {
             renewals.onAttempt(nowNanos, nowNanos);
@@ -219,7 +219,7 @@ public final class NodeRebuild {
                 ? checkpoints.isReleased(call.sequence())
                 : call.kind() == MachineCall.Kind.MIGRATION && checkpoints.isReleased(call.sequence() + 1);
         boolean isOver = instance.progress().index() >= call.index(); // the fault is cleared a moment later
-        return isReleased && !isOver && !execution.release().isDisputed() ? call : null;
+        return isReleased && !isOver && !execution.release().doubtsState() ? call : null;
     }
 
     private boolean isPointless() {

@@ -24,7 +24,7 @@ final class SnapshotSupply {
     synchronized CompletableFuture<EntryId> onRequest(long neededIndex) {
         long index = Math.max(neededIndex, execution.feed().decisions().lastChoiceIndex());
         if (snapshots.isRestoring()
-                || execution.release().isDisputed()
+                || execution.release().doubtsState()
                 || execution.executed().index() < index) {
             return refuse("it has no undisputed state that includes the entry");
         }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.core.fault.recovery;
 
+import io.dsfm.ratis.core.fault.dispute.StateVote;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * any                the whole node restores a state              RESTORING
  * RESTORING          that ends                                    TRUSTED, or STOPPED if it failed or was late
  * </pre>
+ *
+ * <p>Only this class says whether an instance is trusted. The arbiter reports its findings here, and learns of the instance's own
+ * events in the order of its outcomes. Which outcomes it {@linkplain io.dsfm.ratis.core.race.Arbiter#isCounted counts} follows from that.
  *
  * <p>Threading: any thread. Each event is atomic, and what an ordinary entry calls takes no lock.
  */
@@ -121,6 +125,17 @@ public final class InstanceLife {
             case STOPPED -> unsoundThrough == SOUND && failures == 0;
             default -> true;
         };
+    }
+
+    /**
+     * Returns its vote on a state while it is not trusted.
+     *
+     * @param isNeeded whether its node cannot spare it. Any other instance may never return, for example from a call that hangs.
+     * @param dissents whether it contradicts a result that the group has yet to uphold
+     */
+    public synchronized StateVote untrustedVote(boolean isNeeded, boolean dissents) {
+        boolean isAwaited = isNeeded && mayBeRight();
+        return isAwaited || state == State.RESTORING || dissents ? StateVote.MISSING : StateVote.NO_SAY;
     }
 
     /** {@code snapshotIndex} is that of the node's newest usable state: -1 for the initial one, and less if there is none. */

@@ -42,6 +42,11 @@ public record Wait(WaitReason reason, String text) {
         return isAboutOutputs ? of(outputs, REMEDY) : of(states, "");
     }
 
+    /** Whether this wait, if there is one, is for instances that disagree without a majority. */
+    public static boolean isHalt(@Nullable Wait wait) {
+        return wait != null && (wait.reason == WaitReason.HALTED || wait.reason == WaitReason.TIED);
+    }
+
     private static @Nullable Wait of(Hold hold, String remedy) {
         return switch (hold.kind()) {
             case NONE, COUNTING -> null;

@@ -69,7 +69,7 @@ final class FallbackSimulationTest {
 
         void check() {
             for (int step = 0; step < STEPS; step++) {
-                if (random.nextInt(100) == 0 || nodes.get(leader).arbiter.trustedCount() == 0) {
+                if (random.nextInt(100) == 0 || nodes.get(leader).arbiter.countedInstances() == 0) {
                     elect(nodes.get(random.nextInt(3)));
                 }
                 if (!messages.isEmpty() && random.nextBoolean()) {
@@ -80,7 +80,7 @@ final class FallbackSimulationTest {
             }
             for (Node node : nodes) {
                 for (int i = 0; i < node.isWrong.length; i++) {
-                    assertThat(node.arbiter.isTrusted(i)).as("seed=%d", seed).isEqualTo(!node.isWrong[i]);
+                    assertThat(node.arbiter.isCounted(i)).as("seed=%d", seed).isEqualTo(!node.isWrong[i]);
                     if (!node.isWrong[i]) {
                         assertThat(node.arbiter.decidedPosition())
                                 .as("seed=%d", seed)
@@ -123,7 +123,7 @@ final class FallbackSimulationTest {
                 arbiter.onChoosing(id == leader && decided.sequence() >= releasedSequence());
                 int instance = random.nextInt(isWrong.length);
                 int position = (int) arbiter.offeredPosition(instance) + 1;
-                if (position <= INPUTS && arbiter.isTrusted(instance)) {
+                if (position <= INPUTS && arbiter.isCounted(instance)) {
                     boolean hasBug = (id != soundNode || instance > 0) && random.nextInt(INPUTS) == 0;
                     boolean fails = isWrong[instance] ? random.nextBoolean() : isPoison[position] || hasBug;
                     isWrong[instance] |= fails && !isPoison[position];

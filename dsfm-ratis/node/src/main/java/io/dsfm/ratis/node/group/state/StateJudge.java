@@ -177,7 +177,7 @@ final class StateJudge {
         return execution.feed().committed().index() >= point.index()
                 && release.checkpoints().finalSequence() >= point.sequence()
                 && release.comparedPosition() >= point.position()
-                && !release.checkpoints().isDisputed();
+                && !release.checkpoints().doubtsResults();
     }
 
     /** Returns whether no trusted instance of this node has another state any more. */
