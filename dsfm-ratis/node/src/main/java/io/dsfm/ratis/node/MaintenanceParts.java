@@ -70,6 +70,7 @@ final class MaintenanceParts {
 
     void stop() throws InterruptedException {
         rebuild.stop();
+        neededRebuild.stop();
         eraser.stop();
     }
 }

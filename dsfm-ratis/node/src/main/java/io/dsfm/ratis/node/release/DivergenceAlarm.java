@@ -69,6 +69,11 @@ public final class DivergenceAlarm {
                 "the state differs from the digest in the log: recorded=" + Long.toHexString(recorded.chainDigest())));
     }
 
+    /** Two instances have replayed the same results to different states. */
+    public void onStatesDiffer(int first, int other, long sequence, long index) {
+        raise(new Divergence(first, other, sequence, index, "the states differ after a replay to this sequence"));
+    }
+
     void onQuarantine(int instance, QuarantineReason reason) {
         quarantines.incrementAndGet(instance);
         LOG.error("QUARANTINED: node={}, instance={}, reason={}", node, name(instance), reason);

@@ -48,6 +48,8 @@ public final class NeededRebuild {
     /** While results are released more often than this, an ordinary snapshot will do, and costs no replay. */
     private static final long STANDSTILL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
+    private static final long STOP_MILLIS = 2_000;
+
     private final Leadership leadership;
     private final Execution execution;
     private final PeerNetwork network;
@@ -61,7 +63,8 @@ public final class NeededRebuild {
     /** The state that each instance was last given. If it has failed again, the same state would not help. */
     private final Map<Instance, Attempt> attempts = new HashMap<>();
 
-    private CompletableFuture<?> step = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<?> step = CompletableFuture.completedFuture(null);
+    private volatile boolean isStopped;
 
     private int fetches;
 
@@ -82,9 +85,18 @@ public final class NeededRebuild {
     }
 
     public void tick() {
-        if (step.isDone() && isNeeded()) {
+        if (!isStopped && step.isDone() && isNeeded()) {
             step = CompletableFuture.runAsync(this::tryStep, task -> Daemons.start("needed-rebuild", task));
         }
+    }
+
+    /** Cancels the work in progress, and waits a bounded time for it, since it writes to the data directory. */
+    public void stop() {
+        isStopped = true;
+        CompletableFuture.allOf(step, states.stop())
+                .exceptionally(failure -> null)
+                .completeOnTimeout(null, STOP_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private boolean isNeeded() {
@@ -142,7 +154,7 @@ public final class NeededRebuild {
     }
 
     private boolean isStopped() {
-        return execution.mostAdvanced().isEnded();
+        return isStopped || execution.mostAdvanced().isEnded();
     }
 
     /** A stalled instance is given up only if enough others exist to have computed the results without it. */

@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.fault.dispute.StateVote;
+import io.dsfm.ratis.core.fault.recovery.Headway;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.instance.Fault;
@@ -22,9 +23,11 @@ import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +46,7 @@ final class ReleasedStates {
     private final RebuildBackoff retries = new RebuildBackoff();
     private CompletableFuture<?> computing = CompletableFuture.completedFuture(null);
     private Input.Checkpoint attempted = Input.Checkpoint.NONE;
+    private volatile boolean isStopped;
 
     ReleasedStates(Execution execution, SnapshotStore store) {
         this.execution = execution;
@@ -65,7 +69,7 @@ final class ReleasedStates {
     /** Starts to compute the state, unless that is in progress or has just failed. */
     synchronized void request(Input.Checkpoint result) {
         long nowNanos = System.nanoTime();
-        if (!computing.isDone() || find(result) != null) {
+        if (isStopped || !computing.isDone() || find(result) != null) {
             return;
         }
         if (!result.equals(attempted)) {
@@ -77,6 +81,12 @@ final class ReleasedStates {
             computing =
                     CompletableFuture.runAsync(() -> tryCompute(result), task -> Daemons.start("released-state", task));
         }
+    }
+
+    /** Starts no further computation, and returns the end of the last one. */
+    synchronized CompletableFuture<?> stop() {
+        isStopped = true;
+        return computing;
     }
 
     /** Answers a voter under the majority policy, where each node has one instance. */
@@ -134,21 +144,19 @@ final class ReleasedStates {
         Path file = store.newReleasedStateFile();
         try (LogPins.Pin pin = execution.feed().pins().pin()) {
             List<Instance> witnesses = witnesses(result);
-            List<ReleasedState> states = new CopyOnWriteArrayList<>();
+            Map<Instance, ReleasedState> states = new LinkedHashMap<>();
             for (Instance witness : witnesses) {
                 try {
-                    JobSteps.await(witness.rewind(() -> replay(witness, result, file, states)), witness::isEnded);
+                    states.put(witness, ask(witness, result, file, states.isEmpty()));
                 } catch (IOException e) {
-                    if (witness.isTrusted()) {
+                    // The first witness may still be writing the file.
+                    if (witness.isTrusted() || witness.isBusyWithTask() && states.isEmpty()) {
                         throw e;
                     }
                     LOG.warn("a stopped instance cannot confirm the state: instance={}, {}", witness, e.getMessage());
                 }
             }
-            if (states.stream().distinct().count() != 1) {
-                throw new IOException("the instances do not agree on it: instances=" + witnesses);
-            }
-            store.keep(states.get(0));
+            store.keep(requireAgreed(states));
             LOG.info(
                     "computed the state after the last released result: sequence={}, instances={}",
                     result.sequence(),
@@ -162,14 +170,44 @@ final class ReleasedStates {
         }
     }
 
-    /** Runs on the witness's thread, and adds its state to {@code states}. The first witness writes the file. */
-    private Replica replay(Instance witness, Input.Checkpoint result, Path file, List<ReleasedState> states)
+    /** Lets one witness compute the state. A stopped one is not needed for results, so it is left behind if it hangs. */
+    private ReleasedState ask(Instance witness, Input.Checkpoint result, Path file, boolean isWriter)
+            throws IOException {
+        CompletableFuture<ReleasedState> state = new CompletableFuture<>();
+        CompletableFuture<Boolean> replayed = witness.rewind(() -> replay(witness, result, file, isWriter, state));
+        Headway steps = new Headway();
+        BooleanSupplier isHung = () -> steps.idleNanos(witness.taskSteps(), System.nanoTime())
+                > execution.release().stallNanos();
+        JobSteps.await(replayed, () -> isStopped || witness.isEnded() || !witness.isTrusted() && isHung.getAsBoolean());
+        return state.join();
+    }
+
+    private ReleasedState requireAgreed(Map<Instance, ReleasedState> states) throws IOException {
+        Map.Entry<Instance, ReleasedState> first = states.entrySet().stream()
+                .findFirst()
+                .orElseThrow(() -> new IOException("no instance can reach it"));
+        ReleasedState state = first.getValue();
+        for (Map.Entry<Instance, ReleasedState> other : states.entrySet()) {
+            if (other.getValue().digest() != state.digest()) {
+                execution.alarm().onStatesDiffer(
+                        first.getKey().ordinal(), other.getKey().ordinal(), state.result().sequence(), state.name().index());
+            }
+            if (!other.getValue().equals(state)) {
+                throw new IOException("the instances do not agree on it: instances=" + states.keySet());
+            }
+        }
+        return state;
+    }
+
+    /** Runs on the witness's thread, and completes {@code state}. */
+    private Replica replay(
+            Instance witness, Input.Checkpoint result, Path file, boolean isWriter, CompletableFuture<ReleasedState> state)
             throws IOException {
         EntryFeed feed = execution.feed();
         long choiceIndex = feed.decisions().lastChoiceIndex();
         Replica replica = witness.store().restore(feed.committed().index());
         while (replica.sequence() < result.sequence()) {
-            InputBatch batch = witness.isEnded()
+            InputBatch batch = isStopped || witness.isEnded()
                     ? null
                     : feed.read(replica.lastIndex(), feed.committed().index());
             if (batch == null || replica.execute(batch, result.sequence(), outcome -> {}) != null) {
@@ -183,13 +221,13 @@ final class ReleasedStates {
                     "a replay gives other results: instance=" + witness + ", sequence=" + replica.sequence());
         }
         replica.suspendEntry();
-        if (states.isEmpty()) {
+        if (isWriter) {
             SnapshotFile.writeUnforced(
                     file, store.identity().with(replica.version()), replica::writeSnapshot, new WriteControl(false));
         }
         SnapshotName name =
                 new SnapshotName(file, replica.lastTerm(), replica.lastIndex() + (replica.isSuspended() ? 1 : 0));
-        states.add(new ReleasedState(name, result, replica.resultDigest(), choiceIndex));
+        state.complete(new ReleasedState(name, result, replica.resultDigest(), choiceIndex));
         return replica;
     }
 }
