@@ -40,6 +40,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An instance in a process of its own blocks nothing when its process dies, hangs or is slow, and comes back. */
 @Tag("slow")
@@ -194,13 +196,35 @@ final class ProcessInstanceTest {
                 submit(client, "without it", 500);
             }
 
-            eventually(
-                    "its process has exited",
-                    () -> ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
+            assertThat(last(group, "n1").state()).isEqualTo(State.LAGGING);
+            new ProcessBuilder("kill", "-CONT", Long.toString(pid)).start().waitFor();
+
             assertThat(group.digestsAt(5_005))
                     .hasSize(2)
                     .containsOnly(group.digestsAt(5_005).get(0));
             eventually("trusted again", () -> last(group, "n1").isTrusted());
+            assertThat(last(group, "n1").rebuilds()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"earliest", "agree:2"})
+    void aSlowProcessKeepsItsState(String policy) throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain+broken")
+                        .configure(ProcessInstanceTest::withProcess)
+                        .with(new Arbitration(policy, Dispute.HALT, Duration.ofMillis(300)))
+                        .start();
+                GroupClient client = group.client()) {
+            submit(client, "before", 5);
+            long pid = last(group, "n1").processId();
+
+            submit(client, "take 1000", 1);
+            submit(client, "after", 5);
+
+            assertThat(Set.copyOf(group.digestsAt(11))).hasSize(1);
+            eventually("it is trusted", () -> last(group, "n1").isTrusted());
+            assertThat(last(group, "n1").processId()).isEqualTo(pid);
+            assertThat(last(group, "n1").rebuilds()).isZero();
         }
     }
 
@@ -257,7 +281,7 @@ final class ProcessInstanceTest {
                         .start();
                 GroupClient client = group.client(7, Duration.ofMinutes(2))) {
             submit(client, "before", 5);
-            client.submit(input("take 1500")).get(120, TimeUnit.SECONDS);
+            client.submit(input("take 11000")).get(120, TimeUnit.SECONDS);
             submit(client, "after", 5);
             assertThat(last(group, "n1").state()).isEqualTo(State.TRUSTED);
         }

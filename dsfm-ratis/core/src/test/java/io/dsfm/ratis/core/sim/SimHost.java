@@ -568,7 +568,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
     @Override
     public void quarantine(int instance, QuarantineReason reason) {
         if (!reason.isReported()) {
-            instances[instance].life.onDistrusted(reason, true);
+            instances[instance].life.onDistrusted(reason);
         }
         queries.onQuarantined(instance);
         written = scenario.hasStuckCalls() ? null : written; // it may reflect a skipped call

@@ -13,6 +13,8 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -32,6 +34,12 @@ public final class RemoteMachines {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int PAUSE_DOUBLINGS_MAX = 5;
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
+
+    /** A stalled instance may only be slow. It keeps its process, and so its state, for this many stall timeouts. */
+    private static final int HUNG_STALLS = 3;
+
+    /** A short {@code arbiter.stall} is meant to bound the wait for results, and must not cost a rebuild. */
+    private static final Duration HUNG_MIN = Duration.ofSeconds(10);
 
     private final InstanceProfile profile;
     private final ProcessOptions options;
@@ -65,7 +73,9 @@ public final class RemoteMachines {
     public static RemoteMachines of(Build build, NodeConfig config) throws IOException {
         InstanceProfile profile = build.profile();
         int outputBytes = config.limits().outputBytes();
-        Duration timeout = config.arbiter().stall();
+        Duration stall = config.arbiter().stall();
+        Duration timeout =
+                profile.isShadow() ? stall : Collections.max(List.of(HUNG_MIN, stall.multipliedBy(HUNG_STALLS)));
         return new RemoteMachines(profile, requireNonNull(profile.process()), build.provider(), outputBytes, timeout);
     }
 

@@ -618,8 +618,7 @@ public final class Instance implements Runnable {
 
     /** Quarantines the instance, so that its outcomes are ignored. Called by the release thread. */
     public void distrust(QuarantineReason reason) {
-        // A host process can be replaced, which gets a spare instance out of a call that may never end.
-        if (life.onDistrusted(reason, profile().process() == null || isNeeded())) {
+        if (life.onDistrusted(reason)) {
             store.abandon("the instance is quarantined: " + reason); // it may be hung
         }
         wake.signal();

@@ -71,7 +71,7 @@ public final class QueryWatch {
         }
     }
 
-    /** A host process is killed after {@code arbiter.stall} in any case, so its query must be abandoned before that. */
+    /** A host process enforces a service's time limit itself, and can be replaced if that has no effect. */
     private long deadlineNanos(long limitNanos) {
         long nanos = stallNanos / 10 * STALL_TENTHS;
         return isInProcess() ? Math.max(Math.max(QUERY_NANOS_MIN, limitNanos), nanos) : nanos;

@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.machine.VersionException;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife;
+import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
@@ -42,21 +43,22 @@ final class Rebuilder {
 
     /**
      * Handles the loss of the host process. Normally the instance may be rebuilt from any snapshot. If the process is
-     * lost twice at the same entry, that entry probably crashes or hangs it, so the rebuild needs a snapshot from an
-     * instance that got past the entry. Without such an instance, assumes that the entry is just slow and raises the
-     * timeout.
+     * lost twice at the same entry, or in an entry in which it has stalled, that entry probably crashes or hangs it. The rebuild
+     * then needs a snapshot from an instance that got past the entry. Without such an instance, assumes that the entry is just
+     * slow and raises the timeout.
      *
      * @param isNeeded whether the node cannot produce results without this instance
      * @return the index that the snapshot must reach, or {@link InstanceLife#SOUND} for any snapshot
      */
     long onLost(long atIndex, long lastIndex, boolean isNeeded) {
         boolean isWrong = life.isFoundWrong();
-        boolean isAgain = atIndex != IDLE && atIndex == lostAtIndex;
-        if (isAgain && isNeeded) {
+        boolean isEntryToBlame =
+                atIndex != IDLE && (atIndex == lostAtIndex || life.isDistrustedFor(QuarantineReason.STALLED));
+        if (isEntryToBlame && isNeeded) {
             store.allowMoreTime();
         }
         lostAtIndex = atIndex;
-        return isWrong || isAgain && !isNeeded ? lastIndex : InstanceLife.SOUND;
+        return isWrong || isEntryToBlame && !isNeeded ? lastIndex : InstanceLife.SOUND;
     }
 
     /** Returns the new replica, or null if the instance must try again later. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * from               event                                        to
- * TRUSTED            stalls                                       LAGGING
+ * TRUSTED            stalls, or is left behind                    LAGGING
  * TRUSTED, OFFERED   diverges, or its state cannot be kept        QUARANTINED
  * LAGGING            its call ends                                REBUILDING, with its own state
  * LAGGING            the group cannot wait for its call           QUARANTINED
@@ -194,16 +194,16 @@ public final class InstanceLife {
     /**
      * The arbiter no longer counts the instance.
      *
-     * @param mayLag whether the instance may finish a call in which it has stalled
      * @return whether this has made it {@link State#QUARANTINED}
      */
-    public synchronized boolean onDistrusted(QuarantineReason cause, boolean mayLag) {
+    public synchronized boolean onDistrusted(QuarantineReason cause) {
         reason = cause;
-        isSound = cause == QuarantineReason.LEFT_BEHIND || cause == QuarantineReason.SKIPPED;
+        isSound = cause == QuarantineReason.SKIPPED;
         if (state != State.TRUSTED && state != State.OFFERED) {
             return false;
         }
-        state = cause == QuarantineReason.STALLED && mayLag ? State.LAGGING : State.QUARANTINED;
+        boolean isOnlySlow = cause == QuarantineReason.STALLED || cause == QuarantineReason.LEFT_BEHIND;
+        state = isOnlySlow ? State.LAGGING : State.QUARANTINED;
         return state == State.QUARANTINED;
     }
 

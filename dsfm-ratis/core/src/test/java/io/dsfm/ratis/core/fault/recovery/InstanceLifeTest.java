@@ -24,7 +24,7 @@ final class InstanceLifeTest {
         "stall finishTruncated, STOPPED, RESTORE, true",
         "stall releasedState finish, QUARANTINED, NOTHING, true",
         "stall releasedState pause, STOPPED, RESTORE, true",
-        "stallInHost pause, STOPPED, LATER_STATE, false",
+        "leaveBehind finish, REBUILDING, NOTHING, true",
         "disagree, QUARANTINED, NOTHING, false",
         "disagree pause, STOPPED, LATER_STATE, false",
         "skip pause, STOPPED, RESTORE, true",
@@ -101,10 +101,10 @@ final class InstanceLifeTest {
         for (String event : events.split(" ", -1)) {
             switch (event) {
                 case "pause" -> life.betweenEntries(FAULT_INDEX);
-                case "stall" -> life.onDistrusted(QuarantineReason.STALLED, true);
-                case "stallInHost" -> life.onDistrusted(QuarantineReason.STALLED, false);
-                case "disagree" -> life.onDistrusted(QuarantineReason.DISAGREED, true);
-                case "skip" -> life.onDistrusted(QuarantineReason.SKIPPED, true);
+                case "stall" -> life.onDistrusted(QuarantineReason.STALLED);
+                case "leaveBehind" -> life.onDistrusted(QuarantineReason.LEFT_BEHIND);
+                case "disagree" -> life.onDistrusted(QuarantineReason.DISAGREED);
+                case "skip" -> life.onDistrusted(QuarantineReason.SKIPPED);
                 case "finish" -> life.onLagEnded(true);
                 case "finishTruncated" -> life.onLagEnded(false);
                 case "throw" -> life.stop(FAULT_INDEX);
