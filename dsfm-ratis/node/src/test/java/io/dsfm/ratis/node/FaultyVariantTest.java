@@ -176,6 +176,9 @@ final class FaultyVariantTest {
         eventually(
                 "another node leads",
                 () -> submit("next") > 0 && !group.node("n1").isLeaderReady());
+        eventually(
+                "the former leader says why it does not serve",
+                () -> group.status("n1").getWaitReason().equals("execution_stalled"));
     }
 
     @Test

@@ -688,6 +688,11 @@ public final class Instance implements Runnable {
         return sample != null && sample.call().kind() == MachineCall.Kind.QUERY;
     }
 
+    /** Returns an exception that has the current stack of the instance's thread. */
+    public Throwable stack() {
+        return Fault.stackOf(calls().thread);
+    }
+
     public boolean isCurrentThread() {
         return calls().thread.equals(Thread.currentThread());
     }

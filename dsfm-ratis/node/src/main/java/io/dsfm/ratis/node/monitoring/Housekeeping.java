@@ -1,7 +1,6 @@
 package io.dsfm.ratis.node.monitoring;
 
 import io.dsfm.ratis.core.base.machine.MachineCall;
-import io.dsfm.ratis.core.fault.recovery.Headway;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.node.group.election.Leadership;
@@ -43,7 +42,7 @@ public final class Housekeeping implements Runnable {
     private long transferredNanos = System.nanoTime() - RETRY_NANOS;
     private int transfers;
     private final Map<Instance, RebuildBackoff> retries = new HashMap<>();
-    private final Headway executing = new Headway();
+    private boolean isHangReported;
     private volatile boolean isSnapshotRequested;
 
     public Housekeeping(
@@ -67,6 +66,8 @@ public final class Housekeeping implements Runnable {
             }
         }
         nodeRebuild.tick();
+        boolean isHung = execution.isHung();
+        isHangReported &= isHung;
         MachineCall stuck = execution.stuckCall();
         if (execution.release().checkpoints().needsReplay() || execution.isLoading()) {
             // The others may be replaying too. But their snapshots need a leader that writes checkpoints.
@@ -78,19 +79,18 @@ public final class Housekeeping implements Runnable {
             // A node without a healthy instance reports index 0, and a caretaker gains nothing from another.
             boolean isCaretaker = execution.release().dissents().hasLostAll();
             transferLeadership(node -> !isCaretaker || executedIndex.applyAsLong(node) > 0);
-        } else if (isHung()) {
+        } else if (isHung) {
+            reportHang();
             transferLeadership(node -> executedIndex.applyAsLong(node) > execution.executedOfLog());
         }
     }
 
-    /** Whether entries wait for instances that make no progress outside an input, for example in a digest or a snapshot. */
-    private boolean isHung() {
-        long nowNanos = System.nanoTime();
-        long executed = execution.executedOfLog();
-        boolean hasWork = execution.isFit() && executed < execution.feed().lastIndex();
-        long steps = hasWork ? executed + execution.mostAdvanced().taskSteps() : nowNanos;
-        return executing.idleNanos(steps, nowNanos) > execution.release().stallNanos()
-                && !execution.mostAdvanced().isInQuery();
+    private void reportHang() {
+        if (!isHangReported) {
+            isHangReported = true;
+            Instance instance = execution.mostAdvanced();
+            LOG.warn("instance makes no progress outside an input: instance={}", instance, instance.stack());
+        }
     }
 
     /**

@@ -205,12 +205,23 @@ public final class Readiness implements Runnable {
                     ? leaderProblem()
                     : new Wait(WaitReason.CATCHING_UP, "the new leader is still applying its log");
         }
+        if (execution.isHung()) {
+            return stalledExecution();
+        }
         long results = behind;
         return new Wait(
                 WaitReason.CATCHING_UP,
                 results > 0
                         ? results + " results behind the leader"
                         : "not caught up with the log of leader " + leader);
+    }
+
+    private Wait stalledExecution() {
+        Instance instance = execution.mostAdvanced();
+        return new Wait(
+                WaitReason.EXECUTION_STALLED,
+                "execution is slow or stalled: instance=" + instance + ", lastSequence="
+                        + instance.progress().sequence());
     }
 
     /** Names the step at which a leader's inputs are held up. */
@@ -221,11 +232,7 @@ public final class Readiness implements Runnable {
         long committed =
                 Math.min(execution.feed().committed().index(), execution.feed().lastIndex());
         if (execution.executedOfLog() < committed) {
-            Instance instance = execution.mostAdvanced();
-            return new Wait(
-                    WaitReason.EXECUTION_STALLED,
-                    "execution is slow or stalled: instance=" + instance + ", lastSequence="
-                            + instance.progress().sequence());
+            return stalledExecution();
         }
         if (log.lastFlushedEntry().index() < log.lastEntry().index()) {
             return new Wait(

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.release;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.fault.recovery.Headway;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.node.instance.Fault;
@@ -64,6 +65,8 @@ public final class Execution implements InstanceListener {
     private final FlushDelay flushes;
     /** Whether results wait for the disk, in which case an entry is queued for writing before it is executed. */
     private final boolean isDiskFirst;
+
+    private final Headway executing = new Headway();
 
     /** Set by {@link #start}, before any instance runs. */
     private Listener listener;
@@ -330,6 +333,21 @@ public final class Execution implements InstanceListener {
                 && instances.stream()
                         .allMatch(instance ->
                                 !instance.isTrusted() || instance.faults().current() != null);
+    }
+
+    /**
+     * Whether entries have waited for a stall timeout for instances that make no progress, for example in a digest or a snapshot.
+     * Only a periodic caller notices that.
+     */
+    public boolean isHung() {
+        long executed = executedOfLog();
+        boolean hasWork = isFit() && executed < feed.lastIndex();
+        Instance instance = mostAdvanced();
+        synchronized (executing) {
+            long nowNanos = System.nanoTime();
+            long steps = hasWork ? executed + instance.taskSteps() : nowNanos;
+            return executing.idleNanos(steps, nowNanos) > release.stallNanos() && !instance.isInQuery();
+        }
     }
 
     /** Returns the input or timer in which the node hangs, has thrown or has crashed, or null if an instance can continue. */

@@ -42,7 +42,7 @@ public enum WaitReason {
     NO_QUORUM,
     /** A follower lags, or a new leader is still executing its log. */
     CATCHING_UP,
-    /** The leader's instances are slow or hang. */
+    /** The leader's instances are slow, or any node's hang outside an input. */
     EXECUTION_STALLED,
     /** The leader's disk is slow or hangs. */
     LOG_STALLED,
