@@ -123,9 +123,7 @@ final class NodeParts {
         snapshotParts = SnapshotParts.create(stored, storage, execution, builds, fatal);
         snapshotParts
                 .loader()
-                .replaceRefused(
-                        !stored.members().others(config.node()).isEmpty(),
-                        () -> !archive.changedJar().isEmpty());
+                .replaceRefused(!stored.members().others(config.node()).isEmpty(), archive::hasIncompatibleJar);
         Snapshots snapshots = snapshotParts.snapshots();
         VersionChange change = new VersionChange(
                 execution,
@@ -320,6 +318,7 @@ final class NodeParts {
     private BackupSender createBackupSender(StatusReader status) {
         ArchiveSource source = new ArchiveSource(
                 storage.store().directory(),
+                storage.store()::isRefused,
                 storage.log().reader(),
                 execution.feed()::skips,
                 () -> status.glance().join(),

@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.PlantedBugs.Symptom;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.stored.backup.BackupDownload;
+import io.dsfm.ratis.stored.backup.ByteRate;
+import io.dsfm.ratis.stored.backup.StoredBackup;
+import io.dsfm.ratis.stored.backup.format.BackupReader;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One variant's bug, in any method, neither destroys the state nor stops the group. A layout lists each node's variants. */
 @Tag("slow")
@@ -84,44 +91,95 @@ final class FaultyVariantTest {
         assertSnapshotRestores("n1");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a b c", "a b a"})
+    void aFormatThatOnlyItsWriterReadsIsNeverStored(String layout) throws Exception {
+        start("majority", layout);
+        await(group.node("n2").snapshot());
+        List<Path> sound = group.snapshotStore("n2").files();
+        bugs.plant("b", "writeSnapshot", Symptom.INVERTS);
+        bugs.plant("b", "restoreSnapshot", Symptom.INVERTS);
+        submit("second");
+        group.awaitCaughtUp();
+
+        assertThatThrownBy(() -> await(group.node("n2").snapshot())).hasMessageContaining("does not restore");
+        assertThat(group.snapshotStore("n2").files()).isEqualTo(sound);
+        await(group.node("n3").snapshot());
+        await(group.node("n1").snapshot());
+    }
+
     @Test
-    void aFieldThatTheOnlyVariantForgetsIsFoundBeforeAnyNodeStoresIt() throws Exception {
-        start("earliest", "a a a");
+    void aVariantThatHangsInAnothersSnapshotDoesNotStopIt() throws Exception {
+        start("majority", "a b c");
+        bugs.plant("b", "restoreSnapshot", Symptom.HANGS);
+
+        assertSnapshotRestores("n3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "a a a"})
+    void aFieldThatTheOnlyVariantForgetsIsFoundBeforeAnyNodeStoresIt(String layout) throws Exception {
+        start("earliest", layout);
         bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
 
-        for (String node : List.of("n1", "n2", "n3")) {
+        for (String node : Stream.of("n1", "n2", "n3").filter(group::isRunning).toList()) {
             assertThatThrownBy(() -> await(group.node(node).snapshot()), "a snapshot that forgets a field was stored")
                     .hasMessageContaining("does not restore");
             assertThat(group.snapshotStore(node).files()).isEmpty();
         }
-        submit("second");
+        assertThat(submit("second")).isEqualTo(2);
         assertThat(Set.copyOf(group.digestsAt(2))).hasSize(1);
     }
 
     @Test
     void anEarlySnapshotDoesNotUseUpTheTrial() throws Exception {
-        start("earliest", "a a a");
-        await(group.node("n2").snapshot());
-        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
-        eventually("the state has grown", () -> submit("next") > 8);
-        group.awaitCaughtUp();
+        start("earliest", "a");
+        takeUntriedFaultySnapshot();
+        eventually("the state has grown", () -> submit("next") == 8);
 
-        assertThatThrownBy(() -> await(group.node("n2").snapshot())).hasMessageContaining("does not restore");
+        assertThatThrownBy(() -> await(group.node("n1").snapshot())).hasMessageContaining("does not restore");
+        assertThat(submit("next")).isEqualTo(9);
     }
 
-    /** A single node tries no snapshot. */
     @Test
-    void aNodeWhoseSnapshotDoesNotRestoreReplaysItsLog() throws Exception {
+    void aNodeWhoseSnapshotDoesNotRestoreReplaysItsLogAndBacksUpAnother() throws Exception {
         start("earliest", "a");
-        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
-        await(group.node("n1").snapshot());
+        takeUntriedFaultySnapshot();
         group.stop("n1");
-        bugs.fixAll();
 
         group.start("n1");
 
-        assertThat(submit("second")).isEqualTo(2);
-        eventually("the snapshot is replaced", () -> !group.snapshotStore("n1").isLatestRefused());
+        assertThat(submit("third")).isEqualTo(3);
+        try (NodeClient node =
+                NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
+            byte[] backup = new BackupDownload(node, node.backup(0, false), ByteRate.UNLIMITED).readAllBytes();
+            assertThat(StoredBackup.snapshotHeader(new BackupReader(new ByteArrayInputStream(backup)))
+                            .sequence())
+                    .isEqualTo(1);
+        }
+    }
+
+    private void takeUntriedFaultySnapshot() {
+        await(group.node("n1").snapshot());
+        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
+        submit("second");
+        await(group.node("n1").snapshot());
+    }
+
+    @Test
+    void aVariantThatHasLeftTheOthersBehindDoesNotConfirmItsOwnState() throws Exception {
+        start("earliest", "a+b+c");
+        bugs.plant("b", "execute", Symptom.HANGS);
+        bugs.plant("c", "execute", Symptom.HANGS);
+        submit("drift a");
+        eventually(
+                "the others lag",
+                () -> execution("n1").instances().stream()
+                                .filter(Instance::isTrusted)
+                                .count()
+                        == 1);
+
+        assertThatThrownBy(() -> await(group.node("n1").snapshot())).hasMessageContaining("no majority");
     }
 
     @Test

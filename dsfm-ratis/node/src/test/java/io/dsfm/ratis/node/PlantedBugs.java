@@ -31,7 +31,9 @@ final class PlantedBugs implements AutoCloseable {
         /** Takes longer than a quick digest may. */
         SLOW,
         /** For the snapshot methods: the ledger's count is lost. */
-        FORGETS
+        FORGETS,
+        /** For the snapshot methods: the ledger's count is stored inverted. */
+        INVERTS
     }
 
     private final Map<String, Symptom> bugs = new ConcurrentHashMap<>();
@@ -105,8 +107,9 @@ final class PlantedBugs implements AutoCloseable {
 
         private Object call(StateMachine ledger, AtomicLong drift, Method method, Object[] arguments) throws Exception {
             String name = method.getName();
-            if (strike(name) == Symptom.FORGETS) {
-                forget(ledger, arguments[0]);
+            Symptom symptom = strike(name);
+            if (symptom == Symptom.FORGETS || symptom == Symptom.INVERTS) {
+                alterCount(ledger, arguments[0], symptom);
                 return null;
             }
             String input = name.equals("execute")
@@ -138,17 +141,19 @@ final class PlantedBugs implements AutoCloseable {
         }
     }
 
-    private static void forget(StateMachine ledger, Object stream) throws IOException {
+    private static void alterCount(StateMachine ledger, Object stream, Symptom symptom) throws IOException {
         if (stream instanceof InputStream in) {
-            ledger.restoreSnapshot(new ByteArrayInputStream(withoutCount(in.readAllBytes())));
+            ledger.restoreSnapshot(new ByteArrayInputStream(altered(in.readAllBytes(), symptom)));
         } else {
             ByteArrayOutputStream whole = new ByteArrayOutputStream();
             ledger.writeSnapshot(whole);
-            ((OutputStream) stream).write(withoutCount(whole.toByteArray()));
+            ((OutputStream) stream).write(altered(whole.toByteArray(), symptom));
         }
     }
 
-    private static byte[] withoutCount(byte[] snapshot) {
-        return ByteBuffer.wrap(snapshot).putLong(0, 0).array();
+    private static byte[] altered(byte[] snapshot, Symptom symptom) {
+        ByteBuffer bytes = ByteBuffer.wrap(snapshot);
+        return bytes.putLong(0, symptom == Symptom.FORGETS ? 0 : ~bytes.getLong(0))
+                .array();
     }
 }

@@ -721,7 +721,7 @@ public final class Instance implements Runnable {
 
     /** Shows that such work is advancing, so that it does not count as a stall. Any thread may call it. */
     public void onTaskStep() {
-        taskSteps.incrementAndGet();
+        taskSteps.setOpaque(taskSteps.getOpaque() + 1); // runs for each read of a restore, and only a change matters
     }
 
     public long taskSteps() {

@@ -43,7 +43,10 @@ public final class StateSamples {
     private final List<StatePoint> periodic = new ArrayList<>();
 
     private volatile @Nullable StateHistory history;
-    private volatile boolean isAsked;
+
+    /** No digest is wanted before this index. */
+    private volatile long firstAskedIndex = Long.MAX_VALUE;
+
     private volatile long reachedIndex;
     private volatile BooleanSupplier isSlow = () -> false;
 
@@ -55,7 +58,7 @@ public final class StateSamples {
             return false;
         }
         appointments.put(node, index);
-        isAsked = true;
+        firstAskedIndex = Math.min(firstAskedIndex, index);
         return true;
     }
 
@@ -71,7 +74,7 @@ public final class StateSamples {
         if (requests.size() > REQUESTS_MAX) {
             requests.pollFirstEntry();
         }
-        isAsked = true;
+        firstAskedIndex = Math.min(firstAskedIndex, index);
     }
 
     /** Takes the digest of the current state, if one is wanted. */
@@ -85,7 +88,7 @@ public final class StateSamples {
             forgetAfter(replica.lastIndex());
         }
         reachedIndex = replica.lastIndex();
-        if (!isAsked || !isWanted(StatePoint.of(replica, false))) {
+        if (reachedIndex < firstAskedIndex || !isWanted(StatePoint.of(replica, false))) {
             return;
         }
 
@@ -102,7 +105,8 @@ public final class StateSamples {
         if (appointments.values().removeIf(index -> index <= point.index())) {
             requests.put(point.index(), Request.EVEN_IF_SLOW);
         }
-        isAsked = !requests.isEmpty() || !appointments.isEmpty();
+        firstAskedIndex = appointments.values().stream()
+                .reduce(requests.isEmpty() ? Long.MAX_VALUE : requests.firstKey(), Math::min);
         Request request = requests.getOrDefault(point.index(), Request.DONE);
         if (digests.containsKey(point) || request == Request.IF_QUICK && isSlow.getAsBoolean()) {
             onDone();

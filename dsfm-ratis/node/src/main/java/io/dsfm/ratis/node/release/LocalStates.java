@@ -46,7 +46,17 @@ public final class LocalStates {
             StateVote vote = instance.samples.vote(point);
             return vote.isCast() || instance.faults().current() == null ? vote : StateVote.MISSING;
         }
-        return instance.life().untrustedVote(instance.isNeeded(), arbitration.dissents.isOpen(instance));
+        return instance.life()
+                .untrustedVote(instance.isNeeded() || areMostBehind(), arbitration.dissents.isOpen(instance));
+    }
+
+    /** If so, the faulty variant may be the one that is ahead, for example because it skips work. */
+    private boolean areMostBehind() {
+        long trusted = instances.stream().filter(Instance::isTrusted).count();
+        long behind = instances.stream()
+                .filter(each -> !each.isTrusted() && each.life().mayBeRight())
+                .count();
+        return behind > trusted;
     }
 
     /** Quarantines the instances that had another state than {@code digest}. */

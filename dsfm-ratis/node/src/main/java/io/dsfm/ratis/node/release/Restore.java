@@ -127,6 +127,9 @@ public final class Restore {
                 .filter(each -> !(each instanceof TimeoutException))
                 .findFirst()
                 .orElse(null);
+        if (failure == null && restored.stream().map(Progress::point).distinct().count() > 1) {
+            failure = new IOException("its parts are of different states: parts=" + restored);
+        }
         if (failure != null) {
             // Otherwise the node would report the index of a state that it does not have.
             for (Instance instance : execution.instances()) {

@@ -88,7 +88,10 @@ final class Capture {
                 lead = lateBy > 0 && lastIndex() > index - lead ? 2 * (lead + lateBy) : 0;
                 steps.sleep();
             }
-            throw new JobSteps.ObsoleteException("the voters have missed every appointment");
+            steps.hasMissedAppointments = true;
+            throw new JobSteps.ObsoleteException(
+                    "too few voters could take a digest at the same entry; check their load and the network: attempts="
+                            + ATTEMPTS_MAX);
         } finally {
             confirmation.cancel();
         }

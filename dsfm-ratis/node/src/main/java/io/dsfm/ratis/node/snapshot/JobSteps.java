@@ -64,6 +64,9 @@ final class JobSteps {
     /** Whether the state was written, but got no majority. */
     volatile boolean isUnconfirmed;
 
+    /** Whether the job has ended because it could not agree with the voters on an entry. */
+    volatile boolean hasMissedAppointments;
+
     private volatile Supplier<CommandProgress> progress = () -> working("starting a snapshot");
 
     /** The attempt has been overtaken by events. Nothing is wrong with this node, and another attempt can succeed. */
@@ -140,13 +143,18 @@ final class JobSteps {
     }
 
     void onStep() {
-        steps.incrementAndGet();
+        steps.setOpaque(steps.getOpaque() + 1); // runs for each read, and only a change matters
+    }
+
+    /** Returns for how long the job has read and written nothing. One thread at a time calls it periodically. */
+    long idleNanos() {
+        return headway.idleNanos(steps.get() + control.bytes(), System.nanoTime());
     }
 
     /** Returns the instances whose code has read and written nothing for this long. One thread calls it periodically. */
     List<Instance> hungIn(long patienceNanos) {
         List<Instance> running = List.copyOf(called); // read before the steps
-        long idleNanos = headway.idleNanos(steps.get() + control.bytes(), System.nanoTime());
+        long idleNanos = idleNanos();
         if (idleNanos == 0) {
             running.forEach(Instance::onTaskStep);
         }

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.machine.WatchedInput;
 import io.dsfm.ratis.core.base.replica.LocalSnapshot;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.Instance;
@@ -337,7 +338,7 @@ public final class LocalSnapshots {
             long portableBytes = portable.latestBytes();
             AtomicInteger incremental = new AtomicInteger();
             new Restore(execution, isCancelled).loadLocal(instance -> replica -> {
-                restore(current.ofInstance(instance.ordinal()), version, replica);
+                restore(current.ofInstance(instance.ordinal()), version, replica, instance::onTaskStep);
                 if (replica.sequence() != portableSequence) { // otherwise a full restore would recompute no result
                     requireResultsThrough(replica.sequence());
                 }
@@ -366,13 +367,14 @@ public final class LocalSnapshots {
         return isInLog ? null : "its last entry is not in the log";
     }
 
-    private void restore(LocalSnapshotDirectory directory, int portableVersion, Replica replica) throws IOException {
+    private void restore(LocalSnapshotDirectory directory, int portableVersion, Replica replica, Runnable onStep)
+            throws IOException {
         directory.read((version, in) -> {
             if (version != portableVersion) {
                 throw new IOException("the node stopped before it had a portable snapshot of the new version");
             }
-            store.onRestored(
-                    LocalSnapshot.restore(replica, version, new DataInputStream(in), directory, this::restoreMachine));
+            DataInputStream watched = new DataInputStream(new WatchedInput(in, bytes -> onStep.run()));
+            store.onRestored(LocalSnapshot.restore(replica, version, watched, directory, this::restoreMachine));
         });
         if (!directory.entry().equals(new EntryId(replica.lastTerm(), replica.lastIndex()))) {
             throw new IOException("it has the content of another snapshot: index=" + replica.lastIndex());

@@ -173,16 +173,17 @@ final class SnapshotJob {
     /** The trial follows the confirmation, because an instance must keep a state that may be disputed. */
     private Draft tried(Draft draft) throws IOException {
         isPausing = trial == TrialRestores.Kind.IN_PLACE;
-        if (trial == TrialRestores.Kind.NONE) {
-            if (trials.hasSeveralVariants()) {
-                writers.demote(Objects.requireNonNull(writer)); // so that the retained snapshots have different writers
-            }
+        Instance author = Objects.requireNonNull(writer);
+        if (trial == TrialRestores.Kind.NONE && !trials.hasSeveralVariants()) {
             return draft;
         }
         try {
             steps.awaitCommitted(draft.file().stored().index(), draft.sequence(), draft.position(), draft.standing());
-            trials.run(trial, draft.file().file(), writer, steps);
+            trials.tryOwn(trial, draft.file(), author, steps);
             awaitCommitted(draft); // again, since the instance may have to replay
+            if (trial != TrialRestores.Kind.BESIDE && trials.hasSeveralVariants()) {
+                writers.demote(author); // so that the retained snapshots have different writers
+            }
             return draft;
         } catch (IOException | RuntimeException | Error e) {
             store.discard(draft.file());
@@ -303,7 +304,7 @@ final class SnapshotJob {
     private void tryFetched(SnapshotStore.Temporary file, SnapshotSource source) throws IOException {
         try {
             if (trial == TrialRestores.Kind.BESIDE) {
-                trials.run(trial, file.file(), null, steps);
+                trials.tryFetched(file.file(), steps);
             }
         } catch (IOException e) {
             throw e instanceof ObsoleteException || isCancelled()

@@ -66,8 +66,8 @@ public final class SnapshotLoader {
     /** The newest portable snapshot at that point, or null. */
     private volatile @Nullable SnapshotName deferred;
 
-    /** Whether the build has changed under its version, so that another snapshot would not help. */
-    private volatile BooleanSupplier hasBuildChanged = () -> false;
+    /** Whether the schema has changed incompatibly under its version, so that another snapshot would not help. */
+    private volatile BooleanSupplier isBuildIncompatible = () -> false;
 
     private volatile boolean hasOtherMembers;
 
@@ -137,9 +137,9 @@ public final class SnapshotLoader {
     }
 
     /** Says what may replace a stored snapshot that does not restore. Call it before {@link #start}. */
-    public void replaceRefused(boolean fromMembers, BooleanSupplier unlessBuildHasChanged) {
+    public void replaceRefused(boolean fromMembers, BooleanSupplier unlessIncompatible) {
         hasOtherMembers = fromMembers;
-        hasBuildChanged = unlessBuildHasChanged;
+        isBuildIncompatible = unlessIncompatible;
     }
 
     /** Starts the deferred restore, if there is one. The log must be open. */
@@ -220,7 +220,7 @@ public final class SnapshotLoader {
     }
 
     private boolean isReplaceable(Throwable failure) {
-        return failure.getCause() instanceof RefusedSnapshotException && !hasBuildChanged.getAsBoolean();
+        return failure.getCause() instanceof RefusedSnapshotException && !isBuildIncompatible.getAsBoolean();
     }
 
     /** Ends a start that has been waiting for another member's snapshot. */

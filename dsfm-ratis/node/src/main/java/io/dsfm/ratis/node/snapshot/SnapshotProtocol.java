@@ -49,6 +49,9 @@ public final class SnapshotProtocol implements AutoCloseable {
     private final SnapshotServer server;
     private final SnapshotSupply supply;
     private final SnapshotServer releasedStateServer;
+    private final PeerTrials peerTrials;
+    private final SnapshotServer draftServer;
+    private final TrialSupply trialSupply;
     private final Queue<Runnable> updates = new ConcurrentLinkedQueue<>();
     private volatile Map<String, Long> executedIndices = Map.of();
 
@@ -75,6 +78,10 @@ public final class SnapshotProtocol implements AutoCloseable {
         this.supply = new SnapshotSupply(execution, snapshots);
         this.server = new SnapshotServer(snapshots::fileOf);
         this.releasedStateServer = new SnapshotServer(snapshots.releasedStates::fileOf);
+        this.peerTrials = new PeerTrials(network, log, snapshots.store);
+        this.draftServer = new SnapshotServer(peerTrials::fileOf);
+        this.trialSupply = new TrialSupply(network, execution, snapshots.store, snapshots.trials);
+        snapshots.trials.consult(peerTrials);
     }
 
     /**
@@ -87,6 +94,8 @@ public final class SnapshotProtocol implements AutoCloseable {
         for (Runnable update = updates.poll(); update != null; update = updates.poll()) {
             update.run();
         }
+        peerTrials.onVoters(voters);
+        snapshots.trials.onMembers(others);
         snapshots.tick();
         SnapshotTurns schedule;
         List<SnapshotTurns.Poll> polls;
@@ -212,6 +221,9 @@ public final class SnapshotProtocol implements AutoCloseable {
             return CompletableFuture.completedFuture(
                     Peer.SnapshotChunk.newBuilder().setError(refusal).build());
         }
+        if (request.getDraft()) {
+            return draftServer.read(request);
+        }
         return (request.getReleasedState() ? releasedStateServer : server).read(request);
     }
 
@@ -228,6 +240,10 @@ public final class SnapshotProtocol implements AutoCloseable {
         return snapshots.releasedStates.onPoll(poll);
     }
 
+    public Peer.TrialReport onPoll(String from, Peer.TrialPoll poll) {
+        return trialSupply.onPoll(from, poll);
+    }
+
     public synchronized Peer.SnapshotReport onPoll(Peer.SnapshotPoll poll) {
         snapshots.trials.onLeader(poll.getTrials());
         if (poll.getTerm() >= log.term()) {
@@ -240,7 +256,7 @@ public final class SnapshotProtocol implements AutoCloseable {
         var report = Peer.SnapshotReport.newBuilder()
                 .setPhase(Peer.SnapshotReport.Phase.valueOf(phase().name()))
                 .setExecutedIndex(execution.executed().index())
-                .setNewest(PeerCodec.encode(snapshots.newest()))
+                .setNewest(PeerCodec.encode(snapshots.newestUnrefused()))
                 .setFailures(snapshots.failures())
                 .setTrials(snapshots.trials.describe());
         StateDigests.Sample state = execution.stream().stateDigests().newest();
@@ -292,5 +308,7 @@ public final class SnapshotProtocol implements AutoCloseable {
     public void close() {
         server.close();
         releasedStateServer.close();
+        draftServer.close();
+        trialSupply.close();
     }
 }

@@ -51,15 +51,14 @@ public final class Snapshots {
 
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
     /** Short, because a job may be stuck in the application's code, where it creates no file. */
-    private static final long STOP_MILLIS = 1_000;
+    static final long STOP_MILLIS = 1_000;
 
-    private static final int HANG_STALLS = 3;
+    static final int HANG_STALLS = 3;
 
     /** A snapshot fails once this many attempts in a row were written in vain. */
     private static final int UNCONFIRMED_MAX = 4;
 
     private final NodeConfig.Snapshots policy;
-    private final SnapshotStore store;
     private final LocalSnapshots local;
     private final SnapshotSchedule schedule;
     private final Execution execution;
@@ -69,6 +68,7 @@ public final class Snapshots {
     private final Runnable beforeSeal;
     private final SnapshotWriters writers;
     private final AtomicInteger unconfirmed = new AtomicInteger();
+    final SnapshotStore store;
     final TrialRestores trials;
     final ReleasedStates releasedStates;
     private final RateLimitedWarning warning = new RateLimitedWarning();
@@ -354,6 +354,12 @@ public final class Snapshots {
         return store.latestEntry();
     }
 
+    /** Like {@link #newest}, but {@link EntryId#NONE} if that snapshot does not restore. */
+    EntryId newestUnrefused() {
+        EntryId newest = newest();
+        return store.isRefused(newest) ? EntryId.NONE : newest;
+    }
+
     public Path fileOf(EntryId entry) {
         return store.directory().snapshot(entry).file();
     }
@@ -399,7 +405,7 @@ public final class Snapshots {
                 new JobSteps(execution, states, control, neededIndex),
                 writers,
                 trials,
-                trials.next(isLeaderAlone || states == null),
+                trials.next(states != null),
                 isPausing);
         startThread(() -> run(started, drafting));
         job = started;
@@ -463,6 +469,10 @@ public final class Snapshots {
             if (running.steps().isUnconfirmed && unconfirmed.incrementAndGet() >= UNCONFIRMED_MAX) {
                 onSettled();
                 onFailed(new Capture.NoMajorityException());
+            } else if (running.steps().hasMissedAppointments) {
+                problems.onFailed(SnapshotProblems.OWN, e.getMessage());
+                warning.log(LOG, Level.WARN, "missed", "no snapshot yet, will retry: " + e.getMessage());
+                end(false, need -> false);
             } else if (e instanceof JobSteps.ObsoleteException || running.isCancelled()) {
                 LOG.debug("snapshot abandoned, will retry: {}", e.getMessage());
                 end(false, need -> false);

@@ -1,7 +1,9 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.application.jar.jvm.IsolationError;
+import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.machine.RestoreFailure;
+import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.release.Execution;
@@ -13,10 +15,9 @@ import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.statemachine.Digest64;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryType;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +25,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,13 +36,10 @@ import org.slf4j.LoggerFactory;
  * Decides whether a snapshot is restored before it is published, and does so. A restore checks the digest that a majority has confirmed,
  * so it finds whatever the writer has left out or garbled.
  *
- * <p>Threading: {@link #run} on the thread of a {@link JobSteps job}, which blocks; the rest on any thread.
+ * <p>Threading: {@link #tryOwn} and {@link #tryFetched} on the thread of a {@link JobSteps job}, which blocks; the rest on any thread.
  */
 final class TrialRestores {
     private static final Logger LOG = LoggerFactory.getLogger(TrialRestores.class);
-
-    /** With a spare machine, the heap must stay below the occupancy at which a node warns. */
-    private static final int HEAP_PERCENT_MAX = 60;
 
     /** A trial in place costs a replay, so a build that has failed this often is not tried again. */
     private static final int FAILURES_MAX = 2;
@@ -67,11 +67,20 @@ final class TrialRestores {
     /** By build: the sequence at its last successful trial. */
     private final Map<Long, Long> tried = new ConcurrentHashMap<>();
 
+    /** By instance: the build in which its last tried snapshot has passed. */
+    private final Map<Instance, Long> provenWriters = new ConcurrentHashMap<>();
+
     private final Map<Long, Integer> failures = new ConcurrentHashMap<>();
     private volatile String lastFailure = "";
 
     /** False once a spare machine has clashed with an instance, for example over a lock. */
     private volatile boolean allowsSpare = true;
+
+    /** Whether the last trial of this node's snapshot has failed here, so that its refusal of another's would prove nothing. */
+    private volatile boolean refusesOwn;
+
+    private final AtomicInteger spares = new AtomicInteger();
+    private volatile @Nullable PeerTrials peers;
 
     TrialRestores(Execution execution, SnapshotStore store, SnapshotWriters writers, IntToLongFunction buildOfVersion) {
         this.execution = execution;
@@ -98,6 +107,15 @@ final class TrialRestores {
                 .forEach(instance -> variants.add(instance.provider().variant()));
         members.values().forEach(member -> variants.addAll(member.getVariantsList()));
         return variants;
+    }
+
+    void consult(PeerTrials voters) {
+        peers = voters;
+    }
+
+    /** Forgets the reports of removed members. */
+    void onMembers(Collection<String> others) {
+        members.keySet().retainAll(others);
     }
 
     void onMember(String node, Peer.Trials report) {
@@ -130,39 +148,48 @@ final class TrialRestores {
         return Digest64.append(buildOfVersion.applyAsLong(version), version);
     }
 
-    /**
-     * Returns the trial that this node's next snapshot needs.
-     *
-     * @param isAlone whether no follower can take the snapshot, so that results would wait for a trial in place
-     */
-    Kind next(boolean isAlone) {
-        if (hasSeveralVariants() && allowsSpare && hasRoom()) {
+    /** Returns the trial that this node's next snapshot needs. */
+    Kind next(boolean allowsInPlace) {
+        if (hasSeveralVariants() && canCreateSpare()) {
             return Kind.BESIDE;
         }
-        return isUntried() && !isAlone ? Kind.IN_PLACE : Kind.NONE;
+        return allowsInPlace && (isUntried() || hasUnprovenWriter()) ? Kind.IN_PLACE : Kind.NONE;
+    }
+
+    boolean mayTryForOthers() {
+        return !refusesOwn && canCreateSpare();
+    }
+
+    /** A host process's memory is unknown. */
+    private boolean canCreateSpare() {
+        List<Instance> instances = execution.instances();
+        return allowsSpare
+                && instances.stream().allMatch(each -> each.profile().process() == null)
+                && SpareMemory.hasRoom(instances.size(), spares.get() + 1, store.latestBytes());
+    }
+
+    /** A service has no snapshot code of its own. */
+    private boolean areServices() {
+        return execution.instances().stream()
+                .noneMatch(each -> each.provider().callTimeLimit().isZero());
     }
 
     private boolean isUntried() {
-        boolean areServices = execution.instances().stream()
-                .noneMatch(each -> each.provider().callTimeLimit().isZero());
         Long sequence = tried.get(build());
         // An early snapshot proves little, because a forgotten field may still be empty.
         boolean isOutgrown = sequence != null
                 && execution.feed().isOpen()
                 && execution.feed().continuesFrom(0)
                 && execution.mostAdvanced().progress().sequence() > GROWTH_MAX * sequence;
-        return !areServices && (sequence == null || isOutgrown);
+        return !areServices() && (sequence == null || isOutgrown || store.isLatestRefused());
     }
 
-    /** Only the old generation counts, since the young one is mostly garbage. A host process's memory is unknown. */
-    private boolean hasRoom() {
-        long usedBytes = ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
-                .mapToLong(pool -> pool.getUsage().getUsed())
-                .sum();
-        long spareBytes = Math.max(usedBytes / execution.instances().size(), store.latestBytes());
-        return execution.instances().stream().allMatch(each -> each.profile().process() == null)
-                && usedBytes + spareBytes < Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT_MAX;
+    /** Without spare machines, the variants take turns as the writer, and each has its own snapshot code. */
+    private boolean hasUnprovenWriter() {
+        Long build = build();
+        return hasSeveralVariants()
+                && !areServices()
+                && writers.candidates().stream().anyMatch(each -> !build.equals(provenWriters.get(each)));
     }
 
     /** A rebuild has failed on another node's snapshot, which is as telling as a trial. */
@@ -178,7 +205,7 @@ final class TrialRestores {
             return;
         }
         if (failures.getOrDefault(build(), 0)
-                >= (kind == Kind.NONE ? 1 : FAILURES_MAX * execution.instances().size())) {
+                >= FAILURES_MAX * execution.instances().size()) {
             throw new IOException(lastFailure);
         }
         for (Map.Entry<String, Peer.Trials> member : members.entrySet()) {
@@ -189,30 +216,50 @@ final class TrialRestores {
         }
     }
 
-    /**
-     * Returns once an instance's variant has restored the file.
-     *
-     * @param writer null if the file is another node's
-     */
-    void run(Kind kind, Path file, @Nullable Instance writer, JobSteps steps) throws IOException {
+    /** Returns once the draft has passed the trial of this kind and, if this node has no second variant, another voter's. */
+    void tryOwn(Kind kind, SnapshotStore.Temporary draft, Instance writer, JobSteps steps) throws IOException {
+        long build = build();
+        long sequence = execution.mostAdvanced().progress().sequence();
+        Instance reader = kind == Kind.NONE ? writer : findReader(kind, draft.file(), writer, steps);
+        PeerTrials voters = peers;
+        boolean isOnlyVariant = execution.instances().stream().noneMatch(each -> SnapshotWriters.differ(each, writer));
+        if (voters != null && isOnlyVariant && hasSeveralVariants() && !areServices()) {
+            List<String> refusals = voters.refusalsOf(draft, writer.provider().variant(), steps);
+            if (!refusals.isEmpty()) {
+                throw refused(kind, writer, refusals);
+            }
+        }
         if (kind == Kind.NONE) {
             return;
         }
+        provenWriters.put(writer, build);
+        failures.remove(build);
+        if (tried.put(build, sequence) == null) {
+            LOG.info("this build's first snapshot has passed a trial restore: writer={}, reader={}", writer, reader);
+        }
+    }
+
+    /** Returns once a spare machine has restored another node's file. */
+    void tryFetched(Path file, JobSteps steps) throws IOException {
+        findReader(Kind.BESIDE, file, null, steps);
+    }
+
+    /**
+     * Returns the instance whose variant has restored the file.
+     *
+     * @param writer null if the file is another node's
+     */
+    private Instance findReader(Kind kind, Path file, @Nullable Instance writer, JobSteps steps) throws IOException {
         steps.report(() -> "trying to restore the snapshot");
-        long build = build();
-        long sequence = execution.mostAdvanced().progress().sequence();
         List<String> refusals = new ArrayList<>();
         List<Instance> readers = writers.readersOf(writer);
         for (Instance reader : readers) {
             String refusal = refusalOf(reader, kind, file, steps);
+            if (writer != null) {
+                refusesOwn = refusal != null;
+            }
             if (refusal == null) {
-                if (writer != null && tried.put(build, sequence) == null) {
-                    LOG.info(
-                            "this build's first snapshot has passed a trial restore: writer={}, reader={}",
-                            writer,
-                            reader);
-                }
-                return;
+                return reader;
             }
             refusals.add(refusal);
         }
@@ -222,14 +269,22 @@ final class TrialRestores {
         if (refusals.isEmpty()) {
             throw new JobSteps.ObsoleteException("no instance can try the snapshot");
         }
-        failures.merge(build, kind == Kind.IN_PLACE ? 1 : 0, Integer::sum);
+        throw refused(kind, writer, refusals);
+    }
+
+    private IOException refused(Kind kind, @Nullable Instance writer, List<String> refusals) {
+        if (writer != null) {
+            provenWriters.remove(writer);
+        }
+        failures.merge(build(), kind == Kind.IN_PLACE ? 1 : 0, Integer::sum);
         lastFailure = "the snapshot does not restore; check writeSnapshot and restoreSnapshot: writer="
                 + Objects.toString(writer, "another node") + ", " + String.join("; ", refusals);
-        throw new IOException(lastFailure);
+        return new IOException(lastFailure);
     }
 
     /** Returns why the reader's variant does not restore the file, or null if it does. */
-    private @Nullable String refusalOf(Instance reader, Kind kind, Path file, JobSteps steps) throws IOException {
+    @Nullable
+    String refusalOf(Instance reader, Kind kind, Path file, JobSteps steps) throws IOException {
         try {
             steps.inCodeOf(
                     reader, () -> kind == Kind.BESIDE ? beside(reader, file, steps) : inPlace(reader, file, steps));
@@ -244,11 +299,13 @@ final class TrialRestores {
 
     private boolean beside(Instance reader, Path file, JobSteps steps) throws IOException {
         ReplicaStore spare = Objects.requireNonNull(reader.store().spare());
+        spares.incrementAndGet();
         try {
             restore(spare, file, steps);
             return true;
-        } catch (MachineCreationException | IsolationError e) {
-            if (execution.instances().size() > 1 && !IsolationError.isCauseOf(e)) {
+        } catch (MachineCreationException | IsolationError | OutOfMemoryError e) {
+            boolean isClash = IsolationError.isCauseOf(e) || e instanceof OutOfMemoryError;
+            if (execution.instances().size() > 1 && !isClash) {
                 throw e;
             }
             LOG.warn(
@@ -256,16 +313,64 @@ final class TrialRestores {
             allowsSpare = false;
             throw new JobSteps.ObsoleteException("the trial needs a turn");
         } finally {
+            spares.decrementAndGet();
             spare.dispose();
         }
     }
 
+    /**
+     * The instance replays its way back within the task. A leader's requests therefore wait, and never see an earlier state.
+     */
     private boolean inPlace(Instance reader, Path file, JobSteps steps) throws IOException {
-        CompletableFuture<Boolean> tried = reader.rewind(() -> {
-            restore(reader.store(), file, steps);
-            return null;
+        AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
+        CompletableFuture<Boolean> back = reader.rewind(() -> {
+            try {
+                restore(reader.store(), file, steps);
+            } catch (IOException e) {
+                failure.set(e);
+            }
+            try {
+                return catchUp(
+                        reader,
+                        reader.store().restore(execution.feed().committed().index()),
+                        steps);
+            } catch (IOException | RuntimeException e) {
+                // The previous snapshot may be damaged, and the draft then holds the node's only state.
+                LOG.warn("cannot replay from the previous snapshot: instance={}, {}", reader, e.toString());
+                return failure.get() == null ? catchUp(reader, restoreForGood(reader, file), steps) : null;
+            }
         });
-        return JobSteps.await(tried, reader::isEnded);
+        JobSteps.await(back, reader::isEnded);
+        IOException refusal = failure.get();
+        if (refusal != null) {
+            throw refusal;
+        }
+        return true;
+    }
+
+    private Replica restoreForGood(Instance reader, Path file) throws IOException {
+        Replica replica = Restore.createEmpty(reader.store());
+        Restore.read(file, store.identity(), replica, reader::onTaskStep, reader::isEnded);
+        return replica;
+    }
+
+    /** Stops before an uncommitted entry, or when the job is cancelled. The instance executes the rest as usual. */
+    private Replica catchUp(Instance reader, Replica replica, JobSteps steps) throws IOException {
+        long index =
+                Math.min(reader.progress().index(), execution.feed().committed().index());
+        replica.replay(true);
+        while (!steps.isCancelled() && !reader.isEnded()) {
+            InputBatch batch = execution.feed().read(replica.lastIndex(), index);
+            if (batch == null) {
+                break;
+            }
+            if (replica.execute(batch, outcome -> {}) != null) {
+                throw new IOException("a replay gives other results: index=" + batch.index());
+            }
+            steps.onStep();
+            reader.onTaskStep();
+        }
+        return replica;
     }
 
     private void restore(ReplicaStore replicas, Path file, JobSteps steps) throws IOException {

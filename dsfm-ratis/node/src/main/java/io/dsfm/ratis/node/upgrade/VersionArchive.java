@@ -49,6 +49,7 @@ public final class VersionArchive {
     private final Path directory;
     private final InstalledBuilds builds;
     private final long startSnapshotIndex;
+    private volatile boolean hasIncompatibleJar;
     private final VersionSpans spans;
     /** By version and deployed jar. */
     private final Map<Map.Entry<Integer, Long>, VersionSchema> installed = new ConcurrentHashMap<>();
@@ -145,11 +146,19 @@ public final class VersionArchive {
                         + " has changed incompatibly since the log was written: "
                         + String.join("; ", conflicts) + ". " + RefusedSnapshotException.ADVICE;
             }
+            if (!conflicts.isEmpty()) {
+                hasIncompatibleJar = true;
+            }
             descriptions(changes, Impact.BREAKING)
                     .forEach(
                             change -> LOG.warn("the changed jar of version {} may break clients: {}", version, change));
         }
         return null;
+    }
+
+    /** Whether {@link #checkJars} has found a schema that would misread the log before the snapshot. */
+    public boolean hasIncompatibleJar() {
+        return hasIncompatibleJar;
     }
 
     /** Records the configured builds. Call it before any of them executes an input. */

@@ -27,6 +27,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -34,10 +35,12 @@ import java.util.function.Supplier;
  *
  * <p>Threading: any thread that may block.
  *
+ * @param isRefused whether the snapshot with this last entry is known not to restore
  * @param finalThrough lowers an executed index to before the first call that the group may still fail or skip
  */
 public record ArchiveSource(
         RaftDirectory group,
+        Predicate<EntryId> isRefused,
         LogReader log,
         Supplier<Skips> skips,
         Supplier<Status> status,
@@ -176,7 +179,13 @@ public record ArchiveSource(
                         out);
             default ->
                 StoredBackup.writeSnapshot(
-                        group, request.getFromOldest(), origin, now.getCommitIndex(), this::digestAt, out);
+                        group,
+                        SnapshotAndLog.Extent.of(request),
+                        isRefused,
+                        origin,
+                        now.getCommitIndex(),
+                        this::digestAt,
+                        out);
         }
     }
 

@@ -123,7 +123,8 @@ public final class BackupSender implements AutoCloseable {
                 awaitDecided(throughIndex);
                 StoredBackup.write(
                         source.group(),
-                        request.getFromOldest(),
+                        SnapshotAndLog.Extent.of(request),
+                        source.isRefused(),
                         request.getWithJars(),
                         origin.get(),
                         throughIndex,

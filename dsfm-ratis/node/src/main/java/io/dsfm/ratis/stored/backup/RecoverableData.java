@@ -48,7 +48,8 @@ public record RecoverableData(
      */
     public static RecoverableData of(Path directory) throws IOException, DamagedDataException {
         DataIdentity owner = DataIdentity.read(directory);
-        try (SnapshotAndLog stored = SnapshotAndLog.open(RaftDirectory.of(directory, owner.group()), Extent.SALVAGE)) {
+        try (SnapshotAndLog stored =
+                SnapshotAndLog.open(RaftDirectory.of(directory, owner.group()), Extent.SALVAGE, snapshot -> false)) {
             Reading reading = new Reading(stored.covered());
             InputStream snapshot = stored.snapshotFile();
             if (snapshot != null) {
@@ -101,7 +102,14 @@ public record RecoverableData(
     public void backUp(OutputStream out) throws IOException, DamagedDataException {
         Origin origin = new Origin(
                 owner.group(), joinState.identity(), owner.node(), owner.application(), owner.specificationVersion());
-        StoredBackup.write(RaftDirectory.of(directory, owner.group()), Extent.SALVAGE, true, origin, last.index(), out);
+        StoredBackup.write(
+                RaftDirectory.of(directory, owner.group()),
+                Extent.SALVAGE,
+                snapshot -> false,
+                true,
+                origin,
+                last.index(),
+                out);
     }
 
     private static final class Reading {

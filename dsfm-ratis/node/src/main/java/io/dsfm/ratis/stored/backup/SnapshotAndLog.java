@@ -3,6 +3,7 @@ package io.dsfm.ratis.stored.backup;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.replica.Versions;
+import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.OpenSegments;
 import io.dsfm.ratis.raft.segment.SegmentFile.EntryReader;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,18 +64,24 @@ final class SnapshotAndLog implements Closeable {
         /** The oldest data from which the node's builds have executed the log. The node may be running. */
         FROM_OLDEST,
         /** The usable data of a stopped node: from the newest intact snapshot to the first gap in the log. */
-        SALVAGE
+        SALVAGE;
+
+        static Extent of(BackupRequest request) {
+            return request.getFromOldest() ? FROM_OLDEST : FROM_NEWEST;
+        }
     }
 
     /**
      * Opens an intact snapshot and the log after it, or the log alone if it was never purged.
      *
+     * @param isRefused whether the snapshot with this last entry is known not to restore
      * @throws DamagedDataException if neither exists
      */
-    static SnapshotAndLog open(RaftDirectory group, Extent extent) throws IOException, DamagedDataException {
+    static SnapshotAndLog open(RaftDirectory group, Extent extent, Predicate<EntryId> isRefused)
+            throws IOException, DamagedDataException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return openOnce(group, extent);
+                return openOnce(group, extent, isRefused);
             } catch (NoSuchFileException e) {
                 if (attempt == ATTEMPTS) {
                     throw e;
@@ -86,7 +94,7 @@ final class SnapshotAndLog implements Closeable {
         }
     }
 
-    private static SnapshotAndLog openOnce(RaftDirectory group, Extent extent)
+    private static SnapshotAndLog openOnce(RaftDirectory group, Extent extent, Predicate<EntryId> isRefused)
             throws IOException, DamagedDataException {
         // List the snapshots first, so that the log reaches back to at least one of them despite a purge.
         List<SnapshotName> snapshots = group.allSnapshots();
@@ -102,6 +110,10 @@ final class SnapshotAndLog implements Closeable {
         }
         List<String> damaged = new ArrayList<>();
         for (SnapshotName stored : snapshots) {
+            if (isRefused.test(stored.entry())) {
+                damaged.add(stored.file() + " (it does not restore)");
+                continue;
+            }
             try {
                 SnapshotAndLog opened = open(group, stored, extent);
                 if (opened != null) {

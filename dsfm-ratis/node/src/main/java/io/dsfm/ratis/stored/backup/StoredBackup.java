@@ -3,6 +3,7 @@ package io.dsfm.ratis.stored.backup;
 import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.log.DeployedJars;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.core.base.replica.Versions;
@@ -22,6 +23,7 @@ import java.io.OutputStream;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Writes a backup from a node's data directory, and reads the snapshot in one.
@@ -35,28 +37,23 @@ public final class StoredBackup {
     /**
      * Writes a snapshot and the log after it. The node may be running.
      *
-     * @param isFromOldest whether to start from the oldest available data instead of the newest snapshot
+     * @param isRefused whether the snapshot with this last entry is known not to restore
      * @param withJars false leaves out the jars unless one was deployed, so that an older reader accepts the backup
      * @param origin its version is used if neither the snapshot nor the log records one
      * @param throughIndex the last entry to include, which must be on disk. A snapshot beyond it is included whole
      * @param out neither flushed nor closed
      * @throws DamagedDataException if an entry up to {@code throughIndex} is corrupt or missing
      */
-    public static void write(
+    static void write(
             RaftDirectory group,
-            boolean isFromOldest,
+            Extent extent,
+            Predicate<EntryId> isRefused,
             boolean withJars,
             Origin origin,
             long throughIndex,
             OutputStream out)
             throws IOException, DamagedDataException {
-        write(group, isFromOldest ? Extent.FROM_OLDEST : Extent.FROM_NEWEST, withJars, origin, throughIndex, out);
-    }
-
-    static void write(
-            RaftDirectory group, Extent extent, boolean withJars, Origin origin, long throughIndex, OutputStream out)
-            throws IOException, DamagedDataException {
-        try (SnapshotAndLog stored = SnapshotAndLog.open(group, extent)) {
+        try (SnapshotAndLog stored = SnapshotAndLog.open(group, extent, isRefused)) {
             List<StoredJar> jars = StoredJar.in(group.storage().resolve(".."));
             boolean areIncluded = withJars || jars.stream().anyMatch(StoredJar::isDeployed);
             Label label = new Label(new SecureRandom().nextLong(), System.currentTimeMillis());
@@ -77,13 +74,14 @@ public final class StoredBackup {
     /** Writes a backup without a log or jars. Its id is the digest of the snapshot's last entry, and it has no time. */
     static void writeSnapshot(
             RaftDirectory group,
-            boolean isOldest,
+            Extent extent,
+            Predicate<EntryId> isRefused,
             Origin origin,
             long commitIndex,
             EntryDigests digests,
             OutputStream out)
             throws IOException, DamagedDataException {
-        try (SnapshotAndLog stored = SnapshotAndLog.open(group, isOldest ? Extent.FROM_OLDEST : Extent.FROM_NEWEST)) {
+        try (SnapshotAndLog stored = SnapshotAndLog.open(group, extent, isRefused)) {
             begin(stored, new Label(digests.at(stored.covered().index()), 0), List.of(), origin, commitIndex, out)
                     .end();
         } catch (DamagedSegmentException e) {

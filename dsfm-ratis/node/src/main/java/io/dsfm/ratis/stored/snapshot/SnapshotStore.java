@@ -380,8 +380,12 @@ public final class SnapshotStore {
         refused.clear();
     }
 
+    public boolean isRefused(EntryId snapshot) {
+        return refused.contains(snapshot);
+    }
+
     public boolean isLatestRefused() {
-        return refused.contains(latestEntry());
+        return isRefused(latestEntry());
     }
 
     /** Whether an operator has settled a dispute, and no snapshot has a later result. */

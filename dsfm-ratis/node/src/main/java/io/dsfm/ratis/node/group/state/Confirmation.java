@@ -38,6 +38,7 @@ public final class Confirmation {
     /** How long a written snapshot waits for lagging voters before another attempt asks the leader too. */
     private static final long FOLLOWERS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** How long that attempt waits for lagging voters that execute nothing. */
     private static final long ALL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
@@ -178,9 +179,8 @@ public final class Confirmation {
         }
         // A difference soon becomes a dispute, which another attempt would not end.
         boolean mayChange = isOpen || current.digests().size() > 1;
-        if (mayChange
-                && waiting.idleNanos(0, System.nanoTime())
-                        < (isOpen && effort == Effort.ALL ? ALL_NANOS : FOLLOWERS_NANOS)) {
+        long idleNanos = waiting.idleNanos(effort == Effort.ALL ? current.steps() : 0, System.nanoTime());
+        if (mayChange && idleNanos < (isOpen && effort == Effort.ALL ? ALL_NANOS : FOLLOWERS_NANOS)) {
             current.advance();
             return Verdict.PENDING;
         }

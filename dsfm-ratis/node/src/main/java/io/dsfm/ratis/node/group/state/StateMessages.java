@@ -39,12 +39,15 @@ final class StateMessages {
     }
 
     /** A node's votes. None of its instances was past {@code lastIndex} when the request took effect. */
-    record Reply(long lastIndex, List<StateVote> votes, boolean isForecast) {
+    record Reply(long lastIndex, long executedIndex, List<StateVote> votes, boolean isForecast) {
         /** Stands for a node of an earlier version, which has no say. */
-        static final Reply UNABLE = new Reply(0, List.of(), false);
+        static final Reply UNABLE = new Reply(0, 0, List.of(), false);
 
         Peer.StateReport encode() {
-            var report = Peer.StateReport.newBuilder().setLastIndex(lastIndex).setForecast(isForecast);
+            var report = Peer.StateReport.newBuilder()
+                    .setLastIndex(lastIndex)
+                    .setExecutedIndex(executedIndex)
+                    .setForecast(isForecast);
             votes.forEach(vote -> report.addVotes(PeerCodec.encode(vote)));
             return report.build();
         }
@@ -52,7 +55,7 @@ final class StateMessages {
         static Reply decode(Peer.StateReport report) {
             List<StateVote> votes =
                     report.getVotesList().stream().map(PeerCodec::decode).toList();
-            return new Reply(report.getLastIndex(), votes, report.getForecast());
+            return new Reply(report.getLastIndex(), report.getExecutedIndex(), votes, report.getForecast());
         }
     }
 }

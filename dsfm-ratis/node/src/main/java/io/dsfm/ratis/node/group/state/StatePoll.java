@@ -30,6 +30,9 @@ public final class StatePoll {
     private final long startNanos = System.nanoTime();
     private final Map<String, List<StateVote>> votes = new ConcurrentHashMap<>();
 
+    /** By node: how far it has executed on its way to the point. */
+    private final Map<String, Long> executed = new ConcurrentHashMap<>();
+
     /** The nodes that may still add a vote. */
     private final Set<String> awaited = ConcurrentHashMap.newKeySet();
 
@@ -51,6 +54,7 @@ public final class StatePoll {
                 ask.apply(node).whenComplete((reply, failure) -> {
                     if (failure == null) {
                         votes.put(node, reply.votes());
+                        executed.merge(node, Math.min(reply.executedIndex(), point.index()), Math::max);
                     }
                     if (failure != null || !reply.votes().contains(StateVote.PENDING)) {
                         awaited.remove(node);
@@ -84,6 +88,11 @@ public final class StatePoll {
     /** Whether any node may still add a vote. */
     boolean isOpen() {
         return !awaited.isEmpty();
+    }
+
+    /** Returns a number that grows while a node is catching up to the point. */
+    long steps() {
+        return executed.values().stream().mapToLong(Long::longValue).sum();
     }
 
     OptionalLong confirmed(boolean ignoresAbsent) {

@@ -118,7 +118,11 @@ public final class StateProtocol {
             }
             case READ, UNRECOGNIZED -> {}
         }
-        return new Reply(execution.feed().lastIndex(), votes(point), false);
+        return reply(execution.feed().lastIndex(), votes(point), false);
+    }
+
+    private Reply reply(long lastIndex, List<StateVote> votes, boolean isForecast) {
+        return new Reply(lastIndex, execution.leastAdvanced().progress().index(), votes, isForecast);
     }
 
     /** The snapshot's writer needs no appointment, because it takes the digest anyway. */
@@ -138,7 +142,7 @@ public final class StateProtocol {
                 instance.signal();
             }
         }
-        return new Reply(execution.feed().lastIndex(), votes, true);
+        return reply(execution.feed().lastIndex(), votes, true);
     }
 
     /** A node whose results an operator has revoked may need the very snapshot that is being confirmed. */
