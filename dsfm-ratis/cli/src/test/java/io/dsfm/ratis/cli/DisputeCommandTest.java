@@ -304,6 +304,9 @@ final class DisputeCommandTest {
         submit("drift");
         run("snapshot"); // compares the states
         await("dispute", "start any missing voter");
+        assertThat(run(2, "dispute --continue-from n1/lat"))
+                .contains("nothing was changed", "'n1/lat'", "n1/late", "n2/drifting")
+                .doesNotContain("halted");
 
         run(0, "dispute --continue-from n1");
 

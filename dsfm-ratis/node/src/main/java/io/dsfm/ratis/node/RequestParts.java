@@ -14,6 +14,7 @@ import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.node.request.DecisionRequests;
 import io.dsfm.ratis.node.request.GroupFeatures;
 import io.dsfm.ratis.node.request.LogCompatibility;
 import io.dsfm.ratis.node.request.UsedFeatures;
@@ -109,12 +110,17 @@ final class RequestParts {
      * @return its index once it is committed, or a {@link RefusedException}
      */
     CompletableFuture<Long> decide(Input.Decision decision, long afterIndex) {
+        return decide(decision, afterIndex, Long.MAX_VALUE);
+    }
+
+    /** See {@link DecisionRequests.Log}. */
+    CompletableFuture<Long> decide(Input.Decision decision, long afterIndex, long throughSequence) {
         String unsupported = features.whyNoDecisions();
         if (unsupported != null) {
             return CompletableFuture.failedFuture(new RefusedException(RefusalReason.FAILED, unsupported));
         }
         return inputPath
-                .decide(decision, afterIndex)
+                .decide(decision, afterIndex, throughSequence)
                 .thenCompose(appended -> appended.fate() == LogWriter.Fate.COMMITTED
                         ? CompletableFuture.completedFuture(appended.index())
                         : CompletableFuture.failedFuture(new RefusedException(

@@ -11,9 +11,12 @@ import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.log.Skips;
+import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.node.release.SkipStore;
+import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.LogWriter;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
@@ -150,12 +153,29 @@ final class FailedCallTest {
                         "the status says why",
                         () -> group.status("n1").toString().contains("the call waits for the end of the upgrade"));
                 assertThat(result).isNotDone();
+                assertThat(standingOfNextCall(group, "n1"))
+                        .as("this call is decided first")
+                        .isEqualTo(Peer.CallReport.Standing.RUNNING);
 
                 older.clear();
 
                 assertThat(result.get(60, TimeUnit.SECONDS).reply()).isEqualTo(GREEDY);
             }
         }
+    }
+
+    private static Peer.CallReport.Standing standingOfNextCall(TestGroup group, String node) {
+        NodeParts parts = group.node(node).parts();
+        eventually("the node is stuck", () -> parts.execution().stuckCall() != null);
+        MachineCall stuck = parts.execution().stuckCall();
+        Skips.Skip next =
+                new Skips.Skip(stuck.term(), stuck.index(), stuck.position() + 1, stuck.sequence() + 1, SkipKind.FAIL);
+        return parts.group()
+                .calls()
+                .decisions()
+                .onPoll(PeerCodec.encode(next))
+                .join()
+                .getStanding();
     }
 
     /** An instance that has stopped in the call has another digest until it is rebuilt. */

@@ -22,6 +22,8 @@ record Dispute(
         long releasedSequence,
         List<ReleasedResult> results) {
 
+    static final String NO_INSTANCE = "no running instance of that name has a state to continue from";
+
     /**
      * One output, and who computed it.
      *
@@ -59,16 +61,24 @@ record Dispute(
     /** Returns the side of a node or an instance. */
     Side sideOf(String name) throws CommandException {
         List<Side> found = sides.stream()
-                .filter(side ->
-                        side.instances.stream().anyMatch(each -> each.equals(name) || each.startsWith(name + "/")))
+                .filter(side -> side.instances.stream().anyMatch(each -> selects(name, each)))
                 .toList();
         if (found.size() == 1) {
             return found.get(0);
         }
-        String why = found.isEmpty()
-                ? "no running instance of that name has a state to continue from"
-                : "that node's instances disagree";
-        throw CommandException.usage("nothing was changed, because " + why + ": found '" + name + "'; accepted: one of "
-                + sides.stream().flatMap(side -> side.instances.stream()).toList());
+        throw badName(
+                name,
+                found.isEmpty() ? NO_INSTANCE : "that node's instances disagree",
+                sides.stream().flatMap(side -> side.instances.stream()).toList());
+    }
+
+    /** Whether the operator has named this instance, or its node. */
+    static boolean selects(String name, String instance) {
+        return instance.equals(name) || instance.startsWith(name + "/");
+    }
+
+    static CommandException badName(String name, String why, List<String> accepted) {
+        return CommandException.usage(
+                "nothing was changed, because " + why + ": found '" + name + "'; accepted: one of " + accepted);
     }
 }

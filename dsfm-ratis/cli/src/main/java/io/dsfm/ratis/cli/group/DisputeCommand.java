@@ -143,7 +143,8 @@ public final class DisputeCommand extends GroupCommand {
             Dispute dispute = survey.dispute();
             Optional<DisputeReport> leader = survey.leader();
             if (dispute == null && leader.isPresent() && !hasHalted && survey.leadersReason() == WaitReason.UNDECIDED) {
-                hasHalted = tryHaltForStates(wait, leader.get(), name);
+                survey.requireOneTrusted(name);
+                hasHalted = tryHaltForStates(wait, leader.get());
             }
             if (dispute == null && leader.isPresent() && !hasHalted && !survey.awaitsRuling()) {
                 throw CommandException.failed("nothing was changed, because there is no dispute");
@@ -168,8 +169,7 @@ public final class DisputeCommand extends GroupCommand {
     }
 
     /** Only a halt makes all instances take a digest that a choice can name. A leader of version 1.1 refuses it. */
-    private boolean tryHaltForStates(GroupWait wait, DisputeReport leader, String name) throws Exception {
-        var unused = NodeRequests.member(nodes, name.split("/", 2)[0]); // a mistyped node must not halt the group
+    private boolean tryHaltForStates(GroupWait wait, DisputeReport leader) throws Exception {
         DecideRequest halt = DecideRequest.newBuilder()
                 .setDecisionIndex(leader.getDecisionIndex())
                 .setReleasedSequence(leader.getReleasedSequence())

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli.group;
 
+import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.proto.DecideRequest;
 import io.dsfm.ratis.proto.DisputeReport;
@@ -131,6 +132,20 @@ final class DisputeSurvey {
                         .filter(report -> !report.getCannotReplay())
                         .anyMatch(report ->
                                 side.instances().stream().anyMatch(name -> name.startsWith(report.getNode() + "/")));
+    }
+
+    /** Before a halt, the states are unknown. Only the name of a single instance is then certain to select one. */
+    void requireOneTrusted(String name) throws CommandException {
+        List<String> trusted = reports.stream()
+                .flatMap(report -> report.getInstancesList().stream()
+                        .filter(InstanceOutputs::getTrusted)
+                        .map(instance -> name(report, instance)))
+                .toList();
+        long found =
+                trusted.stream().filter(each -> Dispute.selects(name, each)).count();
+        if (found != 1) {
+            throw Dispute.badName(name, found == 0 ? Dispute.NO_INSTANCE : "that name fits several instances", trusted);
+        }
     }
 
     private static Stream<InstanceOutputs> instances(List<DisputeReport> of) {

@@ -72,14 +72,15 @@ public record CallStandings(
     /** A node is only as stuck as its most promising instance. */
     private Standing ofInstances(Skip call) {
         boolean isStuck = false;
-        boolean willBeRebuilt = false;
+        boolean mayReachIt = false;
         for (StallWatch watch : watches) {
             MachineCall obstacle = obstacleOf(watch);
             State state = watch.instance().state();
             if (obstacle != null) {
                 isStuck |= call.isOf(obstacle);
+                mayReachIt |= isDecidedFirst(obstacle, call);
             } else if (state == State.STOPPED) {
-                willBeRebuilt |= watch.instance().life().unsoundThrough() == InstanceLife.SOUND;
+                mayReachIt |= watch.instance().life().unsoundThrough() == InstanceLife.SOUND;
             } else if (!watch.instance().life().isQuarantined()) {
                 return Standing.RUNNING;
             }
@@ -87,7 +88,15 @@ public record CallStandings(
         if (isStuck) {
             return Standing.STUCK;
         }
-        return willBeRebuilt ? Standing.RUNNING : Standing.UNABLE;
+        return mayReachIt ? Standing.RUNNING : Standing.UNABLE;
+    }
+
+    /** An earlier call that may still be failed goes first, because the log may not admit that decision afterwards. */
+    private boolean isDecidedFirst(MachineCall obstacle, Skip call) {
+        return call.kind() == SkipKind.FAIL
+                && obstacle.position() < call.position()
+                && !execution.release().checkpoints().isReleased(obstacle.sequence())
+                && execution.feed().admits(Skip.of(obstacle, SkipKind.FAIL));
     }
 
     /** A low-level state machine has no limits, so any fault counts. */

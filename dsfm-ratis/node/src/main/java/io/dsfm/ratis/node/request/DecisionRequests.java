@@ -3,7 +3,6 @@ package io.dsfm.ratis.node.request;
 import io.dsfm.ratis.core.base.log.DecisionKind;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.network.gateway.RefusedException;
-import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
 import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.proto.DecideRequest;
 import io.dsfm.ratis.proto.RefusalReason;
@@ -14,7 +13,15 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Threading: any thread; nothing blocks.
  */
-public record DecisionRequests(ReleaseAgent release, DisputeProtocol.DecisionLog log) {
+public record DecisionRequests(ReleaseAgent release, Log log) {
+
+    /**
+     * Writes a decision, unless another follows the one at {@code afterIndex}, or a checkpoint follows {@code throughSequence}. A
+     * choice would revoke that checkpoint's results, which the operator has not seen.
+     */
+    public interface Log {
+        CompletableFuture<Long> decide(Input.Decision decision, long afterIndex, long throughSequence);
+    }
 
     /** Returns the decision's index once it is committed. */
     public CompletableFuture<Long> decide(DecideRequest request) {
@@ -30,8 +37,8 @@ public record DecisionRequests(ReleaseAgent release, DisputeProtocol.DecisionLog
                         "the released results have changed: releasedSequence=" + releasedSequence
                                 + "; check with 'dsfm dispute'");
             }
-            return log.decide(
-                    request.getHaltForStates() ? halt(released) : decision(request), request.getDecisionIndex());
+            Input.Decision decision = request.getHaltForStates() ? halt(released) : decision(request);
+            return log.decide(decision, request.getDecisionIndex(), releasedSequence);
         });
     }
 

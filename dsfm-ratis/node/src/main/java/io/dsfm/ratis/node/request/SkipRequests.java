@@ -90,6 +90,9 @@ public final class SkipRequests {
         if (answer.trace() == CallAnswer.Trace.RESULT) {
             return "it knows that a result with this sequence was released";
         }
+        if (feed.mayDisplaceDecision(skip)) {
+            return "a later call is already failed or skipped, and this skip could move that decision to another call";
+        }
         if (answer.standing() == CallAnswer.Standing.RUNNING && feed.termAt(skip.index()) == skip.term()) {
             throw new RefusedException(
                     RefusalReason.BUSY,

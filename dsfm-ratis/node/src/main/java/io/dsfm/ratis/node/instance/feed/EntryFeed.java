@@ -394,12 +394,37 @@ public final class EntryFeed {
         }
     }
 
-    /** Whether the log has this call, and neither a checkpoint nor a known decision for it. */
+    /** Whether the log has this call, and neither a checkpoint nor a known decision for it, nor one that it could displace. */
     public boolean admits(Skips.Skip skip) {
         // The term is read last, since a purge could have hidden a checkpoint.
         return !skips.covers(skip)
                 && decisions.admits(skip, lastCheckpoint(skip.index()))
+                && !mayDisplaceDecision(skip)
                 && termAt(skip.index()) == skip.term();
+    }
+
+    /**
+     * Whether failing or skipping this call could move a later one that is already decided, whose decision would then hit a
+     * neighbor. Positions depend on earlier outputs only through the number of timers that fire.
+     */
+    public boolean mayDisplaceDecision(Skips.Skip skip) {
+        long lastDecidedIndex = skips.all().stream()
+                .filter(later -> later.position() > skip.position() && later.index() >= skip.index())
+                .filter(later -> termAt(later.index()) == later.term())
+                .mapToLong(Skips.Skip::index)
+                .max()
+                .orElse(0);
+        try {
+            for (long index = skip.index(); index <= lastDecidedIndex; index++) {
+                InputBatch batch = log.read(index);
+                if (batch != null && batch.inputs().stream().anyMatch(Input.FireTimers.class::isInstance)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the log: " + e.getMessage(), e);
+        }
     }
 
     /** Returns the pins of the readers that use {@link #read}. */

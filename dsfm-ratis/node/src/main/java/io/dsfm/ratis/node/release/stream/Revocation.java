@@ -8,12 +8,14 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps revoked results out of the stream. A restarted node may compute them again before it learns that the operator's choice
- * is committed, so the last choice is stored with the results.
+ * is committed, so the choices are stored with the results. Version 1.1 reads only the first, which is the newest.
  *
  * <p>Threading: the stream thread.
  */
@@ -21,8 +23,12 @@ final class Revocation {
 
     private static final Logger LOG = LoggerFactory.getLogger(Revocation.class);
     private static final String FILE = "last-choice";
+    private static final int CHOICE_BYTES = 3 * Long.BYTES;
 
     private final Path directory;
+    /** Newest first. */
+    private final List<Decisions.Choice> choices = new ArrayList<>();
+
     private Decisions.Choice last = new Decisions.Choice(0, Input.Checkpoint.NONE);
     /** Whether the arriving results continue a revoked one. */
     private boolean isLosing;
@@ -36,7 +42,11 @@ final class Revocation {
         try {
             if (Files.exists(file)) {
                 ByteBuffer stored = ByteBuffer.wrap(Files.readAllBytes(file));
-                last = new Decisions.Choice(stored.getLong(), new Input.Checkpoint(stored.getLong(), stored.getLong()));
+                do {
+                    choices.add(new Decisions.Choice(
+                            stored.getLong(), new Input.Checkpoint(stored.getLong(), stored.getLong())));
+                    last = choices.get(0);
+                } while (stored.hasRemaining());
             }
         } catch (IOException | BufferUnderflowException e) {
             LOG.warn(
@@ -46,8 +56,9 @@ final class Revocation {
         }
     }
 
-    Decisions.Choice last() {
-        return last;
+    /** Returns the choices that this node has seen, newest first. */
+    List<Decisions.Choice> choices() {
+        return choices;
     }
 
     /** Returns the entry of the last choice, or 0. */
@@ -58,10 +69,13 @@ final class Revocation {
     /** Call it once the revoked results are removed from the disk. */
     void onChosen(Decisions.Choice choice) {
         last = choice;
-        ByteBuffer stored = ByteBuffer.allocate(3 * Long.BYTES)
-                .putLong(choice.index())
-                .putLong(choice.chosen().sequence())
-                .putLong(choice.chosen().chainDigest());
+        choices.add(0, choice);
+        ByteBuffer stored = ByteBuffer.allocate(choices.size() * CHOICE_BYTES);
+        for (Decisions.Choice each : choices) {
+            stored.putLong(each.index())
+                    .putLong(each.chosen().sequence())
+                    .putLong(each.chosen().chainDigest());
+        }
         try {
             DurableFile.write(Files.createDirectories(directory), FILE, stored.array());
         } catch (IOException e) {

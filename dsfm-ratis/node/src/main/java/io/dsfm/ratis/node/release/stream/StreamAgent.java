@@ -544,11 +544,14 @@ public final class StreamAgent implements Runnable {
         Subscription subscription = new Subscription(
                 request.getSubscriptionId(),
                 sink,
-                StreamView.of(request, revocation::last),
+                StreamView.of(request, revocation::choices),
                 from,
                 request.hasPreviousChainDigest() ? request.getPreviousChainDigest() : null,
                 request.getCreditBytes(),
                 config.stall().toNanos());
+        if (subscription.endIfUncheckable(store)) {
+            return; // without a confirmation, for the same reason
+        }
         store.startCaching();
         subscriptions.add(subscription);
         subscribers = subscriptions.size();

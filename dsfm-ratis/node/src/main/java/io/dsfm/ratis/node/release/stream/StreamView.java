@@ -24,17 +24,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the stream thread.
  *
  * @param readsAudiences whether the client decodes audiences, which one of version 1.0 does not
- * @param lastChoice supplies the operator's last choice in a dispute
+ * @param choices supplies the operators' choices in disputes, newest first
  */
-record StreamView(ResultFilter filter, boolean readsAudiences, Supplier<Decisions.Choice> lastChoice) {
+record StreamView(ResultFilter filter, boolean readsAudiences, Supplier<List<Decisions.Choice>> choices) {
 
-    static StreamView of(Subscribe request, Supplier<Decisions.Choice> lastChoice) {
+    static StreamView of(Subscribe request, Supplier<List<Decisions.Choice>> choices) {
         StreamRecipient wanted = request.getRecipient();
         ResultFilter filter = new ResultFilter(
                 Set.copyOf(request.getClientsList()),
                 Set.copyOf(request.getEventTypesList()),
                 request.hasRecipient() ? new Recipient(wanted.getCaller(), wanted.getClientId()) : null);
-        return new StreamView(filter, request.getReadsAudiences(), lastChoice);
+        return new StreamView(filter, request.getReadsAudiences(), choices);
     }
 
     boolean isOfRecipient() {
@@ -57,8 +57,17 @@ record StreamView(ResultFilter filter, boolean readsAudiences, Supplier<Decision
         }
         long index = ResultCodec.index(record);
         long digest = Digest64.append(Digest64.mix(index), ResultCodec.timestampNanos(record));
-        Decisions.Choice choice = lastChoice.get();
-        return choice.revokes(index, ResultCodec.sequence(record)) ? Digest64.append(digest, choice.index()) : digest;
+        for (Decisions.Choice choice : choices.get()) {
+            if (choice.revokes(index, ResultCodec.sequence(record))) {
+                return Digest64.append(digest, choice.index());
+            }
+        }
+        return digest;
+    }
+
+    /** Whether a result that a subscriber has read at this sequence may have been revoked since. */
+    boolean mayBeRevoked(long sequence) {
+        return choices.get().stream().anyMatch(choice -> choice.chosen().sequence() <= sequence);
     }
 
     /** Returns the {@link #digest} at a sequence up to the store's last, or null if that result is not retained. */

@@ -147,11 +147,14 @@ final class Subscription {
 
     /**
      * Compares the subscriber's chain digest with this node's as soon as possible; returns false and ends the
-     * subscription if they differ.
+     * subscription if they differ, or if a revocation could go unnoticed.
      */
     private boolean checkPrevious(ResultStore store) {
         if (previousChain == null || store.last() < next - 1) {
             return true;
+        }
+        if (endIfUncheckable(store)) {
+            return false;
         }
         Long chain = view.digestAt(store, next - 1);
         boolean isSame = chain == null || chain.equals(previousChain);
@@ -164,6 +167,20 @@ final class Subscription {
         }
         previousChain = null;
         return isSame;
+    }
+
+    /** Ends the subscription, and returns true, if its last result may have been revoked and is no longer retained. */
+    boolean endIfUncheckable(ResultStore store) {
+        long previous = next - 1;
+        boolean isInDoubt = previousChain != null && previous <= store.last() && view.mayBeRevoked(previous);
+        if (!isInDoubt || view.digestAt(store, previous) != null) {
+            return false;
+        }
+        end(
+                StreamEndReason.STREAM_TOO_OLD,
+                store,
+                "the subscriber's last result is no longer retained, and may have been revoked: sequence=" + previous);
+        return true;
     }
 
     private boolean send(ResultStore store, long nowNanos) {

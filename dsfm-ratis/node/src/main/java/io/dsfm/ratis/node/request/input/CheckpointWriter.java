@@ -30,7 +30,13 @@ final class CheckpointWriter {
     /** After a wait in vain, the next entries do not wait. Their number doubles each time, up to this limit. */
     private static final int BACKOFF_MAX = 64;
 
-    record Request(Input.Decision decision, long afterIndex, CompletableFuture<LogWriter.Appended> appended) {}
+    /** A decision, and the term, last decision and last checkpoint on which it is based. */
+    record Request(
+            Input.Decision decision,
+            long term,
+            long afterIndex,
+            long throughSequence,
+            CompletableFuture<LogWriter.Appended> appended) {}
 
     private final ExecutionView execution;
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
@@ -124,21 +130,28 @@ final class CheckpointWriter {
         }
     }
 
-    CompletableFuture<LogWriter.Appended> request(Input.Decision decision, long afterIndex) {
-        Request request = new Request(decision, afterIndex, new CompletableFuture<>());
+    CompletableFuture<LogWriter.Appended> request(
+            Input.Decision decision, long term, long afterIndex, long throughSequence) {
+        Request request = new Request(decision, term, afterIndex, throughSequence, new CompletableFuture<>());
         requests.add(request);
         return request.appended;
     }
 
-    /** Returns the next decision to append, or null. Refuses those that another decision or a checkpoint has overtaken. */
+    /** Returns the next decision to append, or null. Refuses those that an election, a decision or a checkpoint has overtaken. */
     @Nullable
     Request poll(boolean isLeaderReady) {
         Request next = requests.poll();
-        while (next != null && !(isLeaderReady && rule.admits(next.decision, next.afterIndex))) {
+        while (next != null && !(isLeaderReady && isCurrent(next))) {
             next.appended.complete(new LogWriter.Appended(LogWriter.Fate.REFUSED, 0));
             next = requests.poll();
         }
         return next;
+    }
+
+    private boolean isCurrent(Request request) {
+        return request.term == rule.term()
+                && rule.written().sequence() <= request.throughSequence
+                && rule.admits(request.decision, request.afterIndex);
     }
 
     /** Precedes the append of an entry with a decision that {@link #poll} has returned. */

@@ -190,7 +190,14 @@ public final class InputPath {
 
     /** Appends a decision, unless this node does not lead or the log has another decision after {@code afterIndex}. */
     public CompletableFuture<LogWriter.Appended> decide(Input.Decision decision, long afterIndex) {
-        CompletableFuture<LogWriter.Appended> appended = checkpoints.request(decision, afterIndex);
+        return decide(decision, afterIndex, Long.MAX_VALUE);
+    }
+
+    /** Also refuses the decision if this leader has appended a checkpoint after {@code throughSequence}. */
+    public CompletableFuture<LogWriter.Appended> decide(
+            Input.Decision decision, long afterIndex, long throughSequence) {
+        CompletableFuture<LogWriter.Appended> appended =
+                checkpoints.request(decision, log.term(), afterIndex, throughSequence);
         duty.signal();
         return appended;
     }

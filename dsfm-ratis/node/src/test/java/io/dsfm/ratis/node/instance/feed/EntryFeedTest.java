@@ -3,7 +3,10 @@ package io.dsfm.ratis.node.instance.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.log.Skips;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -234,8 +237,23 @@ final class EntryFeedTest {
         assertThat(feed.isReplay(0, 181)).isFalse();
     }
 
-    private void append(long term, long index) {
-        InputBatch batch = InputBatch.of(term, index, 0, List.of(), new byte[0]);
+    @Test
+    void aCallIsNotDecidedIfTimersCouldThenMoveALaterDecision() {
+        append(1, 1);
+        append(1, 2, new Input.FireTimers(8));
+        append(1, 3);
+        append(1, 4);
+        Skips.Skip beforeTimers = new Skips.Skip(1, 1, 1, 1, SkipKind.FAIL);
+        assertThat(feed.admits(beforeTimers)).isTrue();
+
+        feed.addSkips(Skips.NONE.with(new Skips.Skip(1, 4, 4, 4, SkipKind.FAIL)));
+
+        assertThat(feed.admits(beforeTimers)).isFalse();
+        assertThat(feed.admits(new Skips.Skip(1, 3, 3, 3, SkipKind.FAIL))).isTrue();
+    }
+
+    private void append(long term, long index, Input... inputs) {
+        InputBatch batch = InputBatch.of(term, index, 0, List.of(inputs), new byte[0]);
         log.entries.tailMap(index, true).clear();
         feed.onAppended(batch);
         log.entries.put(index, batch);

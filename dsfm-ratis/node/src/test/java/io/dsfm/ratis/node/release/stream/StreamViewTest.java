@@ -15,14 +15,16 @@ import io.dsfm.ratis.stream.ResultCodec;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.Recipient;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What recipients and clients of version 1.0 get of a stored result. */
 final class StreamViewTest {
 
-    private Decisions.Choice choice = new Decisions.Choice(0, Input.Checkpoint.NONE);
+    private final List<Decisions.Choice> choices = new ArrayList<>();
     private final StreamView ofAnn =
-            new StreamView(ResultFilter.ALL.forRecipient(Recipient.named("ann")), true, () -> choice);
+            new StreamView(ResultFilter.ALL.forRecipient(Recipient.named("ann")), true, () -> choices);
 
     /** Returns a result with one event for Ann. Everything else in it depends on the secret. */
     private static byte[] record(int secret) {
@@ -48,15 +50,18 @@ final class StreamViewTest {
         store.append(record(1));
         long digest = ofAnn.digest(record(1));
 
-        choice = new Decisions.Choice(1_000, new Input.Checkpoint(2, 0));
+        choices.add(0, new Decisions.Choice(1_000, new Input.Checkpoint(2, 0)));
         assertThat(ofAnn.digestAt(store, 1)).isEqualTo(digest);
-        choice = new Decisions.Choice(1_000, new Input.Checkpoint(1, 0));
-        assertThat(ofAnn.digestAt(store, 1)).isNotNull().isNotEqualTo(digest);
+        choices.add(0, new Decisions.Choice(1_001, new Input.Checkpoint(1, 0)));
+        Long chosen = ofAnn.digestAt(store, 1);
+        assertThat(chosen).isNotNull().isNotEqualTo(digest);
+        choices.add(0, new Decisions.Choice(1_002, new Input.Checkpoint(2, 0)));
+        assertThat(ofAnn.digestAt(store, 1)).isEqualTo(chosen);
     }
 
     @Test
     void anOlderClientGetsPlainEvents() {
-        StreamView view = StreamView.of(Subscribe.newBuilder().addEventTypes(3).build(), () -> choice);
+        StreamView view = StreamView.of(Subscribe.newBuilder().addEventTypes(3).build(), () -> choices);
 
         assertThat(view.apply(record(1)))
                 .matches(ResultCodec::isWhole)

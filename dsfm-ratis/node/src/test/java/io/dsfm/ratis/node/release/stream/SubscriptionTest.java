@@ -31,6 +31,7 @@ final class SubscriptionTest implements StreamSink {
 
     private final ResultStore store = new ResultStore(new StoreLimits(50, 1 << 30, 50, 0));
     private final List<Long> sent = new ArrayList<>();
+    private final List<Decisions.Choice> choices = new ArrayList<>();
     private long sentBytes;
     private long through;
     private @Nullable StreamEnded ended;
@@ -65,8 +66,8 @@ final class SubscriptionTest implements StreamSink {
         return new Subscription(1, this, view(ResultFilter.ALL), next, chain, credit, STALL_NANOS);
     }
 
-    private static StreamView view(ResultFilter filter) {
-        return new StreamView(filter, true, () -> new Decisions.Choice(0, Input.Checkpoint.NONE));
+    private StreamView view(ResultFilter filter) {
+        return new StreamView(filter, true, () -> choices);
     }
 
     private Served serve(Subscription subscription) {
@@ -91,6 +92,19 @@ final class SubscriptionTest implements StreamSink {
         subscription.credit(1 << 20, 2L * RECORD_BYTES);
         serve(subscription);
         assertThat(sent).as("no more than the bound").endsWith(7L, 8L).hasSize(6);
+    }
+
+    @Test
+    void doesNotResumeUncheckedAfterAResultThatMayBeRevoked() {
+        fill(60);
+        long oldest = store.oldest();
+        choices.add(new Decisions.Choice(1_000, new Input.Checkpoint(oldest, 0)));
+        assertThat(serve(from(oldest, 77L, 1 << 20))).isEqualTo(Served.IDLE);
+
+        choices.add(0, new Decisions.Choice(1_001, new Input.Checkpoint(oldest - 1, 0)));
+
+        assertThat(serve(from(oldest, 77L, 1 << 20))).isEqualTo(Served.ENDED);
+        assertThat(ended.getReason()).isEqualTo(StreamEndReason.STREAM_TOO_OLD);
     }
 
     @Test

@@ -58,6 +58,34 @@ final class LeaderEntriesTest extends InputPathFixture {
         assertThat(second).isCompletedWithValue(new Appended(Fate.REFUSED, 0));
     }
 
+    @Test
+    void aDecisionFromAnEarlierTermIsRefused() {
+        InputPath path = path();
+        CompletableFuture<Appended> halt = path.decide(new Input.Decision(DecisionKind.HALT, 5, 0), 0);
+
+        term += 2;
+        path.drain();
+
+        assertThat(halt).isCompletedWithValue(new Appended(Fate.REFUSED, 0));
+    }
+
+    @Test
+    void aChoiceThatWouldRevokeAnUnseenResultIsRefused() {
+        InputPath path = path();
+        dueAfterWait = new Input.Checkpoint(5, 77);
+        offer(path, input(1));
+        path.drain();
+        due = Input.Checkpoint.NONE;
+        Input.Decision choice = new Input.Decision(DecisionKind.CHOOSE, 5, 55);
+        CompletableFuture<Appended> outdated = path.decide(choice, 0, 4);
+        path.decide(choice, 0, 5);
+
+        path.drain();
+
+        assertThat(outdated).isCompletedWithValue(new Appended(Fate.REFUSED, 0));
+        assertThat(InputBatchCodec.decision(lastEntry)).isEqualTo(choice);
+    }
+
     /** One that has yet to undo what was cut off the log may be of a version that the group has never had. */
     @Test
     void onlyWhoHasExecutedTheWholeLogSaysWhichVersionRuns() {
