@@ -48,6 +48,8 @@ final class FailedCallTest {
     /** What the first instance of {@code able} that met the call did with it. */
     private final CompletableFuture<String> onAbleNode = new CompletableFuture<>();
 
+    private volatile long ableThroughSequence = Long.MAX_VALUE;
+
     private TestGroup group(String... variants) {
         return new TestGroup(directory, variants)
                 .with(new StateMachineCatalog(List.of(provider("limited"), provider("able"))));
@@ -139,6 +141,28 @@ final class FailedCallTest {
                     () -> able.release().checkpoints().finalSequence() == 1);
             awaitOneState(group);
             assertThat(group.status("n1").getLastDivergence()).isEmpty();
+        }
+    }
+
+    @Test
+    void aNodeThatHasUndoneOneCallHelpsToFailTheNext() throws Exception {
+        ableThroughSequence = 1;
+        try (TestGroup group = group("able", "limited", "limited")
+                        .with(new Arbitration("majority", Dispute.HALT, Duration.ofSeconds(10)))
+                        .start();
+                GroupClient client = group.client()) {
+            group.lead("n1");
+
+            var first = client.submit(GREEDY);
+            assertThat(fails(client)).isTrue();
+
+            assertThat(first.get().reply()).isEqualTo(GREEDY);
+            eventually(
+                    "n1 has both decisions",
+                    () -> skipsOf(group, "n1").stored().all().size() >= 2);
+            assertThat(skipsOf(group, "n1").stored().all())
+                    .extracting(Skips.Skip::sequence)
+                    .containsExactly(1L, 2L);
         }
     }
 
@@ -260,7 +284,7 @@ final class FailedCallTest {
 
         @Override
         public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-            if (isAble) {
+            if (isAble && context.sequence() <= ableThroughSequence) {
                 onAbleNode.complete("executed");
                 super.execute(context, input, outputs);
             } else {

@@ -57,6 +57,7 @@ final class CallGate {
 
     final LastCalls.Slot slot;
     final EntryFeed feed;
+    final HonoredSkips honored;
 
     private final Instance instance;
     private final EarlierVotes earlierVotes;
@@ -74,6 +75,7 @@ final class CallGate {
     CallGate(Instance instance, EntryFeed feed, EarlierVotes earlierVotes, LastCalls lastCalls) {
         this.instance = instance;
         this.feed = feed;
+        this.honored = new HonoredSkips(feed, instance.faults());
         this.earlierVotes = earlierVotes;
         this.lastCalls = lastCalls;
         this.slot = lastCalls.slot(instance.ordinal());
@@ -186,6 +188,7 @@ final class CallGate {
                 }
                 if (skipOf(call) != null
                         || isTruncated(call)
+                        || isOutdated(call)
                         || instance.isEnded()
                         || instance.state() == State.RESTORING) {
                     throw new GivenUp();
@@ -218,6 +221,11 @@ final class CallGate {
     @Nullable
     SkipKind skipOf(MachineCall call) {
         return call.isSkippable() ? feed.skips().kindOf(call.term(), call.index(), call.position()) : null;
+    }
+
+    /** See {@link HonoredSkips}. */
+    boolean isOutdated(MachineCall call) {
+        return honored.isOutdated(call, honored.current());
     }
 
     boolean isTruncated(MachineCall call) {

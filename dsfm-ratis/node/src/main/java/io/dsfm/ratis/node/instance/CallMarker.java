@@ -71,6 +71,7 @@ final class CallMarker implements MachineCall.Listener {
 
     /** Marks the calls that follow, which are made on this replica. */
     void attach(Replica used, @Nullable CompletableFuture<?> result) {
+        gate.honored.forgetAfter(used.equals(replica) ? used.position() : 0);
         replica = used;
         task = result;
         query = null;
@@ -104,6 +105,7 @@ final class CallMarker implements MachineCall.Listener {
             requireOwned();
             isFailed = gate.afterAbort(used.call(kind), aborted, used.context().isReplay());
         } else {
+            gate.honored.beforeCall();
             gate.beforeInput(
                     used.inputDigest(), used.lastIndex(), used.context().isReplay());
             isFailed = !gate.isOpenAt(position) && gate.beforeCall(used.call(kind));
@@ -123,12 +125,18 @@ final class CallMarker implements MachineCall.Listener {
     public void onExit() {
         if (kind == MachineCall.Kind.INPUT || kind == MachineCall.Kind.TIMER) {
             requireOwned();
-
-            if (!isFailing && !gate.isOpenAt(replica().position() + 1)) {
-                gate.afterCall(replica().call(kind));
+            if (!isFailing) {
+                onExecuted(replica().position() + 1);
             }
         }
         leave();
+    }
+
+    private void onExecuted(long position) {
+        if (!gate.isOpenAt(position)) {
+            gate.afterCall(replica().call(kind));
+        }
+        gate.honored.onExecuted(position);
     }
 
     /** Keeps an abandoned thread from using the gate, which now belongs to its successor. */

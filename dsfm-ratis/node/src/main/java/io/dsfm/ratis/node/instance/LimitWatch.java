@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.instance;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.SkipKind;
+import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.wire.Envelopes;
@@ -39,6 +40,7 @@ final class LimitWatch {
     /** What is known about the call that the instance has yet to get past. It outlasts a rebuild. */
     private static final class Watched {
         private final MachineCall call;
+        private final Skips skips;
         private final long sinceNanos;
         private boolean isOver;
         /** Null until the call is slow, and for a call that no client could retry. */
@@ -48,8 +50,9 @@ final class LimitWatch {
         private @Nullable Fault lastStop;
         private int stops;
 
-        private Watched(MachineCall call, long sinceNanos) {
+        private Watched(MachineCall call, Skips skips, long sinceNanos) {
             this.call = call;
+            this.skips = skips;
             this.sinceNanos = sinceNanos;
         }
     }
@@ -99,7 +102,7 @@ final class LimitWatch {
 
     private Watched watch(MachineCall call, long sinceNanos) {
         if (watched == null || !watched.call.equals(call)) {
-            watched = new Watched(call, sinceNanos);
+            watched = new Watched(call, gate.honored.current(), sinceNanos);
         }
         return watched;
     }
@@ -198,14 +201,14 @@ final class LimitWatch {
         }
         boolean isPassed = instance.progress().position() >= call.position()
                 || (sample != null && sample.call().position() > call.position());
-        if (skip != null || isPassed || gate.isTruncated(call)) {
+        if (skip != null || isPassed || gate.isTruncated(call) || gate.honored.isOutdated(call, watched.skips)) {
             watched = null;
         }
     }
 
     private void publish(long nowNanos) {
         trouble = watched != null && watched.isOver
-                ? new Trouble(watched.call, nowNanos - watched.sinceNanos >= limitNanosOf(watched))
+                ? new Trouble(watched.call, nowNanos - watched.sinceNanos >= limitNanosOf(watched), watched.skips)
                 : null;
     }
 

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.support.thread.Runaways;
@@ -59,7 +60,15 @@ public final class StallWatch {
 
     /** Returns the service's input or timer that the instance cannot finish within its limits, or null. */
     public @Nullable Trouble trouble() {
-        return limits.trouble();
+        Trouble trouble = limits.trouble();
+        return trouble == null || gate.honored.isOutdated(trouble.call(), trouble.skips()) ? null : trouble;
+    }
+
+    /** Returns the instance's fault, unless a decision about an earlier call has outdated it. */
+    public @Nullable Fault fault() {
+        Skips known = gate.honored.current(); // first, since an outdated fault is cleared before this changes
+        Fault fault = instance.faults().current();
+        return fault == null || gate.honored.isOutdated(fault.call(), known) ? null : fault;
     }
 
     public void tick(long nowNanos) {
@@ -150,7 +159,8 @@ public final class StallWatch {
         }
         boolean isOverdue = watchedNanos >= stallNanos || isOverLimit(call);
         boolean isLeftBehind = isOverdue && canAbort(call) && isUnwanted();
-        boolean isObsolete = gate.skipOf(call) != null || (isOverdue && gate.isTruncated(call));
+        boolean isObsolete =
+                gate.skipOf(call) != null || (isOverdue && (gate.isTruncated(call) || gate.isOutdated(call)));
         if (isObsolete) {
             end(sample);
         } else if (isLeftBehind) {
@@ -212,7 +222,7 @@ public final class StallWatch {
         }
         MachineCall call = fault.call();
         boolean isOver = isOver(fault, sample);
-        if (gate.skipOf(call) != null || gate.isTruncated(call)) {
+        if (gate.skipOf(call) != null || gate.isTruncated(call) || gate.isOutdated(call)) {
             instance.allowAnySnapshot();
             instance.faults().clear(fault);
         } else if (isOver) {

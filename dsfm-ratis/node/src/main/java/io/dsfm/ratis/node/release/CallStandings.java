@@ -105,7 +105,7 @@ public record CallStandings(
         if (trouble != null) {
             return trouble.call();
         }
-        Fault fault = watch.instance().faults().current();
+        Fault fault = watch.fault();
         return fault != null && fault.call().isSkippable() && !isService(watch.instance()) ? fault.call() : null;
     }
 
