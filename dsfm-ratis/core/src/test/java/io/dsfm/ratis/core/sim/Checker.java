@@ -66,6 +66,7 @@ final class Checker {
     int settled;
     int elections;
     int halts;
+    int outvotedWriters;
     int caretakers;
     int revokingChoices;
     private long choiceIndex;
@@ -124,6 +125,23 @@ final class Checker {
                 node.id,
                 id);
         commitsNeedingRestoring += isCommitted && !members.isMajority(flushedBy & ~restoring) ? 1 : 0;
+    }
+
+    /** A node stores its own snapshot, or a copy of another's. */
+    void onStored(int node, SimSnapshot snapshot) {
+        Scenario scenario = simulation.scenario;
+        if (!scenario.rules.hasCheckpoints() || scenario.hasStuckCalls() || areDisksBroken) {
+            return;
+        }
+        EntryId entry = snapshot.executed();
+        Long right = digests.get(entry);
+        require(right != null && right == snapshot.digest(), "a wrong state is stored", node, entry);
+
+        // Elsewhere, faulty instances have no say, a node has several votes, or the voters are others by now.
+        if (scenario.instances == 1 && !scenario.hasVariants() && !scenario.changesMembers) {
+            boolean isMajority = SimMembers.isMajority(executedBy.getOrDefault(entry, 0), scenario.voters());
+            require(isMajority, "a state is stored that no majority has reached", node, entry);
+        }
     }
 
     // Release

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shows that the simulation reaches each kind of decision, and notices when a rule about decisions is broken. */
 @Tag("slow")
@@ -48,6 +49,12 @@ final class DecisionSimulationTest {
     @Test
     void aDissentFromANodesOwnResultDoesNotHoldUpTheCount() {
         Runs.run(394, new Rules().in(FaultProfile.VARIANTS));
+    }
+
+    /** In this seed, one of two voters needs the other's snapshot, although one of its instances has shown no fault. */
+    @Test
+    void aSnapshotDoesNotAwaitTheVoteOfANodeThatNeedsIt() {
+        Runs.run(406, new Rules().in(FaultProfile.VARIANTS));
     }
 
     @Test
@@ -176,6 +183,28 @@ final class DecisionSimulationTest {
         assertThat(LongStream.rangeClosed(knownSeed, SEEDS_MAX).anyMatch(seed -> failsWith(NO_PROGRESS, seed, broken)))
                 .isTrue();
         Runs.run(knownSeed, new Rules().in(FaultProfile.AGREE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a wrong state is stored", "a state is stored that no majority has reached"})
+    void aSnapshotMustBeConfirmed(String violation) {
+        assertFound(violation, FaultProfile.STATES, new Rules() {
+            @Override
+            boolean confirmsSnapshots() {
+                return false;
+            }
+        });
+    }
+
+    @Test
+    void theWriterOfAWrongStateIsOutvoted() {
+        long outvoted = 0;
+        for (long seed = 1; seed <= 100 && outvoted < 5; seed++) {
+            Simulation simulation = new Simulation(seed, new Rules().in(FaultProfile.STATES));
+            simulation.run();
+            outvoted += simulation.checker.outvotedWriters;
+        }
+        assertThat(outvoted).isGreaterThanOrEqualTo(5);
     }
 
     private static boolean failsWith(String violation, long seed, Rules rules) {

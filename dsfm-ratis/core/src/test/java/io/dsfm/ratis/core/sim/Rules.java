@@ -51,7 +51,9 @@ public class Rules {
         /** Like {@link #CALLS}, but there are four voters, and each such call hangs on two. */
         SPLIT,
         /** Under {@code agree:2}, variants have a {@link Scenario.Trouble} on every node. */
-        AGREE
+        AGREE,
+        /** One instance gives the right outputs from a wrong state, and is the first on its node to write a snapshot. */
+        STATES
     }
 
     private FaultProfile faults = FaultProfile.ANY;
@@ -64,6 +66,7 @@ public class Rules {
                         || faults == FaultProfile.CALLS
                         || faults == FaultProfile.SPLIT
                         || faults == FaultProfile.AGREE
+                        || faults == FaultProfile.STATES
                 ? List.of(current)
                 : List.of(current, new Rules().withoutCheckpoints().in(faults));
     }
@@ -201,6 +204,11 @@ public class Rules {
     /** Whether a snapshot is thrown away that was written by an instance that had, or had yet, to return since. */
     public boolean discardsTruncatedSnapshots() {
         return true;
+    }
+
+    /** Whether a snapshot is published only if the voters confirm its state. */
+    boolean confirmsSnapshots() {
+        return hasCheckpoints;
     }
 
     /** Whether only the leader answers queries, once a majority has heard it since. */

@@ -103,7 +103,7 @@ final class Scenario {
                     || faults == Rules.FaultProfile.EMPTIED && kind < 6;
             level = isCommitted ? ReleaseLevel.COMMITTED : ReleaseLevel.COVERED;
         }
-        int shape = isAny || isRestoreSlow || hasDecisions ? random.nextInt(10) : 0;
+        int shape = isAny || isRestoreSlow || hasDecisions || hasDrift() ? random.nextInt(10) : 0;
         if (isAgree) {
             instances = trouble == Trouble.TIE ? 2 : 3;
         } else {
@@ -124,8 +124,9 @@ final class Scenario {
         faultyNodes = hasVariants() && instances > 1
                 ? 1 + random.nextInt(nodes)
                 : (needsMajority() ? votersMin - 1 : votersMin) / 2;
-        liar = instances == 3 && !hasStuckCalls() || hasVariants() ? random.nextInt(instances) : -1;
-        thrower = instances == 2 && !hasStuckCalls() && random.nextBoolean() ? random.nextInt(2) : -1;
+        boolean hasOtherBug = hasStuckCalls() || hasDrift();
+        liar = instances == 3 && !hasOtherBug || hasVariants() ? random.nextInt(instances) : -1;
+        thrower = instances == 2 && !hasOtherBug && random.nextBoolean() ? random.nextInt(2) : -1;
         wrongAt = 1L + random.nextInt(24);
         reverting = random.nextInt(instances + 1);
         slowness = 1 + random.nextInt(6);
@@ -152,6 +153,10 @@ final class Scenario {
 
     boolean hasStuckCalls() {
         return rules.faults() == Rules.FaultProfile.CALLS || rules.faults() == Rules.FaultProfile.SPLIT;
+    }
+
+    boolean hasDrift() {
+        return rules.faults() == Rules.FaultProfile.STATES;
     }
 
     boolean isSlow(int ordinal) {
@@ -192,6 +197,9 @@ final class Scenario {
     SimMachine machine(int node, int ordinal, long starts) {
         if (trouble != Trouble.NONE) {
             return troubled(ordinal);
+        }
+        if (hasDrift() && node == 0 && ordinal == 0) {
+            return new SimMachine(SimMachine.Wrong.DRIFTS, wrongAt);
         }
         if (ordinal == liar && hasVariants()) {
             return node < faultyNodes && starts % 2 == 1

@@ -9,6 +9,8 @@ import io.dsfm.ratis.core.base.outcome.OutcomeKind;
 import io.dsfm.ratis.core.base.outcome.OutcomeRun;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.election.VoteRule;
+import io.dsfm.ratis.core.fault.dispute.StateCount;
+import io.dsfm.ratis.core.fault.dispute.StateVote;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.core.race.Arbiter;
 import io.dsfm.ratis.core.race.ArbiterEffects;
@@ -23,6 +25,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** What a node does with its log: executes it at append on its instances, and releases results. */
@@ -426,14 +429,50 @@ final class SimHost implements ArbiterEffects, EachRelease {
         if (!isSound && scenario.rules.discardsTruncatedSnapshots()) {
             written = null;
         } else if (snapshot.position() <= arbiter.decidedPosition() && hasCheckpoint(waiting)) {
+            publishIfConfirmed(waiting);
+        }
+    }
+
+    /** A poll takes no time, but partitions limit it. */
+    private void publishIfConfirmed(Written waiting) {
+        SimSnapshot snapshot = waiting.snapshot;
+        if (!scenario.rules.confirmsSnapshots()) {
             written = null;
             publish(snapshot);
+            return;
         }
+        List<List<StateVote>> votes = pollVoters(snapshot.executed());
+        int voters = node.voters.names().size();
+        OptionalLong confirmed = StateCount.confirmed(votes, voters, false);
+        boolean isOpen = votes.size() < voters || votes.stream().anyMatch(each -> each.contains(StateVote.PENDING));
+        if (confirmed.isEmpty()) {
+            written = isOpen ? waiting : null;
+            return;
+        }
+        written = null;
+        if (confirmed.getAsLong() == snapshot.digest()) {
+            publish(snapshot);
+        } else if (scenario.hasDrift()) {
+            checker.outvotedWriters++;
+            arbiter.onUntrusted(waiting.by.ordinal, QuarantineReason.DISAGREED);
+        }
+    }
+
+    private List<List<StateVote>> pollVoters(EntryId entry) {
+        List<String> voters = node.voters.names();
+        return node.simulation
+                .reachableFrom(node)
+                .filter(other -> voters.contains(String.valueOf(other.id)))
+                .map(voter -> Arrays.stream(voter.host.instances)
+                        .map(instance -> instance.vote(entry))
+                        .toList())
+                .toList();
     }
 
     void publish(SimSnapshot snapshot) {
         if (snapshot.last().index() > disk.snapshot.last().index()
                 && !checkpoints.decisions().isRevoked(snapshot.last().index(), snapshot.sequence())) {
+            checker.onStored(node.id, snapshot);
             disk.snapshot = snapshot;
             disk.log.rebase(snapshot.last());
         }
@@ -572,7 +611,9 @@ final class SimHost implements ArbiterEffects, EachRelease {
         }
         queries.onQuarantined(instance);
         written = scenario.hasStuckCalls() ? null : written; // it may reflect a skipped call
-        if (!scenario.hasVariants() && reason == QuarantineReason.DISAGREED && instances[instance].machine.isHonest()) {
+        SimMachine machine = instances[instance].machine;
+        boolean isRight = machine.isHonest() && !machine.hasDrifted();
+        if (!scenario.hasVariants() && reason == QuarantineReason.DISAGREED && isRight) {
             throw new AssertionError("an honest instance is quarantined for another: node=" + node.id);
         }
     }

@@ -10,11 +10,15 @@ import io.dsfm.ratis.core.base.outcome.OutcomeListener;
 import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.ratis.core.base.replica.CheckpointMismatch;
 import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.fault.dispute.StateVote;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** One instance with the queue before it and the one behind it: a thread's worth of delay. */
 final class SimInstance implements OutcomeListener {
@@ -41,6 +45,9 @@ final class SimInstance implements OutcomeListener {
     SimMachine machine;
     Replica replica;
     final SimLimits limits;
+
+    /** The digest after each entry since the last restore. A node takes only those that a snapshot has asked for. */
+    private final Map<EntryId, Long> digests = new HashMap<>();
 
     /** Whether it may have executed a skipped call while the arbiter did not see its outcomes. */
     boolean isRebuildWrong;
@@ -207,9 +214,32 @@ final class SimInstance implements OutcomeListener {
             fail(QuarantineReason.THREW, batch.index());
             return;
         }
-        if (machine.isHonest() && limits.stuck() == null) {
-            node.checker.onExecuted(entry, replica.digest());
+        if (limits.stuck() == null) {
+            long digest = replica.digest();
+            digests.put(entry, digest);
+            if (machine.isHonest() && !machine.hasDrifted()) {
+                node.checker.onExecuted(entry, digest);
+            }
         }
+    }
+
+    /** Says what its state was after a committed entry. */
+    StateVote vote(EntryId entry) {
+        if (host.isLoading()) {
+            return StateVote.MISSING;
+        }
+        if (!life.isTrusted()) {
+            boolean hasNodeLost = host.gate.check().contradicted() != null && !host.checkpoints.needsReplay();
+            List<InstanceLife> lives =
+                    Arrays.stream(host.instances).map(each -> each.life).toList();
+            boolean isNeeded = host.isNeeded(this) || InstanceLife.areMostBehind(lives);
+            return life.untrustedVote(isNeeded, host.checkpoints.dissents(ordinal), hasNodeLost);
+        }
+        Long digest = digests.get(entry);
+        if (digest != null) {
+            return StateVote.of(digest);
+        }
+        return appliedIndex() < entry.index() ? StateVote.PENDING : StateVote.MISSING;
     }
 
     /**
@@ -265,6 +295,10 @@ final class SimInstance implements OutcomeListener {
         machine = newMachine();
         replica = node.scenario.rules.replica(machine, node.id);
         from.restore(replica);
+        digests.clear();
+        if (!replica.isSuspended()) {
+            digests.put(from.executed(), replica.digest());
+        }
         work.clear();
         limits.clear();
         threwAt = 0;

@@ -23,6 +23,8 @@ class SimMachine implements StateMachine {
     private static final int TIMER = 0x40;
 
     final long[] registers = new long[REGISTERS];
+    /** Part of the state that no output shows. It is 0 unless a machine {@link Wrong#DRIFTS}. */
+    private long unseen;
     /** How often each input counts, which is the version. */
     int factor = 1;
     /** So many inputs are still executed by the rules of the other version. */
@@ -40,7 +42,9 @@ class SimMachine implements StateMachine {
         /** Gives other replies from there on. */
         LIES,
         /** Gives another reply only there. */
-        LIES_ONCE
+        LIES_ONCE,
+        /** Has another state from there on, but gives the right replies. */
+        DRIFTS
     }
 
     SimMachine(Wrong wrong, long wrongAt) {
@@ -52,10 +56,17 @@ class SimMachine implements StateMachine {
         return wrong != Wrong.LIES && wrong != Wrong.LIES_ONCE;
     }
 
+    boolean hasDrifted() {
+        return unseen != 0;
+    }
+
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         if (context.sequence() == wrongAt && wrong == Wrong.THROWS) {
             throw new IllegalStateException("injected");
+        }
+        if (context.sequence() == wrongAt && wrong == Wrong.DRIFTS) {
+            unseen++;
         }
         int operation = input.get();
         int register = operation & REGISTERS - 1;
@@ -105,6 +116,7 @@ class SimMachine implements StateMachine {
     @Override
     public void writeSnapshot(OutputStream stream) throws IOException {
         DataOutputStream out = new DataOutputStream(stream);
+        out.writeLong(unseen);
         for (long value : registers) {
             out.writeLong(value);
         }
@@ -113,6 +125,7 @@ class SimMachine implements StateMachine {
     @Override
     public void restoreSnapshot(InputStream stream) throws IOException {
         DataInputStream in = new DataInputStream(stream);
+        unseen = in.readLong();
         for (int i = 0; i < REGISTERS; i++) {
             registers[i] = in.readLong();
         }
@@ -125,7 +138,7 @@ class SimMachine implements StateMachine {
 
     @Override
     public long digest() {
-        long digest = Digest64.EMPTY;
+        long digest = Digest64.append(Digest64.EMPTY, unseen);
         for (long value : registers) {
             digest = Digest64.append(digest, value);
         }

@@ -466,6 +466,7 @@ final class SimNode {
         long index = snapshot.last().index();
         if (index > commitIndex && !disk.log.holds(snapshot.last())) {
             disk.log.install(snapshot.last(), install.members(), install.membersIndex());
+            checker.onStored(id, snapshot);
             disk.snapshot = snapshot;
             commitIndex = index;
             host.onInstalled(snapshot);

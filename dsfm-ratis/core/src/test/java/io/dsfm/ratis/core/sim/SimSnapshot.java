@@ -20,10 +20,12 @@ import java.util.List;
  * @param executed the last entry in it that was executed
  * @param position the last outcome in it
  * @param sequence the last result in it
+ * @param digest of the state
  * @param version that wrote it
  * @param bytes as a replica writes them
  */
-record SimSnapshot(EntryId last, EntryId executed, long position, long sequence, int version, byte[] bytes) {
+record SimSnapshot(
+        EntryId last, EntryId executed, long position, long sequence, long digest, int version, byte[] bytes) {
 
     static final int CLIENTS = 2;
     /** What every group begins with: its clients have their sessions already. */
@@ -49,7 +51,13 @@ record SimSnapshot(EntryId last, EntryId executed, long position, long sequence,
         }
         EntryId executed = new EntryId(replica.lastTerm(), replica.lastIndex());
         return new SimSnapshot(
-                last, executed, replica.position(), replica.sequence(), replica.version(), bytes.toByteArray());
+                last,
+                executed,
+                replica.position(),
+                replica.sequence(),
+                replica.digest(),
+                replica.version(),
+                bytes.toByteArray());
     }
 
     void restore(Replica replica) {

@@ -104,7 +104,8 @@ final class Simulation {
     private void step() {
         now++;
         if (scenario.rules.faults() == Rules.FaultProfile.MEMBERS && random.nextInt(3) == 0
-                || (scenario.hasVariants() || scenario.hasStuckCalls()) && random.nextInt(15) == 0) {
+                || (scenario.hasVariants() || scenario.hasStuckCalls() || scenario.hasDrift())
+                        && random.nextInt(15) == 0) {
             live();
             return;
         }
@@ -162,6 +163,9 @@ final class Simulation {
             }
             if (scenario.trouble != Scenario.Trouble.NONE) {
                 node.host.rebuilds.step(random.nextInt(scenario.instances));
+            }
+            if (scenario.hasDrift() && random.nextInt(4) == 0) {
+                node.host.snapshotIfPossible(0);
             }
             if (scenario.changesMembers && node.role == SimNode.Role.LEADER && random.nextInt(8) == 0) {
                 node.changeVote(random.nextInt(nodes.length));

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * The first half of the release pipeline. It feeds the instances' outcomes to the {@link Arbiter}, passes each result to
  * the {@link ReleaseGate}, and carries out quarantines and readmissions.
  *
- * <p>Threading: the release duty cycle. Any thread may call {@link #isTied}.
+ * <p>Threading: the release duty cycle. Any thread may call {@link #isTied}, {@link #isBlocked} and {@link #hasLost}.
  */
 final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
@@ -75,6 +75,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
     private volatile boolean isTied;
     private volatile boolean isBlocked;
+    private volatile boolean hasLost;
 
     Arbitration(
             List<Instance> instances,
@@ -197,6 +198,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
     @Override
     public void onResultsContradict(CheckpointAt checkpoint) {
+        hasLost = true;
         ResultCheck check = gate.check();
         for (int i = 0; i < instances.size(); i++) {
             if (arbiter.isCounted(i)) {
@@ -382,6 +384,7 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
 
     /** Resumes after a restored snapshot. */
     void restart(Progress restored) {
+        hasLost = false;
         Arrays.fill(contradictions, null);
         Arrays.fill(isRebuildWrong, false);
         skips.restart(restored.index(), feed.skips());
@@ -442,6 +445,11 @@ final class Arbitration implements ArbiterEffects, CheckpointRule.Instances {
     @Override
     public boolean hasSeveralInstances() {
         return instances.size() > 1;
+    }
+
+    /** Whether the node's results contradict the log, so that no instance is rebuilt on its own. */
+    boolean hasLost() {
+        return hasLost;
     }
 
     boolean isBlocked() {

@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.replica.StatePoint;
 import io.dsfm.ratis.core.fault.dispute.Hold;
 import io.dsfm.ratis.core.fault.dispute.StateVote;
+import io.dsfm.ratis.core.fault.recovery.InstanceLife;
 import io.dsfm.ratis.core.race.Divergence;
 import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.node.instance.Instance;
@@ -46,17 +47,9 @@ public final class LocalStates {
             StateVote vote = instance.samples.vote(point);
             return vote.isCast() || instance.faults().current() == null ? vote : StateVote.MISSING;
         }
-        return instance.life()
-                .untrustedVote(instance.isNeeded() || areMostBehind(), arbitration.dissents.isOpen(instance));
-    }
-
-    /** If so, the faulty variant may be the one that is ahead, for example because it skips work. */
-    private boolean areMostBehind() {
-        long trusted = instances.stream().filter(Instance::isTrusted).count();
-        long behind = instances.stream()
-                .filter(each -> !each.isTrusted() && each.life().mayBeRight())
-                .count();
-        return behind > trusted;
+        List<InstanceLife> lives = instances.stream().map(Instance::life).toList();
+        boolean isNeeded = instance.isNeeded() || InstanceLife.areMostBehind(lives);
+        return instance.life().untrustedVote(isNeeded, arbitration.dissents.isOpen(instance), arbitration.hasLost());
     }
 
     /** Quarantines the instances that had another state than {@code digest}. */

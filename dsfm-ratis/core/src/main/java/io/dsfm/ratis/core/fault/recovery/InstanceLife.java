@@ -2,6 +2,7 @@ package io.dsfm.ratis.core.fault.recovery;
 
 import io.dsfm.ratis.core.fault.dispute.StateVote;
 import io.dsfm.ratis.core.race.QuarantineReason;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,10 +133,20 @@ public final class InstanceLife {
      *
      * @param isNeeded whether its node cannot spare it. Any other instance may never return, for example from a call that hangs.
      * @param dissents whether it contradicts a result that the group has yet to uphold
+     * @param hasNodeLost whether its node's results contradict the log. It then waits with the others for a state that may need this vote.
      */
-    public synchronized StateVote untrustedVote(boolean isNeeded, boolean dissents) {
-        boolean isAwaited = isNeeded && mayBeRight();
+    public synchronized StateVote untrustedVote(boolean isNeeded, boolean dissents, boolean hasNodeLost) {
+        boolean isAwaited = isNeeded && !hasNodeLost && mayBeRight();
         return isAwaited || state == State.RESTORING || dissents ? StateVote.MISSING : StateVote.NO_SAY;
+    }
+
+    /** Whether a vote needs a node's lagging instances. The faulty variant may be the one that is ahead, for example because it skips work. */
+    public static boolean areMostBehind(List<InstanceLife> ofNode) {
+        long trusted = ofNode.stream().filter(InstanceLife::isTrusted).count();
+        long behind = ofNode.stream()
+                .filter(each -> !each.isTrusted() && each.mayBeRight())
+                .count();
+        return behind > trusted;
     }
 
     /** {@code snapshotIndex} is that of the node's newest usable state: -1 for the initial one, and less if there is none. */
