@@ -15,6 +15,9 @@ import java.util.regex.Pattern;
  */
 public final class ReleasedTexts {
 
+    /** How the earliest peer protocol rejects an unknown request. */
+    public static final String UNSUPPORTED_REQUEST = "not a request: PROGRESS";
+
     private ReleasedTexts() {}
 
     public static String waitReason(Status status) {
@@ -96,6 +99,11 @@ public final class ReleasedTexts {
                 : status.getWarningsList().stream()
                         .filter(warning -> warning.contains("rejects this node"))
                         .toList();
+    }
+
+    public static boolean isUnsupportedRequest(Throwable peersFailure) {
+        String text = String.valueOf(peersFailure.getMessage());
+        return text.contains(UNSUPPORTED_REQUEST) || text.contains("not a question: PROGRESS");
     }
 
     public static boolean isMemberUnreachable(Goodbye goodbye) {

@@ -9,10 +9,12 @@ import io.dsfm.ratis.proto.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help.Ansi;
 
 /**
@@ -48,7 +50,9 @@ final class StatusTable {
                 .findFirst()
                 .ifPresent(status -> lines.add("group " + status.getGroup() + ", application " + status.getApplication()
                         + ", specification version " + status.getSpecificationVersion() + identities(answers)));
-        nodes.lines().forEach(line -> lines.add(coloured(line, ansi)));
+        Iterator<String> rows = nodes.lines().iterator();
+        lines.add(rows.next()); // the header
+        answers.forEach(answer -> lines.add(coloured(rows.next(), answer.value(), ansi)));
         lines.add("");
         lines.addAll(instances.lines());
         List<String> ages = new ArrayList<>();
@@ -114,6 +118,11 @@ final class StatusTable {
         return text.isEmpty() ? NONE : text;
     }
 
+    private static boolean isReadyLeader(Status status) {
+        boolean isReady = status.getReady() || !status.hasReady();
+        return status.getLeaderReady() && isReady && !status.getCaretaker() && !status.getHalted();
+    }
+
     private static String roleDetail(Status status) {
         if (status.getCaretaker()) {
             return ", caretaker";
@@ -124,7 +133,7 @@ final class StatusTable {
         if (!status.getLeaderReady()) {
             return "";
         }
-        if (status.getReady() || !status.hasReady()) {
+        if (isReadyLeader(status)) {
             return ", ready";
         }
         return status.getInstancesList().stream().anyMatch(InstanceStatus::hasStuck) ? ", stuck" : ", not ready";
@@ -232,11 +241,11 @@ final class StatusTable {
         }
     }
 
-    private static String coloured(String line, Ansi ansi) {
-        if (line.contains(" leader, ready")) {
-            return ansi.string("@|bold,green " + line + "|@");
+    private static String coloured(String row, @Nullable Status status, Ansi ansi) {
+        if (status == null) {
+            return ansi.string("@|red " + row + "|@");
         }
-        return line.contains(" unreachable") ? ansi.string("@|red " + line + "|@") : line;
+        return isReadyLeader(status) ? ansi.string("@|bold,green " + row + "|@") : row;
     }
 
     private static String uptime(Duration uptime) {

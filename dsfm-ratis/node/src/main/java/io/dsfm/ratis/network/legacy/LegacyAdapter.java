@@ -6,6 +6,7 @@ import io.dsfm.ratis.peer.FeatureLevel;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.proto.Peer;
+import io.dsfm.ratis.wire.ReleasedTexts;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -19,11 +20,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread. Messages are translated inline, and so keep their order.
  */
 public final class LegacyAdapter {
-    /** How earlier versions reject an unknown request, and recognize that rejection. */
-    private static final String UNSUPPORTED = "not a request: PROGRESS";
-
-    private static final String UNSUPPORTED_IN_OLDEST = "not a question: PROGRESS";
-
     private LegacyAdapter() {}
 
     /** Whether a message needs translation on a connection whose other end has declared this feature level. */
@@ -46,7 +42,7 @@ public final class LegacyAdapter {
         Peer.Request request = PeerCodec.parse(Peer.Request.parser(), body);
         return peer.apply(LegacyRequests.write(request))
                 .thenApply(reply -> LegacyReplies.read(request.getKindCase(), reply))
-                .exceptionallyCompose(failure -> isUnsupported(failure)
+                .exceptionallyCompose(failure -> ReleasedTexts.isUnsupportedRequest(failure)
                         ? CompletableFuture.completedFuture(PeerRequests.UNSUPPORTED)
                         : CompletableFuture.failedFuture(failure))
                 .thenApply(Peer.Reply::toByteArray);
@@ -64,13 +60,8 @@ public final class LegacyAdapter {
         return receiver.apply(request.toByteArray()).thenCompose(body -> {
             Peer.Reply reply = PeerCodec.parse(Peer.Reply.parser(), body);
             return reply.hasUnsupported()
-                    ? CompletableFuture.failedFuture(new PeerException(UNSUPPORTED))
+                    ? CompletableFuture.failedFuture(new PeerException(ReleasedTexts.UNSUPPORTED_REQUEST))
                     : CompletableFuture.completedFuture(LegacyReplies.write(reply));
         });
-    }
-
-    private static boolean isUnsupported(Throwable failure) {
-        String reason = String.valueOf(failure.getMessage());
-        return reason.contains(UNSUPPORTED) || reason.contains(UNSUPPORTED_IN_OLDEST);
     }
 }

@@ -32,6 +32,9 @@ public final class CallReport {
     /** A shorter wait is a failover, or the first contact. */
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** {@code kind} says what has happened, without any values. */
+    private record Warning(String kind, String details) {}
+
     private final String group;
     private final Supplier<List<PairStatus>> pairs;
     private final LongSupplier epochNanos;
@@ -62,27 +65,38 @@ public final class CallReport {
 
     /** Describes the pairs that need an operator, and then those that wait. */
     public List<String> warnings() {
+        return findWarnings().stream()
+                .map(warning -> warning.kind + ": " + warning.details)
+                .toList();
+    }
+
+    private List<Warning> findWarnings() {
         long nowNanos = epochNanos.getAsLong();
-        List<String> warnings = new ArrayList<>();
-        List<String> delays = new ArrayList<>();
+        List<Warning> warnings = new ArrayList<>();
+        List<Warning> delays = new ArrayList<>();
         for (PairStatus pair : pairs.get()) {
             if (!pair.stopped().isEmpty()) {
-                warnings.add("calls with another group are stopped: peer=" + pair.peer() + ", pending="
-                        + pair.pendingCalls() + "; " + pair.stopped() + "; run 'dsfm calls'");
+                warnings.add(new Warning(
+                        "calls with another group are stopped",
+                        "peer=" + pair.peer() + ", pending=" + pair.pendingCalls() + "; " + pair.stopped()
+                                + "; run 'dsfm calls'"));
             } else if (isLate(pair, nowNanos)) {
-                delays.add("calls to another group are delayed: peer=" + pair.peer() + ", pending="
-                        + pair.pendingCalls() + (pair.waiting().isEmpty() ? "" : "; " + pair.waiting()));
+                delays.add(new Warning(
+                        "calls to another group are delayed",
+                        "peer=" + pair.peer() + ", pending=" + pair.pendingCalls()
+                                + (pair.waiting().isEmpty() ? "" : "; " + pair.waiting())));
             }
             if (pair.unresolvedCalls() > 0) {
-                warnings.add("calls to another group are unresolved: peer=" + pair.peer() + ", unresolved="
-                        + pair.unresolvedCalls() + "; run 'dsfm calls'");
+                warnings.add(new Warning(
+                        "calls to another group are unresolved",
+                        "peer=" + pair.peer() + ", unresolved=" + pair.unresolvedCalls() + "; run 'dsfm calls'"));
             }
         }
         warnings.addAll(delays);
         int omitted = warnings.size() - WARNINGS_MAX;
         if (omitted > 0) {
             warnings.subList(WARNINGS_MAX, warnings.size()).clear();
-            warnings.add("calls have further problems: count=" + omitted + "; run 'dsfm calls'");
+            warnings.add(new Warning("calls have further problems", "count=" + omitted + "; run 'dsfm calls'"));
         }
         return warnings;
     }
@@ -94,11 +108,9 @@ public final class CallReport {
     /** Logs the first warning of each kind, rate-limited. */
     public void log() {
         Set<String> kinds = new HashSet<>();
-        for (String warning : warnings()) {
-            String kind = warning.substring(0, warning.indexOf(':'));
-            if (kinds.add(kind)) {
-                logged.log(
-                        LOG, Level.WARN, kind, kind + ": group=" + group + "," + warning.substring(kind.length() + 1));
+        for (Warning warning : findWarnings()) {
+            if (kinds.add(warning.kind)) {
+                logged.log(LOG, Level.WARN, warning.kind, warning.kind + ": group=" + group + ", " + warning.details);
             }
         }
     }

@@ -183,14 +183,18 @@ final class ReleasedStates {
     }
 
     private ReleasedState requireAgreed(Map<Instance, ReleasedState> states) throws IOException {
-        Map.Entry<Instance, ReleasedState> first = states.entrySet().stream()
-                .findFirst()
-                .orElseThrow(() -> new IOException("no instance can reach it"));
+        Map.Entry<Instance, ReleasedState> first =
+                states.entrySet().stream().findFirst().orElseThrow(() -> new IOException("no instance can reach it"));
         ReleasedState state = first.getValue();
         for (Map.Entry<Instance, ReleasedState> other : states.entrySet()) {
             if (other.getValue().digest() != state.digest()) {
-                execution.alarm().onStatesDiffer(
-                        first.getKey().ordinal(), other.getKey().ordinal(), state.result().sequence(), state.name().index());
+                execution
+                        .alarm()
+                        .onStatesDiffer(
+                                first.getKey().ordinal(),
+                                other.getKey().ordinal(),
+                                state.result().sequence(),
+                                state.name().index());
             }
             if (!other.getValue().equals(state)) {
                 throw new IOException("the instances do not agree on it: instances=" + states.keySet());
@@ -201,7 +205,11 @@ final class ReleasedStates {
 
     /** Runs on the witness's thread, and completes {@code state}. */
     private Replica replay(
-            Instance witness, Input.Checkpoint result, Path file, boolean isWriter, CompletableFuture<ReleasedState> state)
+            Instance witness,
+            Input.Checkpoint result,
+            Path file,
+            boolean isWriter,
+            CompletableFuture<ReleasedState> state)
             throws IOException {
         EntryFeed feed = execution.feed();
         long choiceIndex = feed.decisions().lastChoiceIndex();
