@@ -195,10 +195,12 @@ final class StaticInitializersTest extends VersionedGroup {
         try (TestGroup group = group(COUNTING).start();
                 GroupClient client = group.client()) {
             submit(client);
+            group.node("n1").snapshot().get();
+            group.stop("n1");
             events.clear();
             failFromSecond("create");
 
-            assertThatThrownBy(() -> restartFromSnapshot(group))
+            assertThatThrownBy(() -> group.start("n1"))
                     .hasMessageContainingAll("cannot create another state machine", "the port is in use")
                     .hasMessageNotContaining("damaged");
         }
