@@ -12,6 +12,7 @@ import io.dsfm.ratis.core.base.log.Owner;
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
+import io.dsfm.ratis.node.release.TestExecution;
 import io.dsfm.ratis.node.snapshot.DataVersion;
 import io.dsfm.ratis.node.snapshot.LocalSnapshots;
 import io.dsfm.ratis.node.snapshot.SnapshotLoader;
@@ -150,7 +151,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         awaitExecuted(1);
         CompletableFuture<Snapshots.Taken> taking = takeUntilWritten(snapshots);
 
-        execution.release().onFarBehind(instance);
+        TestExecution.quarantine(execution, instance);
         eventually("it has stopped", () -> instance.state() == State.STOPPED);
         instance.rebuild(instance.life().unsoundThrough());
         eventually("it is trusted again", instance::isTrusted);

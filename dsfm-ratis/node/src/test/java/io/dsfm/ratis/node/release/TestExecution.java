@@ -9,6 +9,7 @@ import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.ReleaseLevel;
 import io.dsfm.ratis.core.base.log.Settings;
+import io.dsfm.ratis.core.race.QuarantineReason;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.LastCalls;
 import io.dsfm.ratis.node.instance.LeadLimit;
@@ -96,6 +97,11 @@ public final class TestExecution implements AutoCloseable {
         log.entries.put(index, batch);
         execution.onAppended(batch);
         return new EntryId(TERM, index);
+    }
+
+    /** Stops an instance in such a way that any snapshot can rebuild it. */
+    public static void quarantine(Execution execution, Instance instance) {
+        execution.release().distrust(instance.ordinal(), QuarantineReason.SKIPPED);
     }
 
     @Override
