@@ -20,6 +20,7 @@ import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -157,6 +158,21 @@ final class FaultyVariantTest {
                             .sequence())
                     .isEqualTo(1);
         }
+    }
+
+    @Test
+    void aTrialDoesNotRiskTheOnlyCopyOfTheState() throws Exception {
+        start("earliest", "a");
+        group.compact("n1");
+        group.stop("n1");
+        group.start("n1");
+        assertThat(submit("second")).isEqualTo(2);
+        Files.write(group.snapshotStore("n1").files().get(0), new byte[100]);
+        bugs.plant("a", "writeSnapshot", Symptom.FORGETS);
+
+        await(group.node("n1").snapshot());
+
+        assertThat(submit("third")).isEqualTo(3);
     }
 
     private void takeUntriedFaultySnapshot() {

@@ -10,6 +10,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.MachineCreationException;
 import io.dsfm.ratis.node.release.Restore;
 import io.dsfm.ratis.proto.Peer;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DiskFault;
@@ -217,7 +218,8 @@ final class TrialRestores {
     }
 
     /** Returns once the draft has passed the trial of this kind and, if this node has no second variant, another voter's. */
-    void tryOwn(Kind kind, SnapshotStore.Temporary draft, Instance writer, JobSteps steps) throws IOException {
+    void tryOwn(Kind planned, SnapshotStore.Temporary draft, Instance writer, JobSteps steps) throws IOException {
+        Kind kind = planned == Kind.IN_PLACE && !canReplay() ? Kind.NONE : planned;
         long build = build();
         long sequence = execution.mostAdvanced().progress().sequence();
         Instance reader = kind == Kind.NONE ? writer : findReader(kind, draft.file(), writer, steps);
@@ -236,6 +238,19 @@ final class TrialRestores {
         failures.remove(build);
         if (tried.put(build, sequence) == null) {
             LOG.info("this build's first snapshot has passed a trial restore: writer={}, reader={}", writer, reader);
+        }
+    }
+
+    /** Whether the stored files can give an instance its state back. Otherwise a failed trial in place would lose the only copy. */
+    private boolean canReplay() {
+        try {
+            SnapshotName previous =
+                    store.newestThrough(execution.feed().committed().index());
+            long index = previous == null ? 0 : previous.index();
+            return index == store.latestIndex() || execution.feed().continuesFrom(index);
+        } catch (IOException e) {
+            LOG.warn("skipping a trial restore, because the previous snapshot is unreadable: {}", e.getMessage());
+            return false;
         }
     }
 
@@ -329,16 +344,18 @@ final class TrialRestores {
             } catch (IOException e) {
                 failure.set(e);
             }
+            Replica start;
             try {
-                return catchUp(
-                        reader,
-                        reader.store().restore(execution.feed().committed().index()),
-                        steps);
+                start = reader.store().restore(execution.feed().committed().index());
             } catch (IOException | RuntimeException e) {
-                // The previous snapshot may be damaged, and the draft then holds the node's only state.
-                LOG.warn("cannot replay from the previous snapshot: instance={}, {}", reader, e.toString());
-                return failure.get() == null ? catchUp(reader, restoreForGood(reader, file), steps) : null;
+                // The draft then holds the node's only state.
+                LOG.warn("cannot restore the previous snapshot: instance={}, {}", reader, e.toString());
+                if (failure.get() instanceof RefusedSnapshotException) {
+                    return null;
+                }
+                start = restoreForGood(reader, file);
             }
+            return catchUp(reader, start, steps);
         });
         JobSteps.await(back, reader::isEnded);
         IOException refusal = failure.get();
