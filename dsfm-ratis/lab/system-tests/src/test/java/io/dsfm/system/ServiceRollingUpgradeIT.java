@@ -27,7 +27,11 @@ final class ServiceRollingUpgradeIT {
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({"5e7dcb03, dsfm-ratis/package, true", "ca30b800, dsfm-ratis/dist/package, false", "743c7c54, dsfm-ratis/dist/package, false"})
+    @CsvSource({
+        "5e7dcb03, dsfm-ratis/package, true",
+        "ca30b800, dsfm-ratis/dist/package, false",
+        "743c7c54, dsfm-ratis/dist/package, false"
+    })
     void keepsEveryTransferAndKeyThroughAnUpgradeFrom(String commit, String module, boolean predatesEras)
             throws Exception {
         Path earlier = EarlierBuild.of(commit, directory);
