@@ -109,6 +109,24 @@ final class FaultyVariantTest {
         await(group.node("n1").snapshot());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "a+b, HANGS_IF_INVERTED",
+        "a+b, EXHAUSTS_IF_INVERTED",
+        "a b c, HANGS_IF_INVERTED",
+        "a b c, EXHAUSTS_IF_INVERTED"
+    })
+    void aFormatOnWhichTheOtherVariantsChokeIsNeverStored(String layout, Symptom symptom) throws Exception {
+        start("earliest", layout);
+        bugs.plant("a", "writeSnapshot", Symptom.INVERTS);
+        bugs.plant("a", "restoreSnapshot", Symptom.INVERTS);
+        Stream.of("b", "c").forEach(variant -> bugs.plant(variant, "restoreSnapshot", symptom));
+
+        assertThatThrownBy(() -> await(group.node("n1").snapshot())).hasMessageContaining("does not restore");
+        assertThat(group.snapshotStore("n1").files()).isEmpty();
+        assertThat(submit("second")).isEqualTo(2);
+    }
+
     @Test
     void aVariantThatHangsInAnothersSnapshotDoesNotStopIt() throws Exception {
         start("majority", "a b c");

@@ -33,7 +33,11 @@ final class PlantedBugs implements AutoCloseable {
         /** For the snapshot methods: the ledger's count is lost. */
         FORGETS,
         /** For the snapshot methods: the ledger's count is stored inverted. */
-        INVERTS
+        INVERTS,
+        /** For {@code restoreSnapshot}: it hangs if the count is inverted. */
+        HANGS_IF_INVERTED,
+        /** For {@code restoreSnapshot}: it takes an inverted count for the length of a huge array. */
+        EXHAUSTS_IF_INVERTED
     }
 
     private final Map<String, Symptom> bugs = new ConcurrentHashMap<>();
@@ -112,6 +116,9 @@ final class PlantedBugs implements AutoCloseable {
                 alterCount(ledger, arguments[0], symptom);
                 return null;
             }
+            if (symptom == Symptom.HANGS_IF_INVERTED || symptom == Symptom.EXHAUSTS_IF_INVERTED) {
+                arguments[0] = chokeIfInverted((InputStream) arguments[0], symptom);
+            }
             String input = name.equals("execute")
                     ? StandardCharsets.UTF_8
                             .decode(((ByteBuffer) arguments[1]).duplicate())
@@ -126,6 +133,17 @@ final class PlantedBugs implements AutoCloseable {
                 drift.incrementAndGet();
             }
             return name.equals("digest") ? (Object) (ledger.digest() + drift.get()) : method.invoke(ledger, arguments);
+        }
+
+        private InputStream chokeIfInverted(InputStream in, Symptom symptom) throws IOException {
+            byte[] snapshot = in.readAllBytes();
+            if (ByteBuffer.wrap(snapshot).getLong() < 0) {
+                if (symptom == Symptom.EXHAUSTS_IF_INVERTED) {
+                    throw new OutOfMemoryError("injected");
+                }
+                closed.join();
+            }
+            return new ByteArrayInputStream(snapshot);
         }
 
         private Symptom strike(String method) {

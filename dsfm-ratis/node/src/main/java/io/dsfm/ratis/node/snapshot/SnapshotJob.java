@@ -170,6 +170,12 @@ final class SnapshotJob {
         return writer;
     }
 
+    /** Whether this job can be in the instance's code only to try another variant's file on a spare machine. */
+    boolean isReadBeside(Instance instance) {
+        Instance author = writer;
+        return trial == TrialRestores.Kind.BESIDE && author != null && SnapshotWriters.differ(instance, author);
+    }
+
     /** The trial follows the confirmation, because an instance must keep a state that may be disputed. */
     private Draft tried(Draft draft) throws IOException {
         isPausing = trial == TrialRestores.Kind.IN_PLACE;

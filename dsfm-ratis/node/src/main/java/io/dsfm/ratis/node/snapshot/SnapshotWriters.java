@@ -23,6 +23,9 @@ final class SnapshotWriters {
     /** By instance: the thread of an abandoned job that may still run its code. */
     private final @Nullable Thread[] hung;
 
+    /** By instance: the thread in which its variant may still be restoring another's snapshot on a spare machine. */
+    private final @Nullable Thread[] hungReading;
+
     /** The instances that have failed to write the snapshot that is needed now. */
     private final Set<Instance> failed = new HashSet<>();
 
@@ -35,6 +38,7 @@ final class SnapshotWriters {
         this.execution = execution;
         demotedAt = new long[execution.instances().size()];
         hung = new Thread[demotedAt.length];
+        hungReading = new Thread[demotedAt.length];
     }
 
     /** Returns the instances that may write the snapshot, best first. */
@@ -84,6 +88,16 @@ final class SnapshotWriters {
     synchronized void onHung(Instance instance, Thread job) {
         hung[instance.ordinal()] = job;
         demote(instance);
+    }
+
+    /** The fault may be the writer's, so the reader may still write, and counts as refusing. */
+    synchronized void onHungReading(Instance reader, Thread job) {
+        hungReading[reader.ordinal()] = job;
+    }
+
+    synchronized boolean isHungReading(Instance reader) {
+        Thread thread = hungReading[reader.ordinal()];
+        return thread != null && thread.isAlive();
     }
 
     synchronized void onFailed(Instance writer) {

@@ -240,7 +240,13 @@ public final class Snapshots {
                 "a snapshot makes no progress, trying another variant: instances={}, millis={}",
                 hung,
                 TimeUnit.NANOSECONDS.toMillis(patienceNanos));
-        hung.forEach(instance -> writers.onHung(instance, Objects.requireNonNull(jobThread)));
+        for (Instance instance : hung) {
+            if (job.isReadBeside(instance)) {
+                writers.onHungReading(instance, Objects.requireNonNull(jobThread));
+            } else {
+                writers.onHung(instance, Objects.requireNonNull(jobThread));
+            }
+        }
         patienceNanos *= 2;
         job.cancel();
         job = null;

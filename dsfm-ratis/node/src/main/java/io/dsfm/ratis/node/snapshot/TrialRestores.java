@@ -269,7 +269,8 @@ final class TrialRestores {
         List<String> refusals = new ArrayList<>();
         List<Instance> readers = writers.readersOf(writer);
         for (Instance reader : readers) {
-            String refusal = refusalOf(reader, kind, file, steps);
+            boolean isForeign = writer == null || SnapshotWriters.differ(reader, writer);
+            String refusal = refusalOf(reader, kind, file, isForeign, steps);
             if (writer != null) {
                 refusesOwn = refusal != null;
             }
@@ -278,7 +279,10 @@ final class TrialRestores {
             }
             refusals.add(refusal);
         }
-        if (writer != null && !readers.contains(writer) && refusalOf(writer, kind, file, steps) != null) {
+        if (writer != null
+                && !readers.contains(writer)
+                && !writers.isHungReading(writer)
+                && refusalOf(writer, kind, file, false, steps) != null) {
             writers.onSelfRefused(writer);
         }
         if (refusals.isEmpty()) {
@@ -297,12 +301,20 @@ final class TrialRestores {
         return new IOException(lastFailure);
     }
 
-    /** Returns why the reader's variant does not restore the file, or null if it does. */
+    /**
+     * Returns why the reader's variant does not restore the file, or null if it does.
+     *
+     * @param isForeign whether another variant may have written the file
+     */
     @Nullable
-    String refusalOf(Instance reader, Kind kind, Path file, JobSteps steps) throws IOException {
+    String refusalOf(Instance reader, Kind kind, Path file, boolean isForeign, JobSteps steps) throws IOException {
+        if (writers.isHungReading(reader)) {
+            return "reader=" + reader + ": it hangs in an earlier snapshot";
+        }
         try {
             steps.inCodeOf(
-                    reader, () -> kind == Kind.BESIDE ? beside(reader, file, steps) : inPlace(reader, file, steps));
+                    reader,
+                    () -> kind == Kind.BESIDE ? beside(reader, file, isForeign, steps) : inPlace(reader, file, steps));
             return null;
         } catch (RefusedSnapshotException | MachineCreationException e) {
             if (DiskFault.isEnvironmental(e)) {
@@ -312,13 +324,16 @@ final class TrialRestores {
         }
     }
 
-    private boolean beside(Instance reader, Path file, JobSteps steps) throws IOException {
+    private boolean beside(Instance reader, Path file, boolean isForeign, JobSteps steps) throws IOException {
         ReplicaStore spare = Objects.requireNonNull(reader.store().spare());
         spares.incrementAndGet();
         try {
             restore(spare, file, steps);
             return true;
         } catch (MachineCreationException | IsolationError | OutOfMemoryError e) {
+            if (isForeign && e instanceof OutOfMemoryError) { // it may have misread a length
+                throw new RefusedSnapshotException(reader.progress().version(), e);
+            }
             boolean isClash = IsolationError.isCauseOf(e) || e instanceof OutOfMemoryError;
             if (execution.instances().size() > 1 && !isClash) {
                 throw e;
@@ -326,6 +341,7 @@ final class TrialRestores {
             LOG.warn(
                     "cannot create a spare state machine, so only a build's first snapshot is tried: {}", e.toString());
             allowsSpare = false;
+            provenWriters.clear(); // the file may be the cause
             throw new JobSteps.ObsoleteException("the trial needs a turn");
         } finally {
             spares.decrementAndGet();

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class TrialSupply {
     private static final Logger LOG = LoggerFactory.getLogger(TrialSupply.class);
 
-    private record Running(JobSteps steps, Thread thread) {}
+    private record Running(String from, JobSteps steps, Thread thread) {}
 
     private record Finished(long id, Peer.TrialReport report) {}
 
@@ -62,7 +62,11 @@ final class TrialSupply {
         }
         if (running != null) {
             long patienceNanos = Snapshots.HANG_STALLS * execution.release().stallNanos();
-            return report(running.steps().idleNanos() > patienceNanos ? Verdict.UNABLE : Verdict.PENDING);
+            if (running.steps().idleNanos() <= patienceNanos) {
+                return report(Verdict.PENDING);
+            }
+            // The hang may be the fault of the file's writer.
+            return running.from().equals(from) ? refused("reader=" + reader + ": it hangs") : report(Verdict.UNABLE);
         }
         if (isClosed || execution.isRestoring() || !trials.mayTryForOthers()) {
             return report(Verdict.UNABLE);
@@ -70,7 +74,7 @@ final class TrialSupply {
         JobSteps steps = new JobSteps(execution, null, new WriteControl(true), 0);
         Thread thread = Daemons.named("snapshot-trial").newThread(() -> run(from, poll, reader, steps));
         thread.start();
-        running = new Running(steps, thread);
+        running = new Running(from, steps, thread);
         return report(Verdict.PENDING);
     }
 
@@ -101,10 +105,8 @@ final class TrialSupply {
             if (SnapshotFile.versionOf(copy.file()) != reader.progress().version()) {
                 return report(Verdict.UNABLE);
             }
-            String refusal = trials.refusalOf(reader, TrialRestores.Kind.BESIDE, copy.file(), steps);
-            return refusal == null
-                    ? report(Verdict.RESTORED)
-                    : report(Verdict.REFUSED).toBuilder().setRefusal(refusal).build();
+            String refusal = trials.refusalOf(reader, TrialRestores.Kind.BESIDE, copy.file(), true, steps);
+            return refusal == null ? report(Verdict.RESTORED) : refused(refusal);
         } finally {
             store.discard(copy);
         }
@@ -112,6 +114,10 @@ final class TrialSupply {
 
     private static Peer.TrialReport report(Verdict verdict) {
         return Peer.TrialReport.newBuilder().setVerdict(verdict).build();
+    }
+
+    private static Peer.TrialReport refused(String why) {
+        return report(Verdict.REFUSED).toBuilder().setRefusal(why).build();
     }
 
     /** Cancels the trial, and waits a bounded time for it to delete its file. */
