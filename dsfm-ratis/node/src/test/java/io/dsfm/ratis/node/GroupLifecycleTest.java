@@ -90,7 +90,7 @@ final class GroupLifecycleTest {
             closing.start();
 
             try {
-                TestGroup.eventually("the shutdown waits or ends", () -> !closing.isAlive() || isAwaitingTick(closing));
+                TestGroup.eventually("the shutdown waits or ends", () -> !closing.isAlive() || isAwaitingTick());
                 assertThat(state("n1")).isEqualTo(STOPPING);
             } finally {
                 written.complete(null);
@@ -100,8 +100,13 @@ final class GroupLifecycleTest {
         }
     }
 
-    private static boolean isAwaitingTick(Thread thread) {
-        return Arrays.stream(thread.getStackTrace())
+    /** The shutdown has a thread of its own. */
+    private static boolean isAwaitingTick() {
+        return Thread.getAllStackTraces().values().stream().anyMatch(GroupLifecycleTest::isAwaitingTick);
+    }
+
+    private static boolean isAwaitingTick(StackTraceElement[] stack) {
+        return Arrays.stream(stack)
                 .map(StackTraceElement::getClassName)
                 .toList()
                 .containsAll(List.of(PeerParts.class.getName(), Termination.class.getName()));
