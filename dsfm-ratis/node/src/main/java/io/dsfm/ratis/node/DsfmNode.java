@@ -22,6 +22,7 @@ import io.dsfm.ratis.stored.directory.DataDirectory;
 import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.ratis.support.thread.Fatal;
+import io.dsfm.ratis.support.thread.Termination;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -50,6 +51,9 @@ public final class DsfmNode implements AutoCloseable {
      * Extra wait beyond a transfer's timeout, because Ratis rejects a new transfer until the previous one has expired.
      */
     private static final long GRACE_MILLIS = 100;
+
+    /** Leaves the components time to abandon their own threads. Any call to a hung disk would wait for ever. */
+    private static final Duration CLOSE_MARGIN = Duration.ofSeconds(30);
 
     private final NodeConfig config;
     private final DataDirectory directory;
@@ -321,13 +325,14 @@ public final class DsfmNode implements AutoCloseable {
 
     /**
      * Shuts down gracefully, in bounded time: transfers leadership if this node has it, and finishes work in progress.
-     * If another thread is already closing the node, waits for it.
+     * If another thread is already closing the node, waits for it. If the disk hangs, this returns 30 seconds after
+     * {@code timeouts.shutdown}, and the data directory stays locked until the disk responds.
      */
     @Override
     public void close() {
         synchronized (closing) {
             try {
-                stop();
+                Termination.runWithin(config.timeouts().shutdown().plus(CLOSE_MARGIN), "stop", this::stop);
             } finally {
                 lifecycle.endStop(); // even after an error, so that no caller waits forever
             }

@@ -265,7 +265,7 @@ public final class MemoryNetwork implements PeerNetwork {
             hub.links.unplug(self);
         }
         for (String node : List.copyOf(links.keySet())) {
-            Link link = links.get(node);
+            Link link = links.remove(node); // so that later requests fail too
             if (link != null) {
                 failUnanswered(link, node);
             }

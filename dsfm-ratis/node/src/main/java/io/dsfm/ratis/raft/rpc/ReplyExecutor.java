@@ -27,6 +27,15 @@ final class ReplyExecutor extends ThreadPoolExecutor {
         logWorker = Thread.currentThread();
     }
 
+    /**
+     * Interrupts the tasks, for which Ratis then waits a whole day. One may be waiting for the target of a leadership
+     * transfer, whose reply no longer matters.
+     */
+    @Override
+    public void shutdown() {
+        shutdownNow();
+    }
+
     @Override
     public void execute(Runnable task) {
         if (Thread.currentThread() == logWorker) {

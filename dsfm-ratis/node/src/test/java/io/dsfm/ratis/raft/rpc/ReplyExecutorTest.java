@@ -1,8 +1,11 @@
 package io.dsfm.ratis.raft.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.InterruptedIOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,6 +31,15 @@ final class ReplyExecutorTest {
     @Test
     void otherTasksRunOnThePool() throws Exception {
         assertThat(submit().get()).isNotSameAs(Thread.currentThread());
+    }
+
+    @Test
+    void aShutdownEndsATaskThatWaitsForAnotherNode() throws Exception {
+        Future<?> asking = executor.submit(() -> PeerServerRpc.await(new CompletableFuture<>()));
+
+        executor.shutdown();
+
+        assertThatThrownBy(asking::get).hasCauseInstanceOf(InterruptedIOException.class);
     }
 
     private CompletableFuture<Thread> submit() {

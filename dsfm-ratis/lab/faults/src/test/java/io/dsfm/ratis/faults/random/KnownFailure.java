@@ -17,8 +17,6 @@ enum KnownFailure {
     DAMAGED_LEADER_LOG,
     /** A disk that was full for a moment leaves the result store off, so the node no longer serves its earlier results. */
     FULL_DISK_LOSES_RESULTS,
-    /** A leader that is cut off during its graceful shutdown never stops. It is rare, and its cause is not known. */
-    CUT_OFF_SHUTDOWN_HANGS,
     /** The leader is ready, although a faulty disk keeps the group from serving. */
     STUCK_BUT_READY;
 
@@ -46,13 +44,7 @@ enum KnownFailure {
                 isLate && violation.mentions("flipped-bit.*]: LEADER") && outcome.hasLogged("cannot read a log entry");
             case FULL_DISK_LOSES_RESULTS ->
                 check == Check.RETENTION && plan.has(Action.FULL_DISK) && outcome.hasLogged("results in memory only");
-            case CUT_OFF_SHUTDOWN_HANGS ->
-                check == Check.SHUTDOWN && has(plan, "restart.*") && has(plan, "pause|.*partition");
             case STUCK_BUT_READY -> check == Check.FALSE_READY && violation.mentions("hung-disk|flipped-bit");
         };
-    }
-
-    private static boolean has(Plan plan, String kindRegex) {
-        return plan.steps().stream().anyMatch(step -> step.kind().matches(kindRegex));
     }
 }
