@@ -154,15 +154,24 @@ final class TrialRestores {
         return !areServices && (sequence == null || isOutgrown);
     }
 
-    /** Only the old generation counts, since the young one is mostly garbage. A host process's memory is unknown. */
+    /** Whether a spare machine may run beside the instances for a while. */
+    boolean allowsSpare() {
+        return allowsSpare && hasHeapRoom();
+    }
+
+    /** A host process's memory is unknown. */
     private boolean hasRoom() {
+        return execution.instances().stream().allMatch(each -> each.profile().process() == null) && hasHeapRoom();
+    }
+
+    /** Only the old generation counts, since the young one is mostly garbage. */
+    private boolean hasHeapRoom() {
         long usedBytes = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
                 .mapToLong(pool -> pool.getUsage().getUsed())
                 .sum();
         long spareBytes = Math.max(usedBytes / execution.instances().size(), store.latestBytes());
-        return execution.instances().stream().allMatch(each -> each.profile().process() == null)
-                && usedBytes + spareBytes < Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT_MAX;
+        return usedBytes + spareBytes < Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT_MAX;
     }
 
     /** A rebuild has failed on another node's snapshot, which is as telling as a trial. */
