@@ -4,6 +4,8 @@ import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import io.dsfm.ratis.LoggedLines;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.Result;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One variant's bug, in any method, neither destroys the state nor stops the group. A layout lists each node's variants. */
@@ -84,6 +87,15 @@ final class FaultyVariantTest {
     }
 
     @Test
+    void aNodeWhoseOnlyVariantHangsInAFrozenViewUsesAnothersSnapshot() throws Exception {
+        bugs.makeFreezable();
+        start("earliest", "a b c");
+        bugs.plant("b", "writeSnapshot", Symptom.HANGS);
+
+        assertSnapshotRestores("n2");
+    }
+
+    @Test
     void aVariantThatCannotRestoreItsOwnSnapshotDoesNotVetoAnothers() throws Exception {
         start("earliest", "a+b");
         bugs.plant("b", "writeSnapshot", Symptom.FORGETS);
@@ -127,12 +139,42 @@ final class FaultyVariantTest {
         assertThat(submit("second")).isEqualTo(2);
     }
 
-    @Test
-    void aVariantThatHangsInAnothersSnapshotDoesNotStopIt() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"a+b+c", "a b c"})
+    void readersThatHangInOneWritersSnapshotStillAcceptEachOthers(String layout) throws Exception {
+        start("earliest", layout);
+        bugs.plant("a", "writeSnapshot", Symptom.INVERTS);
+        bugs.plant("a", "restoreSnapshot", Symptom.INVERTS);
+        Stream.of("b", "c").forEach(variant -> bugs.plant(variant, "restoreSnapshot", Symptom.HANGS_IF_INVERTED));
+        if (group.isRunning("n2")) {
+            assertThatThrownBy(() -> await(group.node("n1").snapshot())).hasMessageContaining("does not restore");
+        }
+
+        assertSnapshotRestores(group.isRunning("n2") ? "n2" : "n1");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HANGS", "READS_FOREVER"})
+    void aVariantThatHangsInAnothersSnapshotDoesNotStopIt(Symptom symptom) throws Exception {
         start("majority", "a b c");
-        bugs.plant("b", "restoreSnapshot", Symptom.HANGS);
+        bugs.plant("b", "restoreSnapshot", symptom);
 
         assertSnapshotRestores("n3");
+    }
+
+    @Test
+    void aSnapshotThatMakesItsReaderRunOutOfMemoryIsReplacedByTheLog() throws Exception {
+        start("earliest", "a");
+        await(group.node("n1").snapshot()); // later ones are not tried
+        bugs.plant("a", "writeSnapshot", Symptom.INVERTS);
+        bugs.plant("a", "restoreSnapshot", Symptom.EXHAUSTS_IF_INVERTED);
+        submit("second");
+        await(group.node("n1").snapshot());
+        group.stop("n1");
+
+        group.start("n1");
+
+        assertThat(submit("third")).isEqualTo(3);
     }
 
     @ParameterizedTest
@@ -237,6 +279,8 @@ final class FaultyVariantTest {
         "create, HANGS",
         "restoreSnapshot, THROWS",
         "restoreSnapshot, HANGS",
+        "restoreSnapshot, EXHAUSTS",
+        "restoreSnapshot, READS_FOREVER",
         "hasBackgroundWork, THROWS",
         "mark, THROWS",
         "forgetBefore, THROWS"
@@ -313,6 +357,25 @@ final class FaultyVariantTest {
     void twoVariantsFailOnDifferentInputsThatAreBothInTheLog(String policy, String layout, String one, String other)
             throws Exception {
         start(policy, layout);
+
+        assertBothSucceed(one, other);
+    }
+
+    @Test
+    void aStoppedInstanceThatRestoresSlowlyStillConfirmsTheReleasedState() throws Exception {
+        start("agree:2", "a+b+c");
+        group.compact("n1");
+        bugs.plant("c", "restoreSnapshot", Symptom.READS_SLOWLY);
+
+        try (var logged = new LoggedLines(Class.forName("io.dsfm.ratis.node.snapshot.ReleasedStates"), Level.INFO)) {
+            assertBothSucceed("throw b", "throw c");
+
+            assertThat(logged.lines()).isNotEmpty().allMatch(line -> line.startsWith("computed the state"));
+        }
+    }
+
+    /** No instance executes the first input before the second is in the log. */
+    private void assertBothSucceed(String one, String other) throws Exception {
         List<Instance> all = Stream.of("n1", "n2", "n3")
                 .filter(group::isRunning)
                 .flatMap(node -> execution(node).instances().stream())

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -28,6 +29,12 @@ final class PlantedBugs implements AutoCloseable {
     enum Symptom {
         THROWS,
         HANGS,
+        /** Asks for an array that no heap can hold. */
+        EXHAUSTS,
+        /** For {@code restoreSnapshot}: it keeps reading, since it waits for a terminator that never comes. */
+        READS_FOREVER,
+        /** For {@code restoreSnapshot}: it reads steadily, but takes longer than the stall timeout. */
+        READS_SLOWLY,
         /** Takes longer than a quick digest may. */
         SLOW,
         /** For the snapshot methods: the ledger's count is lost. */
@@ -44,6 +51,7 @@ final class PlantedBugs implements AutoCloseable {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private volatile String ignoredSuffix = "";
+    private volatile boolean isFreezable;
 
     void plant(String variant, String method, Symptom symptom) {
         bugs.put(variant + "." + method, symptom);
@@ -52,6 +60,11 @@ final class PlantedBugs implements AutoCloseable {
     /** From now on, an input that ends with {@code later} triggers its bug too. */
     void strikeOnLaterInputs() {
         ignoredSuffix = " later";
+    }
+
+    /** Machines that are created from now on can freeze. A bug in {@code writeSnapshot} then throws or hangs in the view. */
+    void makeFreezable() {
+        isFreezable = true;
     }
 
     void fixAll() {
@@ -99,7 +112,9 @@ final class PlantedBugs implements AutoCloseable {
             AtomicLong drift = new AtomicLong();
             return (StateMachine) Proxy.newProxyInstance(
                     getClass().getClassLoader(),
-                    new Class<?>[] {StateMachine.class, Revertible.class},
+                    isFreezable
+                            ? new Class<?>[] {StateMachine.class, Revertible.class, Freezable.class}
+                            : new Class<?>[] {StateMachine.class, Revertible.class},
                     (proxy, method, arguments) -> {
                         try {
                             return call(ledger, drift, method, arguments);
@@ -119,6 +134,12 @@ final class PlantedBugs implements AutoCloseable {
             if (symptom == Symptom.HANGS_IF_INVERTED || symptom == Symptom.EXHAUSTS_IF_INVERTED) {
                 arguments[0] = chokeIfInverted((InputStream) arguments[0], symptom);
             }
+            if (symptom == Symptom.READS_FOREVER || symptom == Symptom.READS_SLOWLY) {
+                arguments[0] = linger((InputStream) arguments[0], symptom);
+            }
+            if (name.equals("freeze")) {
+                return freeze(ledger);
+            }
             String input = name.equals("execute")
                     ? StandardCharsets.UTF_8
                             .decode(((ByteBuffer) arguments[1]).duplicate())
@@ -133,6 +154,29 @@ final class PlantedBugs implements AutoCloseable {
                 drift.incrementAndGet();
             }
             return name.equals("digest") ? (Object) (ledger.digest() + drift.get()) : method.invoke(ledger, arguments);
+        }
+
+        private Freezable.View freeze(StateMachine ledger) throws IOException {
+            ByteArrayOutputStream frozen = new ByteArrayOutputStream();
+            ledger.writeSnapshot(frozen);
+            return out -> {
+                strike("writeSnapshot");
+                frozen.writeTo(out);
+            };
+        }
+
+        private InputStream linger(InputStream in, Symptom symptom) throws IOException {
+            byte[] snapshot = in.readAllBytes();
+            for (int reads = 0; symptom == Symptom.READS_FOREVER ? !closed.isDone() : reads < 20; reads++) {
+                if (in.read() < 0 && symptom == Symptom.READS_SLOWLY) {
+                    pause(100);
+                }
+            }
+            return new ByteArrayInputStream(snapshot);
+        }
+
+        private void pause(long millis) {
+            closed.copy().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS).join();
         }
 
         private InputStream chokeIfInverted(InputStream in, Symptom symptom) throws IOException {
@@ -152,8 +196,10 @@ final class PlantedBugs implements AutoCloseable {
                 throw new IllegalStateException("injected in " + method);
             } else if (symptom == Symptom.HANGS) {
                 closed.join();
+            } else if (symptom == Symptom.EXHAUSTS) {
+                throw new OutOfMemoryError("injected in " + method);
             } else if (symptom == Symptom.SLOW) {
-                closed.copy().completeOnTimeout(null, 10, TimeUnit.MILLISECONDS).join();
+                pause(10);
             }
             return symptom;
         }

@@ -301,7 +301,7 @@ public final class Instance implements Runnable {
     private Replica restore(long index) {
         try {
             return store.restore(index);
-        } catch (MachineLostException | VersionException | OutOfMemoryError e) {
+        } catch (MachineLostException | VersionException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) {
             throw new ExecutionException("cannot restore the state: index=" + index + ", " + e, e);

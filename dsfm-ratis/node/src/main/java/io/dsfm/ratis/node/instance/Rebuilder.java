@@ -74,7 +74,7 @@ final class Rebuilder {
         try {
             Replica standby = replacement.inherit();
             return standby == null ? store.restore(feed.committed().index()) : standby;
-        } catch (VersionException | OutOfMemoryError e) {
+        } catch (VersionException e) {
             throw e; // the instance reports it
         } catch (IOException | RuntimeException | Error e) {
             if (e instanceof MachineLostException) {

@@ -27,6 +27,11 @@ public interface ReplicaStore {
      */
     Replica restore(long index) throws IOException;
 
+    /** Like {@link #restore(long)}, and runs {@code onStep} for each read, so that a long restore is not taken for a hang. */
+    default Replica restore(long index, Runnable onStep) throws IOException {
+        return restore(index);
+    }
+
     /** Returns an independent store with the same builds, which the caller disposes of; or null. Any thread. */
     default @Nullable ReplicaStore spare() {
         return null;

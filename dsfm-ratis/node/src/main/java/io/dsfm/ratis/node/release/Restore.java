@@ -186,9 +186,9 @@ public final class Restore {
         SnapshotFile.read(file, identity, (version, in) -> {
             try {
                 replica.restoreSnapshot(version, new WatchedInput(in, watcher));
-            } catch (VersionException | MachineLostException | OutOfMemoryError | IOError e) {
+            } catch (VersionException | MachineLostException | IOError e) {
                 throw e;
-            } catch (IOException | RuntimeException | Error e) {
+            } catch (IOException | RuntimeException | Error e) { // a misread length gives an OutOfMemoryError
                 if (isUnwanted.getAsBoolean()) {
                     throw e;
                 }

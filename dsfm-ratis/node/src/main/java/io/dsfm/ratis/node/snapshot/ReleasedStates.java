@@ -174,9 +174,11 @@ final class ReleasedStates {
     private ReleasedState ask(Instance witness, Input.Checkpoint result, Path file, boolean isWriter)
             throws IOException {
         CompletableFuture<ReleasedState> state = new CompletableFuture<>();
-        CompletableFuture<Boolean> replayed = witness.rewind(() -> replay(witness, result, file, isWriter, state));
+        WriteControl writing = new WriteControl(false);
+        CompletableFuture<Boolean> replayed =
+                witness.rewind(() -> replay(witness, result, file, isWriter ? writing : null, state));
         Headway steps = new Headway();
-        BooleanSupplier isHung = () -> steps.idleNanos(witness.taskSteps(), System.nanoTime())
+        BooleanSupplier isHung = () -> steps.idleNanos(witness.taskSteps() + writing.bytes(), System.nanoTime())
                 > execution.release().stallNanos();
         JobSteps.await(replayed, () -> isStopped || witness.isEnded() || !witness.isTrusted() && isHung.getAsBoolean());
         return state.join();
@@ -203,17 +205,21 @@ final class ReleasedStates {
         return state;
     }
 
-    /** Runs on the witness's thread, and completes {@code state}. */
+    /**
+     * Runs on the witness's thread, and completes {@code state}.
+     *
+     * @param writing null if another witness has written the file
+     */
     private Replica replay(
             Instance witness,
             Input.Checkpoint result,
             Path file,
-            boolean isWriter,
+            @Nullable WriteControl writing,
             CompletableFuture<ReleasedState> state)
             throws IOException {
         EntryFeed feed = execution.feed();
         long choiceIndex = feed.decisions().lastChoiceIndex();
-        Replica replica = witness.store().restore(feed.committed().index());
+        Replica replica = witness.store().restore(feed.committed().index(), witness::onTaskStep);
         while (replica.sequence() < result.sequence()) {
             InputBatch batch = isStopped || witness.isEnded()
                     ? null
@@ -229,9 +235,8 @@ final class ReleasedStates {
                     "a replay gives other results: instance=" + witness + ", sequence=" + replica.sequence());
         }
         replica.suspendEntry();
-        if (isWriter) {
-            SnapshotFile.writeUnforced(
-                    file, store.identity().with(replica.version()), replica::writeSnapshot, new WriteControl(false));
+        if (writing != null) {
+            SnapshotFile.writeUnforced(file, store.identity().with(replica.version()), replica::writeSnapshot, writing);
         }
         SnapshotName name =
                 new SnapshotName(file, replica.lastTerm(), replica.lastIndex() + (replica.isSuspended() ? 1 : 0));

@@ -3,8 +3,10 @@ package io.dsfm.ratis.node.snapshot;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +25,10 @@ final class SnapshotWriters {
     /** By instance: the thread of an abandoned job that may still run its code. */
     private final @Nullable Thread[] hung;
 
-    /** By instance: the thread in which its variant may still be restoring another's snapshot on a spare machine. */
-    private final @Nullable Thread[] hungReading;
+    private record Reading(Instance reader, Instance writer) {}
+
+    /** The thread in which the reader's variant may still be restoring the writer's snapshot on a spare machine. */
+    private final Map<Reading, Thread> hungReading = new HashMap<>();
 
     /** The instances that have failed to write the snapshot that is needed now. */
     private final Set<Instance> failed = new HashSet<>();
@@ -38,7 +42,6 @@ final class SnapshotWriters {
         this.execution = execution;
         demotedAt = new long[execution.instances().size()];
         hung = new Thread[demotedAt.length];
-        hungReading = new Thread[demotedAt.length];
     }
 
     /** Returns the instances that may write the snapshot, best first. */
@@ -61,7 +64,11 @@ final class SnapshotWriters {
         List<Instance> others = healthy().stream()
                 .filter(each -> (writer == null || differ(each, writer)) && !selfRefused.contains(each))
                 .toList();
-        return others.isEmpty() ? healthy() : others;
+        List<Instance> readers = others.isEmpty() ? healthy() : others;
+        // Another node's file is tried on a spare machine, which does not need the instance whose write hangs.
+        return readers.isEmpty() && writer == null
+                ? execution.instances().stream().filter(Instance::isTrusted).toList()
+                : readers;
     }
 
     static boolean differ(Instance one, Instance other) {
@@ -90,14 +97,18 @@ final class SnapshotWriters {
         demote(instance);
     }
 
-    /** The fault may be the writer's, so the reader may still write, and counts as refusing. */
-    synchronized void onHungReading(Instance reader, Thread job) {
-        hungReading[reader.ordinal()] = job;
+    /** The fault may be the writer's, so the reader may still write, and refuses only that writer's snapshots. */
+    synchronized void onHungReading(Instance reader, Instance writer, Thread job) {
+        hungReading.put(new Reading(reader, writer), job);
     }
 
-    synchronized boolean isHungReading(Instance reader) {
-        Thread thread = hungReading[reader.ordinal()];
+    synchronized boolean isHungReading(Instance reader, Instance writer) {
+        Thread thread = hungReading.get(new Reading(reader, writer));
         return thread != null && thread.isAlive();
+    }
+
+    boolean isHungReading(Instance reader) {
+        return execution.instances().stream().anyMatch(writer -> isHungReading(reader, writer));
     }
 
     synchronized void onFailed(Instance writer) {

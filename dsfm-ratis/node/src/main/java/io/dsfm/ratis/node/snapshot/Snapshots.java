@@ -242,7 +242,8 @@ public final class Snapshots {
                 TimeUnit.NANOSECONDS.toMillis(patienceNanos));
         for (Instance instance : hung) {
             if (job.isReadBeside(instance)) {
-                writers.onHungReading(instance, Objects.requireNonNull(jobThread));
+                writers.onHungReading(
+                        instance, Objects.requireNonNull(job.writer()), Objects.requireNonNull(jobThread));
             } else {
                 writers.onHung(instance, Objects.requireNonNull(jobThread));
             }

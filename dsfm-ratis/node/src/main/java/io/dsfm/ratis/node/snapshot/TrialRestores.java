@@ -140,7 +140,8 @@ final class TrialRestores {
     boolean hasSeveralVariants() {
         Instance first = execution.instances().get(0);
         return variants().size() > 1
-                || leadersVariants.size() > 1
+                || leadersVariants.stream()
+                        .anyMatch(each -> !each.equals(first.provider().variant()))
                 || execution.instances().stream().anyMatch(each -> SnapshotWriters.differ(each, first));
     }
 
@@ -270,7 +271,9 @@ final class TrialRestores {
         List<Instance> readers = writers.readersOf(writer);
         for (Instance reader : readers) {
             boolean isForeign = writer == null || SnapshotWriters.differ(reader, writer);
-            String refusal = refusalOf(reader, kind, file, isForeign, steps);
+            String refusal = writer != null && writers.isHungReading(reader, writer)
+                    ? "reader=" + reader + ": it hangs in an earlier snapshot"
+                    : refusalOf(reader, kind, file, isForeign, steps);
             if (writer != null) {
                 refusesOwn = refusal != null;
             }
@@ -308,9 +311,6 @@ final class TrialRestores {
      */
     @Nullable
     String refusalOf(Instance reader, Kind kind, Path file, boolean isForeign, JobSteps steps) throws IOException {
-        if (writers.isHungReading(reader)) {
-            return "reader=" + reader + ": it hangs in an earlier snapshot";
-        }
         try {
             steps.inCodeOf(
                     reader,
@@ -330,23 +330,30 @@ final class TrialRestores {
         try {
             restore(spare, file, steps);
             return true;
-        } catch (MachineCreationException | IsolationError | OutOfMemoryError e) {
-            if (isForeign && e instanceof OutOfMemoryError) { // it may have misread a length
-                throw new RefusedSnapshotException(reader.progress().version(), e);
+        } catch (RefusedSnapshotException e) {
+            // In another variant's file, it may have misread a length.
+            if (!isForeign && e.getCause() instanceof OutOfMemoryError exhaustion) {
+                throw stopUsingSpares(exhaustion);
             }
+            throw e;
+        } catch (MachineCreationException | IsolationError | OutOfMemoryError e) {
             boolean isClash = IsolationError.isCauseOf(e) || e instanceof OutOfMemoryError;
             if (execution.instances().size() > 1 && !isClash) {
                 throw e;
             }
-            LOG.warn(
-                    "cannot create a spare state machine, so only a build's first snapshot is tried: {}", e.toString());
-            allowsSpare = false;
-            provenWriters.clear(); // the file may be the cause
-            throw new JobSteps.ObsoleteException("the trial needs a turn");
+            throw stopUsingSpares(e);
         } finally {
             spares.decrementAndGet();
             spare.dispose();
         }
+    }
+
+    private JobSteps.ObsoleteException stopUsingSpares(Throwable cause) {
+        LOG.warn(
+                "cannot create a spare state machine, so only a build's first snapshot is tried: {}", cause.toString());
+        allowsSpare = false;
+        provenWriters.clear(); // the file may be the cause
+        return new JobSteps.ObsoleteException("the trial needs a turn");
     }
 
     /**
@@ -362,7 +369,10 @@ final class TrialRestores {
             }
             Replica start;
             try {
-                start = reader.store().restore(execution.feed().committed().index());
+                start = reader.store().restore(execution.feed().committed().index(), () -> {
+                    steps.onStep();
+                    reader.onTaskStep();
+                });
             } catch (IOException | RuntimeException e) {
                 // The draft then holds the node's only state.
                 LOG.warn("cannot restore the previous snapshot: instance={}, {}", reader, e.toString());

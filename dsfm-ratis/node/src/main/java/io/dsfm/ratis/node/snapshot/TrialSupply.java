@@ -13,20 +13,20 @@ import io.dsfm.ratis.stored.snapshot.WriteControl;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores another member's snapshot on a spare machine, one at a time. {@link PeerTrials} is the other side.
+ * Restores another member's snapshot on a spare machine, one at a time, not counting trials that hang. {@link PeerTrials} is the other side.
  *
  * <p>Threading: any thread. Only {@link #close} blocks; each trial has its own thread.
  */
 final class TrialSupply {
     private static final Logger LOG = LoggerFactory.getLogger(TrialSupply.class);
 
-    private record Running(String from, JobSteps steps, Thread thread) {}
+    private record Running(JobSteps steps, Thread thread) {}
 
     private record Finished(long id, Peer.TrialReport report) {}
 
@@ -38,7 +38,9 @@ final class TrialSupply {
     /** By member: its last trial. */
     private final Map<String, Finished> finished = new HashMap<>();
 
-    private @Nullable Running running;
+    /** By member: its trial in progress. */
+    private final Map<String, Running> running = new HashMap<>();
+
     private boolean isClosed;
 
     TrialSupply(PeerNetwork network, Execution execution, SnapshotStore store, TrialRestores trials) {
@@ -60,13 +62,13 @@ final class TrialSupply {
         if (reader == null) {
             return report(Verdict.SAME_VARIANT);
         }
-        if (running != null) {
-            long patienceNanos = Snapshots.HANG_STALLS * execution.release().stallNanos();
-            if (running.steps().idleNanos() <= patienceNanos) {
-                return report(Verdict.PENDING);
-            }
-            // The hang may be the fault of the file's writer.
-            return running.from().equals(from) ? refused("reader=" + reader + ": it hangs") : report(Verdict.UNABLE);
+        long patienceNanos = Snapshots.HANG_STALLS * execution.release().stallNanos();
+        if (running.values().stream().anyMatch(each -> each.steps().idleNanos() <= patienceNanos)) {
+            return report(Verdict.PENDING);
+        }
+        // The hang may be the fault of the file's writer, so other members still get their trials.
+        if (running.containsKey(from)) {
+            return refused("reader=" + reader + ": it hangs");
         }
         if (isClosed || execution.isRestoring() || !trials.mayTryForOthers()) {
             return report(Verdict.UNABLE);
@@ -74,7 +76,7 @@ final class TrialSupply {
         JobSteps steps = new JobSteps(execution, null, new WriteControl(true), 0);
         Thread thread = Daemons.named("snapshot-trial").newThread(() -> run(from, poll, reader, steps));
         thread.start();
-        running = new Running(from, steps, thread);
+        running.put(from, new Running(steps, thread));
         return report(Verdict.PENDING);
     }
 
@@ -87,7 +89,7 @@ final class TrialSupply {
         }
         synchronized (this) {
             finished.put(from, new Finished(poll.getId(), report));
-            running = null;
+            running.remove(from);
         }
     }
 
@@ -120,19 +122,18 @@ final class TrialSupply {
         return report(Verdict.REFUSED).toBuilder().setRefusal(why).build();
     }
 
-    /** Cancels the trial, and waits a bounded time for it to delete its file. */
+    /** Cancels the trials, and waits a bounded time for each to delete its file. */
     void close() {
-        Running last;
+        List<Running> trialsLeft;
         synchronized (this) {
             isClosed = true;
-            last = running;
+            trialsLeft = List.copyOf(running.values());
         }
-        if (last == null) {
-            return;
-        }
-        last.steps().control().cancel();
+        trialsLeft.forEach(each -> each.steps().control().cancel());
         try {
-            last.thread().join(Snapshots.STOP_MILLIS);
+            for (Running trial : trialsLeft) {
+                trial.thread().join(Snapshots.STOP_MILLIS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -10,6 +10,7 @@ import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.machine.WatchedInput;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.base.replica.ReplicaObserver;
 import io.dsfm.ratis.core.base.replica.StateDigests;
@@ -257,6 +258,11 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     @Override
     public Replica restore(long index) throws IOException {
         return restore(index, UnaryOperator.identity());
+    }
+
+    @Override
+    public Replica restore(long index, Runnable onStep) throws IOException {
+        return restore(index, in -> new WatchedInput(in, bytes -> onStep.run()));
     }
 
     /** Like {@link #restore(long)}, reading the snapshot through {@code filter}. */

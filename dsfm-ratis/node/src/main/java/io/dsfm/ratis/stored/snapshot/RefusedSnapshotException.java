@@ -15,8 +15,13 @@ public final class RefusedSnapshotException extends IOException {
     public RefusedSnapshotException(int version, Throwable cause) {
         super(
                 "the snapshot is intact, but this build of version " + version + " cannot load it: "
-                        + RestoreFailure.describe(cause) + ". If the jar has changed since the snapshot was written,"
-                        + " that is the cause. " + ADVICE,
+                        + RestoreFailure.describe(cause) + ". " + adviceFor(cause),
                 cause);
+    }
+
+    private static String adviceFor(Throwable cause) {
+        return cause instanceof OutOfMemoryError
+                ? "Raise -Xmx if the state is large. Otherwise, check writeSnapshot and restoreSnapshot"
+                : "If the jar has changed since the snapshot was written, that is the cause. " + ADVICE;
     }
 }

@@ -8,6 +8,7 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -195,7 +196,11 @@ public final class SnapshotFile {
     }
 
     private static final class Bounded extends FilterInputStream {
+        /** A state machine that waits for a missing terminator would otherwise seem to make progress forever. */
+        private static final int READS_AT_END_MAX = 10_000_000;
+
         private long left;
+        private int readsAtEnd;
 
         Bounded(InputStream in, long bytes) {
             super(in);
@@ -204,17 +209,25 @@ public final class SnapshotFile {
 
         @Override
         public int read() throws IOException {
-            return left-- > 0 ? super.read() : -1;
+            return left-- > 0 ? super.read() : end();
         }
 
         @Override
         public int read(byte[] bytes, int offset, int length) throws IOException {
             if (left <= 0 && length > 0) {
-                return -1;
+                return end();
             }
             int count = super.read(bytes, offset, (int) Math.min(length, left));
             left -= Math.max(count, 0);
             return count;
+        }
+
+        private int end() throws EOFException {
+            if (readsAtEnd == READS_AT_END_MAX) {
+                throw new EOFException("the state machine keeps reading after the end of its snapshot");
+            }
+            readsAtEnd++;
+            return -1;
         }
 
         @Override
