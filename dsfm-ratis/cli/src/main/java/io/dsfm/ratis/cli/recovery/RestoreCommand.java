@@ -17,6 +17,7 @@ import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.restore.Restore.Restored;
 import io.dsfm.ratis.stored.restore.RestoreException;
+import io.dsfm.ratis.stored.restore.VariantFallback;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +27,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,7 +39,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Creates a node's data directory from a backup or an archive, for a new group.",
             "The new group must have a different name. Restore the same backup, with the same --until, on at least a majority of its nodes before starting any of them.",
-            "The backup's log is executed on the first configured variant and checked against the released results."
+            "The backup's log is executed on the first configured variant and checked against the released results. If that variant's snapshot code fails, the next one takes over, unless the source is a pipe."
         })
 public final class RestoreCommand extends DsfmCommand {
 
@@ -84,11 +86,10 @@ public final class RestoreCommand extends DsfmCommand {
         CallsAdvice.requireFirstName(config, configFile.toString());
         VariantCheck.Chosen chosen = VariantCheck.choose(
                 config, configFile.toString(), StateMachineCatalog.load().providers());
-        Restore restore =
-                new Restore(config, configFile.toString(), chosen.full().get(0), chosen.shadows(), until);
         try {
-            report(config, restoreFromSource(restore));
-            if (!restore.isStateChecked()) {
+            Outcome outcome = restoreFromSource(config, chosen);
+            report(config, outcome.restored());
+            if (!outcome.isStateChecked()) {
                 print(
                         "The state is unchecked, because the replay reached no recorded state digest at or after this sequence. If you have several variants, restore with another one too, and compare the digests.");
             }
@@ -101,18 +102,21 @@ public final class RestoreCommand extends DsfmCommand {
         }
     }
 
-    private Restored restoreFromSource(Restore restore) throws Exception {
+    private record Outcome(Restored restored, boolean isStateChecked) {}
+
+    private Outcome restoreFromSource(NodeConfig config, VariantCheck.Chosen chosen) throws Exception {
         if (file.equals(STANDARD_INPUT)) {
-            return restoreFrom(program().input(), restore);
+            return restoreFrom(program()::input, false, config, chosen);
         }
         if (!Archive.isArchive(file)) {
-            return restoreFrom(Files.newInputStream(PathText.onCommandLine(file)), restore);
+            Path backup = PathText.onCommandLine(file);
+            return restoreFrom(() -> Files.newInputStream(backup), Files.isRegularFile(backup), config, chosen);
         }
         ArchiveRange range =
                 ArchiveRange.of(Archive.openWithRetries(file), replayFrom == null ? until : replayFrom, until);
         while (true) {
             try {
-                return restoreFrom(range.open(), restore);
+                return restoreFrom(range::open, true, config, chosen);
             } catch (RestoreException e) {
                 if (!e.isOfSnapshot()) {
                     throw e;
@@ -125,11 +129,18 @@ public final class RestoreCommand extends DsfmCommand {
         }
     }
 
-    private Restored restoreFrom(InputStream source, Restore restore) throws Exception {
-        ByteProgress progress = new ByteProgress(err(), "read", System::nanoTime);
-        try (InputStream backup = new BufferedInputStream(progress.of(source), BUFFER_BYTES)) {
-            return restore.run(backup, Path.of(file));
-        }
+    private Outcome restoreFrom(
+            Callable<InputStream> source, boolean isRereadable, NodeConfig config, VariantCheck.Chosen chosen)
+            throws Exception {
+        return VariantFallback.run(isRereadable ? chosen.full() : chosen.full().subList(0, 1), variants -> {
+            Restore restore = new Restore(config, configFile.toString(), variants.get(0), chosen.shadows(), until)
+                    .checkingWith(chosen.full());
+            ByteProgress progress = new ByteProgress(err(), "read", System::nanoTime);
+            try (InputStream backup = new BufferedInputStream(progress.of(source.call()), BUFFER_BYTES)) {
+                Restored restored = restore.run(backup, Path.of(file));
+                return new Outcome(restored, restore.isStateChecked());
+            }
+        });
     }
 
     private void report(NodeConfig config, Restored restored) {

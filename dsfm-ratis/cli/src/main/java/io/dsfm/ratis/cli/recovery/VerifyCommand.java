@@ -11,6 +11,7 @@ import io.dsfm.ratis.stored.archive.Archive;
 import io.dsfm.ratis.stored.backup.format.BackupReader;
 import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.restore.RestoreException;
+import io.dsfm.ratis.stored.restore.VariantFallback;
 import io.dsfm.ratis.stored.verify.ArchiveCheck;
 import io.dsfm.ratis.stored.verify.DirectoryCheck;
 import io.dsfm.ratis.stored.verify.FileCheck;
@@ -103,9 +104,11 @@ public final class VerifyCommand extends DsfmCommand {
     private String replay(Path local) throws Exception {
         List<StateMachineProvider> installed = StateMachineCatalog.load().providers();
         try {
-            return Files.isDirectory(local)
-                    ? "restored: " + Restore.trySnapshot(local, installed) + "; 'dsfm replay' executes the log"
-                    : "replayed: to sequence " + replayBackup(local, installed);
+            return VariantFallback.run(
+                    installed,
+                    builds -> Files.isDirectory(local)
+                            ? "restored: " + Restore.trySnapshot(local, builds) + "; 'dsfm replay' executes the log"
+                            : "replayed: to sequence " + replayBackup(local, builds));
         } catch (IOException e) {
             throw unreadable(e);
         }

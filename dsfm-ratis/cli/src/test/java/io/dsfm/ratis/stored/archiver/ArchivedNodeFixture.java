@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Archives a node in this process, which runs its application from jars. */
 abstract class ArchivedNodeFixture {
 
-    private static final String SOURCE = """
+    static final String SOURCE = """
             import io.dsfm.statemachine.*;
             import java.io.*;
             import java.nio.ByteBuffer;
@@ -165,10 +165,14 @@ abstract class ArchivedNodeFixture {
     }
 
     static void build(String name, int version, int factor) throws Exception {
+        build(name, SOURCE.formatted(version, factor));
+    }
+
+    static void build(String name, String code) throws Exception {
         Path classes = jars.resolve(name);
         Path services = Files.createDirectories(classes.resolve("META-INF/services"));
         Files.writeString(services.resolve("io.dsfm.statemachine.StateMachineProvider"), "Sum");
-        Path source = Files.writeString(jars.resolve("Sum.java"), SOURCE.formatted(version, factor));
+        Path source = Files.writeString(jars.resolve("Sum.java"), code);
         tool("javac", "-proc:none", "-d", classes.toString(), source.toString());
         tool("jar", "cf", classes + ".jar", "-C", classes.toString(), ".");
     }

@@ -4,6 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.cli.CommandRun;
 import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.node.DsfmNode;
+import io.dsfm.ratis.node.StateMachineCatalog;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,10 +43,33 @@ final class UnrestorableSnapshotTest extends ArchivedNodeFixture {
                     .contains("cannot restore");
         }
         assertThat(restore(0, "first")).contains("falling back to sequence 1 ", "sequence=3,");
-        assertThat(restore(0, "first", "--until", "2")).contains("falling back", "live: sequence=2,");
+        assertThat(restore(FAILED, "first", "--until", "2"))
+                .contains("falling back", "cannot write the restored state");
 
         archive.deleteBefore(archive.snapshots().get(2));
         assertThat(restore(FAILED, "first")).contains("cannot restore").doesNotContain("falling back");
+    }
+
+    @Test
+    void anotherVariantWritesTheRestoredState() throws Exception {
+        start("first");
+        submit("one").get();
+        reachTheFaultyState();
+        String backup = directory.resolve("backup").toString();
+        output(0, run("backup", backup));
+        build("sound", SOURCE.formatted(1, 1).replace("\"plain\"", "\"sound\"").replace("== 777", "< 0"));
+        Path config = config("again", "first");
+        String second = "first.jar'}, {variant: sound, jar: '" + jars.resolve("sound.jar") + "'}";
+        Files.writeString(config, Files.readString(config).replace("first.jar'}", second));
+
+        assertThat(output(0, CommandRun.of("restore", backup, "--config", config.toString())))
+                .contains("live: sequence=2,");
+
+        stop();
+        node = DsfmNode.start(NodeConfigReader.read(config), new StateMachineCatalog(List.of()));
+        client = GroupClient.connect(
+                ClientOptions.builder(address).deadline(Duration.ofMinutes(1)).build());
+        assertThat(submit("x").get().reply()).asString().isEqualTo("778");
     }
 
     @Test

@@ -145,11 +145,11 @@ final class BackupReplay implements AutoCloseable {
             group.restoreSnapshot();
         } catch (VersionException e) {
             throw missing(e);
-        } catch (IOException | RuntimeException | OutOfMemoryError | StackOverflowError e) {
+        } catch (IOException | RuntimeException | Error e) {
             if (backup.isBroken() && e instanceof IOException unreadable) {
                 throw unreadable;
             }
-            throw RestoreException.ofSnapshot(provider.variant(), "the snapshot in the backup", e);
+            throw RestoreException.ofSnapshot(build(), "the snapshot in the backup", history.snapshotBytes(), e);
         }
         if (group.startsAfter(until)) {
             throw new RestoreException(
@@ -212,6 +212,11 @@ final class BackupReplay implements AutoCloseable {
     @Override
     public void close() {
         group.close();
+    }
+
+    /** Returns the build that runs the replica's present version. */
+    StateMachineProvider build() {
+        return group.build();
     }
 
     long sequence() {

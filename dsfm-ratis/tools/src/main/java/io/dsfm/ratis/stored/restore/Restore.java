@@ -27,18 +27,22 @@ import io.dsfm.ratis.stored.directory.RestoredDirectory;
 import io.dsfm.ratis.stored.history.History;
 import io.dsfm.ratis.stored.replay.EntryListener;
 import io.dsfm.ratis.stored.replay.GroupReplay;
+import io.dsfm.ratis.stored.replay.LimitFailures;
 import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.support.disk.TemporaryDirectory;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -61,6 +65,7 @@ public final class Restore {
     private final StateMachineProvider provider;
     private final List<StateMachineProvider> configured;
     private final RestorePoint until;
+    private List<StateMachineProvider> variants = List.of();
     private boolean isStateChecked;
 
     /**
@@ -82,6 +87,14 @@ public final class Restore {
         this.configured = Stream.concat(Stream.of(provider), others.stream()).toList();
         this.until = until;
     }
+
+    /** Lets the node's other variants try the snapshot that this restore writes. Without any, its writer does. */
+    public Restore checkingWith(List<StateMachineProvider> variantsOfNode) {
+        variants = List.copyOf(variantsOfNode);
+        return this;
+    }
+
+    private record Written(Restored restored, WrittenSnapshot snapshot) {}
 
     /**
      * Describes the restored state.
@@ -114,11 +127,22 @@ public final class Restore {
             throws IOException, ConfigException, DamagedDataException, RestoreException {
         requireNewName(backup.header().origin());
         try (TemporaryDirectory temporary = TemporaryDirectory.create("jars");
-                RestoredDirectory directory = RestoredDirectory.begin(config);
-                BackupReplay replay =
-                        replay(backup, config.network().deploy() ? config.dataDirectory() : temporary.path())) {
+                RestoredDirectory directory = RestoredDirectory.begin(config)) {
+            Path jars = config.network().deploy() ? config.dataDirectory() : temporary.path();
+            Written written = replayAndWrite(backup, name, jars, directory.path());
+            WrittenSnapshot snapshot = written.snapshot();
+            snapshot.requireRestores(readersOf(snapshot, jars));
+            directory.finish(snapshot.identity().specificationVersion());
+            return written.restored();
+        }
+    }
+
+    /** The replayed state is garbage afterwards, so that the trial needs no more memory. */
+    private Written replayAndWrite(BackupReader backup, Path name, Path jars, Path directory)
+            throws IOException, ConfigException, DamagedDataException, RestoreException {
+        try (BackupReplay replay = replay(backup, jars)) {
             Replica replica;
-            try (CallKeeper calls = new CallKeeper(directory.path())) {
+            try (CallKeeper calls = new CallKeeper(directory)) {
                 replica = replay.run(calls);
                 calls.finish();
             } catch (DamagedBackupException | IllegalArgumentException e) {
@@ -130,17 +154,48 @@ public final class Restore {
                 throw BackupReplay.missing(new VersionException(replica.version()));
             }
             long identity = identity(backup.header(), replica);
-            write(config, replica, identity);
+            WrittenSnapshot snapshot =
+                    new WrittenSnapshot(snapshotFile(config, replica), identityOf(config, replica), replay.build());
+            try {
+                write(config, replica, identity);
+            } catch (UncheckedIOException | IOError e) {
+                throw e;
+            } catch (RuntimeException | Error e) {
+                throw RestoreException.ofWriter(replay.build(), "it throws " + e + LimitFailures.advice(e));
+            }
             LostHistory.onRestored(config, replica);
             Restored restored = describe(backup, replica, identity);
-            int version = replica.version();
             replay.requireConfirmed("--until");
             replay.requireUndisputed(restored.sequence());
             replay.warnOfUnchecked(restored.sequence());
             isStateChecked = replay.checkState(restored.sequence());
-            directory.finish(version);
-            return restored;
+            return new Written(restored, snapshot);
         }
+    }
+
+    /** Returns a build of each other variant that executes the snapshot's version. */
+    private List<StateMachineProvider> readersOf(WrittenSnapshot snapshot, Path jars) throws IOException {
+        List<StateMachineProvider> readers = new ArrayList<>();
+        Set<String> seen = new HashSet<>(Set.of(snapshot.writer().variant()));
+        for (StateMachineProvider variant : variants) {
+            if (seen.add(variant.variant())) {
+                buildsOf(variant.variant(), List.of(variant), jars).stream()
+                        .filter(build ->
+                                Builds.executes(build, snapshot.identity().specificationVersion()))
+                        .findFirst()
+                        .ifPresent(readers::add);
+            }
+        }
+        return readers;
+    }
+
+    /** Returns the given builds and the variant's in the unpacked jars, those of deployed jars first. */
+    private List<StateMachineProvider> buildsOf(String variant, List<StateMachineProvider> given, Path jars)
+            throws IOException {
+        List<StateMachineProvider> builds = new ArrayList<>(given);
+        builds.addAll(StoredJar.providers(jars, config.application(), variant));
+        builds.sort(Comparator.comparing(build -> !VariantJar.isDeployed(build)));
+        return builds;
     }
 
     /** Replays a whole backup on its own jars, or else on the given builds, and writes nothing. */
@@ -184,9 +239,9 @@ public final class Restore {
                     replay.restoreSnapshot();
                 } catch (FileSystemException e) {
                     throw e; // a running node may have deleted the file
-                } catch (IOException | RuntimeException | OutOfMemoryError | StackOverflowError e) {
+                } catch (IOException | RuntimeException | Error e) {
                     throw RestoreException.ofSnapshot(
-                            replay.build().variant(), "the newest snapshot in " + directory, e);
+                            replay.build(), "the newest snapshot in " + directory, history.snapshotBytes(), e);
                 }
                 return "the newest snapshot, variant=" + replay.build().variant() + ", " + replay.position();
             }
@@ -214,10 +269,13 @@ public final class Restore {
 
     /** Returns the disk variant of each stored jar that has one, if the state may not fit into the heap. */
     private static List<StateMachineProvider> onDiskIfLarge(History history) throws IOException {
-        boolean isLarge = history.snapshotBytes() > Runtime.getRuntime().maxMemory() / HEAP_PER_SNAPSHOT;
-        return isLarge
+        return mayExceedHeap(history.snapshotBytes())
                 ? StoredJar.providers(history.directory(), history.identity().application(), "disk")
                 : List.of();
+    }
+
+    static boolean mayExceedHeap(long snapshotBytes) {
+        return snapshotBytes > Runtime.getRuntime().maxMemory() / HEAP_PER_SNAPSHOT;
     }
 
     private static Restored describe(BackupReader backup, Replica replica, long identity) {
@@ -243,16 +301,14 @@ public final class Restore {
             DurableFile.force(folder.resolve(jar));
             DurableFile.force(folder);
         }
-        List<StateMachineProvider> builds = new ArrayList<>(configured);
         for (StoredJar jar : StoredJar.in(directory)) {
             // Without deployment, a jar runs only to bridge a version that the configuration lacks.
-            boolean isBridge = !jar.isDeployed() && !executes(builds, jar.version());
+            boolean isBridge = !jar.isDeployed() && !executes(configured, jar.version());
             if (!config.network().deploy() && !isBridge) {
                 Files.delete(jar.file());
             }
         }
-        builds.addAll(StoredJar.providers(directory, config.application(), provider.variant()));
-        builds.sort(Comparator.comparing(build -> !VariantJar.isDeployed(build)));
+        List<StateMachineProvider> builds = buildsOf(provider.variant(), configured, directory);
         requireCompatible(backup.header().origin(), builds);
         return new BackupReplay(backup, directory, builds, until);
     }
@@ -303,11 +359,7 @@ public final class Restore {
         Path snapshots = Files.createDirectories(group.snapshots());
         Path segments = Files.createDirectories(group.segments());
         if (replica.lastIndex() > 0) {
-            SnapshotFile.write(
-                    group.snapshot(new EntryId(replica.lastTerm(), replica.lastIndex()))
-                            .file(),
-                    new SnapshotFile.Identity(config.group(), config.application(), replica.version()),
-                    replica::writeSnapshot);
+            SnapshotFile.write(snapshotFile(config, replica), identityOf(config, replica), replica::writeSnapshot);
         }
         new StoredVote(firstTerm(replica), StoredVote.NO_VOTE).write(segments);
         JoinStateFile.write(
@@ -316,6 +368,16 @@ public final class Restore {
         for (Path path : new Path[] {snapshots, segments, group.path(), group.storage()}) {
             DurableFile.force(path);
         }
+    }
+
+    private static Path snapshotFile(NodeConfig config, Replica replica) {
+        return RaftDirectory.of(config.dataDirectory(), config.group())
+                .snapshot(new EntryId(replica.lastTerm(), replica.lastIndex()))
+                .file();
+    }
+
+    private static SnapshotFile.Identity identityOf(NodeConfig config, Replica replica) {
+        return new SnapshotFile.Identity(config.group(), config.application(), replica.version());
     }
 
     /**

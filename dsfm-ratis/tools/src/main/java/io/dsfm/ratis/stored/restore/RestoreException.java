@@ -1,6 +1,8 @@
 package io.dsfm.ratis.stored.restore;
 
 import io.dsfm.ratis.stored.replay.LimitFailures;
+import io.dsfm.statemachine.StateMachineProvider;
+import org.jspecify.annotations.Nullable;
 
 /** A backup cannot be restored as requested. Nothing is left in the data directory. */
 public final class RestoreException extends Exception {
@@ -18,6 +20,7 @@ public final class RestoreException extends Exception {
 
     private final Kind kind;
     private boolean isOfSnapshot;
+    private transient @Nullable StateMachineProvider faultyBuild;
 
     public RestoreException(Kind kind, String message) {
         super(message);
@@ -30,13 +33,35 @@ public final class RestoreException extends Exception {
     }
 
     /** A variant has failed to restore an intact snapshot. */
-    static RestoreException ofSnapshot(String variant, String snapshot, Throwable cause) {
+    static RestoreException ofSnapshot(
+            StateMachineProvider reader, String snapshot, long snapshotBytes, Throwable cause) {
         RestoreException failure = new RestoreException(
                 Kind.STATE_MACHINE,
-                "variant " + variant + " cannot restore " + snapshot + ": " + cause + LimitFailures.advice(cause),
+                "variant " + reader.variant() + " cannot restore " + snapshot + ": " + cause
+                        + LimitFailures.advice(cause),
                 cause);
-        failure.isOfSnapshot = !(cause instanceof OutOfMemoryError);
+        // If the state should fit, the reader has probably misread a length.
+        if (!(cause instanceof OutOfMemoryError && Restore.mayExceedHeap(snapshotBytes))) {
+            failure.isOfSnapshot = true;
+            failure.faultyBuild = reader;
+        }
         return failure;
+    }
+
+    /** A variant has failed to write the restored state. */
+    static RestoreException ofWriter(StateMachineProvider writer, String why) {
+        RestoreException failure = new RestoreException(
+                Kind.STATE_MACHINE,
+                "variant " + writer.variant() + " cannot write the restored state, because " + why
+                        + "; put another variant or a fixed build first in 'variants'");
+        failure.faultyBuild = writer;
+        return failure;
+    }
+
+    /** Returns the build whose snapshot code has failed, so that another variant may succeed; or null. */
+    @Nullable
+    StateMachineProvider faultyBuild() {
+        return faultyBuild;
     }
 
     /** Whether the snapshot is at fault, so that a restore from an earlier one may succeed. */

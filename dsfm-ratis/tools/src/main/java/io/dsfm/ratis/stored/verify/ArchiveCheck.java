@@ -19,6 +19,7 @@ import io.dsfm.ratis.stored.backup.format.BackupEntry;
 import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import io.dsfm.ratis.stored.restore.Restore;
 import io.dsfm.ratis.stored.restore.RestoreException;
+import io.dsfm.ratis.stored.restore.VariantFallback;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,6 +31,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -333,9 +335,11 @@ public final class ArchiveCheck {
     }
 
     private Restore.Restored replay(ArchiveRange range, OptionalLong groupDigest) throws IOException, RestoreException {
-        try (InputStream backup = range.open()) {
-            return Restore.dryRun(backup, builds, groupDigest);
-        }
+        return VariantFallback.run(Objects.requireNonNull(builds), left -> {
+            try (InputStream backup = range.open()) {
+                return Restore.dryRun(backup, left, groupDigest);
+            }
+        });
     }
 
     private interface Check {
