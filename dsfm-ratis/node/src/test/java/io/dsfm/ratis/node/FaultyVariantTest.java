@@ -14,6 +14,7 @@ import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.PlantedBugs.Symptom;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.stored.backup.BackupDownload;
 import io.dsfm.ratis.stored.backup.ByteRate;
 import io.dsfm.ratis.stored.backup.StoredBackup;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -277,6 +279,7 @@ final class FaultyVariantTest {
     @CsvSource({
         "create, THROWS",
         "create, HANGS",
+        "create, RETURNS_NULL",
         "restoreSnapshot, THROWS",
         "restoreSnapshot, HANGS",
         "restoreSnapshot, EXHAUSTS",
@@ -315,6 +318,84 @@ final class FaultyVariantTest {
         eventually(
                 "the former leader says why it does not serve",
                 () -> group.status("n1").getWaitReason().equals("execution_stalled"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a+b", "a b c"})
+    void queriesAvoidAnIdleInstanceThatHangs(String layout) throws Exception {
+        start("earliest", layout);
+        bugs.plant("a", "digest", Symptom.HANGS);
+        Instance hung = execution("n1").instances().get(0);
+        var unused = hung.execute(replica -> replica.machine().digest());
+        eventually("it hangs", hung::isBusyWithTask);
+
+        assertThat(ByteBuffer.wrap(await(client.query(new byte[0]))).getLong()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"agree:2, a+b+c", "majority, a b c"})
+    void twoSlowVariantsDoNotCopyTheQuickOne(String policy, String layout) throws Exception {
+        start(policy, layout);
+        submit("drift a");
+        submit("hang b");
+
+        CompletableFuture<Result> waiting = client.submit(LedgerMachine.input("hang c"));
+
+        // Only a copy of the wrong state could supply this result. A node gives up a call after about seven seconds.
+        long seconds = group.isRunning("n2") ? 12 : 5;
+        assertThatThrownBy(() -> waiting.get(seconds, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+        bugs.close();
+        await(waiting);
+    }
+
+    @Test
+    void aTieOfStatesWaitsForASlowThirdInstance() throws Exception {
+        start("agree:2", "a+b+c");
+        submit("hang b");
+        eventually("it lags", () -> !execution("n1").instances().get(1).isTrusted());
+        submit("drift a");
+        for (int i = 0; i < DIGEST_INTERVAL; i++) {
+            var unused = client.submit(LedgerMachine.input("next"));
+        }
+        eventually(
+                "the tie lasts", () -> execution("n1").release().states().hold().refusesRequests());
+
+        bugs.close();
+
+        eventually("the wrong state is outvoted", () -> execution("n1").alarm().quarantines(0) > 0);
+        assertThat(execution("n1").feed().decisions().isHalted()).isFalse();
+        submit("next");
+    }
+
+    @Test
+    void aNewMemberGetsTheLeadersOwnSnapshotIfAFollowersDoesNotRestore() throws Exception {
+        start("earliest", "a a");
+        await(group.node("n2").snapshot()); // later ones are not tried
+        try (PlantedBugs ofFollower = new PlantedBugs()) {
+            group.stop("n2");
+            group.with(ofFollower.catalog()).start("n2");
+            group.lead("n1");
+            group.compact("n2");
+            ofFollower.plant("a", "writeSnapshot", Symptom.FORGETS);
+            group.compact("n1");
+
+            group.with(bugs.catalog()).join("n3", "a");
+            var unused = CompletableFuture.runAsync(() -> addAsObserver("n3"));
+
+            eventually(
+                    "the new member has the state",
+                    () -> submit("next") > 0
+                            && execution("n3").isFit()
+                            && execution("n3").mostAdvanced().progress().sequence() > 1);
+        }
+    }
+
+    private void addAsObserver(String node) {
+        try {
+            group.change(MemberAction.ADD_MEMBER, node);
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Test

@@ -23,12 +23,15 @@ import java.util.stream.Stream;
 
 /**
  * The ledger in the variants {@code a}, {@code b} and {@code c}, each of which can get a bug in any method. The inputs {@code throw b},
- * {@code differ b} and {@code drift b} make that variant throw, reply wrongly, or have another digest from then on.
+ * {@code differ b}, {@code drift b} and {@code hang b} make that variant throw, reply wrongly, have another digest from then on, or
+ * hang until {@link #close}.
  */
 final class PlantedBugs implements AutoCloseable {
     enum Symptom {
         THROWS,
         HANGS,
+        /** For {@code create}. */
+        RETURNS_NULL,
         /** Asks for an array that no heap can hold. */
         EXHAUSTS,
         /** For {@code restoreSnapshot}: it keeps reading, since it waits for a terminator that never comes. */
@@ -107,7 +110,9 @@ final class PlantedBugs implements AutoCloseable {
 
         @Override
         public StateMachine create() {
-            strike("create");
+            if (strike("create") == Symptom.RETURNS_NULL) {
+                return null;
+            }
             StateMachine ledger = LedgerMachine.provider("undoing").create();
             AtomicLong drift = new AtomicLong();
             return (StateMachine) Proxy.newProxyInstance(
@@ -150,6 +155,8 @@ final class PlantedBugs implements AutoCloseable {
                 throw new IllegalStateException("injected");
             } else if (input.equals("differ " + variant)) {
                 arguments[1] = ByteBuffer.wrap(LedgerMachine.input("wrong in " + variant));
+            } else if (input.equals("hang " + variant)) {
+                closed.join();
             } else if (input.equals("drift " + variant)) {
                 drift.incrementAndGet();
             }

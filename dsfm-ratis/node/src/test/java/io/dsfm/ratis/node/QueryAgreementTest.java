@@ -8,6 +8,7 @@ import com.google.protobuf.StringValue;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.network.gateway.QueryTicket;
+import io.dsfm.ratis.node.query.QueryBans;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
@@ -106,6 +107,19 @@ final class QueryAgreementTest {
 
             assertThat(execution(group, "n1").alarm().count()).isZero();
             eventually("all views are released", () -> openViews.get() == 0);
+        }
+    }
+
+    @Test
+    void theOtherVariantsAnswerAQueryThatTheLeadersHasBanned() throws Exception {
+        try (TestGroup group = start("majority", "liar plain other");
+                GroupClient client = group.client()) {
+            client.submit(INCREMENT).get();
+            Execution leader = execution(group, "n1");
+            leader.queries().bans().renew(QueryBans.of(leader.instances().get(0), SHORT));
+
+            assertThat(count(client.query(SHORT))).isEqualTo(1);
+            assertThat(leader.alarm().quarantines()).isZero();
         }
     }
 

@@ -153,9 +153,17 @@ final class SimRebuilds {
         if (!canHelp) {
             return false;
         }
-        boolean isSpare = instances.size() > ReleasePolicy.instancesNeeded(node.scenario.policy);
+        long witnesses =
+                instances.stream().filter(each -> isWitness(each, result)).count();
+        boolean isSpare = witnesses >= ReleasePolicy.instancesNeeded(node.scenario.policy);
         boolean hangs = instance.life.isQuarantined() && instance.limits.stuck() != null;
         return need(instance) == Need.LATER_STATE || isSpare && hangs;
+    }
+
+    private static boolean isWitness(SimInstance instance, Input.Checkpoint result) {
+        return instance.life.isTrusted()
+                ? instance.limits.stuck() == null && instance.replica.sequence() >= result.sequence()
+                : instance.isStopped() && instance.faultSequence() > result.sequence();
     }
 
     private void compute(Input.Checkpoint result) {

@@ -1,7 +1,9 @@
 package io.dsfm.ratis.application.jar;
 
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,14 +28,18 @@ public final class MachineSource {
     public StateMachine create() {
         Map<String, String> settings = build.profile().settings();
         if (!(build.provider() instanceof VariantJar jar)) {
-            return build.provider().create(settings);
+            return create(build.provider(), settings);
         }
         ClassCopy copy = retained(jar);
         try {
-            return jar.createIn(copy, provider -> provider.create(settings));
+            return jar.createIn(copy, provider -> create(provider, settings));
         } finally {
             copy.release();
         }
+    }
+
+    private static StateMachine create(StateMachineProvider provider, Map<String, String> settings) {
+        return Objects.requireNonNull(provider.create(settings), "create() returned null");
     }
 
     /** The extra use covers a constructor that still runs when another thread releases this source. */

@@ -719,6 +719,12 @@ public final class Instance implements Runnable {
         return isBusyWithTask || isAwaitingStandby || rewoundFromIndex > 0;
     }
 
+    /** Breaks a tie of positions, since an instance that hangs between two outcomes does not fall behind in those. */
+    public boolean isFreerThan(Instance other) {
+        long ahead = progress.index() - other.progress.index();
+        return ahead > 0 || ahead == 0 && !isBusyWithTask && other.isBusyWithTask;
+    }
+
     /** Shows that such work is advancing, so that it does not count as a stall. Any thread may call it. */
     public void onTaskStep() {
         taskSteps.setOpaque(taskSteps.getOpaque() + 1); // runs for each read of a restore, and only a change matters

@@ -81,7 +81,10 @@ public final class Housekeeping implements Runnable {
             transferLeadership(node -> !isCaretaker || executedIndex.applyAsLong(node) > 0);
         } else if (isHung) {
             reportHang();
-            transferLeadership(node -> executedIndex.applyAsLong(node) > execution.executedOfLog());
+            // If only queries wait, the next leader's first entry shows whether it hangs too.
+            long least =
+                    Math.min(execution.executedOfLog() + 1, execution.feed().lastIndex());
+            transferLeadership(node -> executedIndex.applyAsLong(node) >= least);
         }
     }
 

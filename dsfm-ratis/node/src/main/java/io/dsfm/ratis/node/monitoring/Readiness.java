@@ -146,7 +146,9 @@ public final class Readiness implements Runnable {
             Wait step = leaderProblem();
             return new Wait(step.reason(), "inputs are pending but no results are released: " + step.text());
         }
-        return null;
+        boolean areQueriesStuck = execution.isHung()
+                && execution.executedOfLog() >= execution.feed().lastIndex();
+        return areQueriesStuck ? stalledExecution() : null;
     }
 
     public Verdict ready() {

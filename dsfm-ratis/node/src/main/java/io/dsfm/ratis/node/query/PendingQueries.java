@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -17,7 +18,7 @@ import java.util.function.Consumer;
  * Queries in progress: those that await an instance's answer, and those whose answer is held back because it reflects
  * inputs whose results cannot be released yet.
  *
- * <p>Threading: the release thread.
+ * <p>Threading: the release thread. Any thread may call {@link #hasUnanswered} and {@link #ended}.
  */
 public final class PendingQueries {
 
@@ -51,12 +52,24 @@ public final class PendingQueries {
     /** The same for the answers that wait for the commit, which must not hold up the others. */
     private final PriorityQueue<Held> uncommitted = new PriorityQueue<>(RELEASE_ORDER);
 
-    private long answers;
+    private final AtomicLong ended = new AtomicLong();
+    private volatile boolean hasUnanswered;
+
+    /** Whether any query awaits its instance. */
+    public boolean hasUnanswered() {
+        return hasUnanswered;
+    }
+
+    /** Returns how many queries the instances have answered or failed. */
+    public long ended() {
+        return ended.get();
+    }
 
     /** Registers a query whose answer or failure completes {@code reply}. */
     Held begin(CompletableFuture<byte[]> reply, boolean needsCommit) {
         Held begun = new Held(reply, needsCommit ? uncommitted : answered);
         asked.add(begun);
+        hasUnanswered = true;
         return begun;
     }
 
@@ -67,14 +80,20 @@ public final class PendingQueries {
             query.sequence = sequence;
             query.isDecided = isDecided;
             query.answer = answer;
-            query.number = answers++;
+            query.number = onEnded();
             query.queue.add(query);
         }
     }
 
     void onFailed(Held query, Throwable failure) {
         asked.remove(query);
+        onEnded();
         query.reply.completeExceptionally(failure);
+    }
+
+    private long onEnded() {
+        hasUnanswered = !asked.isEmpty();
+        return ended.incrementAndGet();
     }
 
     /** Sends the answers that reflect only releasable entries and results; returns whether there were any. */
@@ -115,6 +134,7 @@ public final class PendingQueries {
         Consumer<Held> fail = query -> query.reply.completeExceptionally(new RefusedException(refusal));
         asked.forEach(fail);
         asked.clear();
+        hasUnanswered = false;
         answered.forEach(fail);
         answered.clear();
         uncommitted.forEach(fail);

@@ -234,7 +234,8 @@ record Queries(List<Instance> instances, EntryFeed feed, ReleaseCycle cycle, Que
         Instance furthest = null;
         for (Instance instance : instances) {
             long position = isEligible.test(instance) ? cycle.offeredPosition(instance) : -1;
-            if (position >= 0 && (furthest == null || position > cycle.offeredPosition(furthest))) {
+            long best = furthest == null ? -1 : cycle.offeredPosition(furthest);
+            if (position > best || furthest != null && position == best && instance.isFreerThan(furthest)) {
                 furthest = instance;
             }
         }
@@ -244,13 +245,17 @@ record Queries(List<Instance> instances, EntryFeed feed, ReleaseCycle cycle, Que
     private void requireAnswerable(Asked asked, Replica replica) throws Exception {
         Instance instance = asked.instance;
         String ban = bans.refusal(instance, asked.query); // only now: it may have queued behind its twin
-        if (ban != null) {
+        if (ban != null && asked.ballot == null) {
             throw new RefusedException(RefusalReason.FAILED, ban);
         }
         long index = replica.lastIndex();
         if (!instance.isTrusted() || feed.executedOfLog(instance.ordinal(), () -> index) < index) {
             throw new RefusedException(
                     RefusalReason.BUSY, "the queried instance is quarantined or rolling back: " + instance);
+        }
+        // A pinned refusal still tells when the other variants' answer is releasable. A missed pin runs no query.
+        if (ban != null && asked.ballot != null && asked.ballot.tryPin(instance, replica)) {
+            throw new RefusedException(RefusalReason.FAILED, ban);
         }
     }
 

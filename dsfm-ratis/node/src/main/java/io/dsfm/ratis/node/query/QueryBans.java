@@ -120,7 +120,7 @@ public final class QueryBans {
     }
 
     /** Returns the ban of a query in the version that the instance runs now. */
-    static Ban of(Instance instance, byte[] query) {
+    public static Ban of(Instance instance, byte[] query) {
         byte[] type = type(instance, query).getBytes(StandardCharsets.UTF_8);
         return new Ban(digestOf(instance, query), digestOf(instance, type));
     }

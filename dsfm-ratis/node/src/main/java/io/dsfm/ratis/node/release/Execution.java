@@ -336,16 +336,19 @@ public final class Execution implements InstanceListener {
     }
 
     /**
-     * Whether entries have waited for a stall timeout for instances that make no progress, for example in a digest or a snapshot.
+     * Whether entries or queries have waited for a stall timeout for instances that make no progress, for example in a digest or a snapshot.
      * Only a periodic caller notices that.
      */
     public boolean isHung() {
         long executed = executedOfLog();
-        boolean hasWork = isFit() && executed < feed.lastIndex();
         Instance instance = mostAdvanced();
+        boolean hasEntries = executed < feed.lastIndex();
+        boolean hasWork = isFit()
+                && (hasEntries || instance.isBusyWithTask() && release.queries().hasUnanswered());
+        long done = hasEntries ? executed : release.queries().ended();
         synchronized (executing) {
             long nowNanos = System.nanoTime();
-            long steps = hasWork ? executed + instance.taskSteps() : nowNanos;
+            long steps = hasWork ? done + instance.taskSteps() : nowNanos;
             return executing.idleNanos(steps, nowNanos) > release.stallNanos() && !instance.isInQuery();
         }
     }
@@ -417,13 +420,17 @@ public final class Execution implements InstanceListener {
         for (Instance instance : instances) {
             boolean isAhead = most == null
                     || instance.isTrusted() && !most.isTrusted()
-                    || instance.isTrusted() == most.isTrusted()
-                            && instance.progress().position() > most.progress().position();
+                    || instance.isTrusted() == most.isTrusted() && isFurther(instance, most);
             if (isAhead) {
                 most = instance;
             }
         }
         return Objects.requireNonNull(most, "a node has instances");
+    }
+
+    private static boolean isFurther(Instance one, Instance other) {
+        long ahead = one.progress().position() - other.progress().position();
+        return ahead > 0 || ahead == 0 && one.isFreerThan(other);
     }
 
     /** How many outcomes this instance lags behind the most advanced one. */

@@ -430,6 +430,10 @@ public final class ReleaseAgent {
         return arbitration.stallNanos;
     }
 
+    PendingQueries queries() {
+        return pendingQueries;
+    }
+
     public ReleaseCycle cycle() {
         return cycle;
     }

@@ -119,7 +119,7 @@ public final class NeededRebuild {
                     JobSteps.await(execution.release().checkpoints().lastReleased(), this::isStopped);
             Attempt attempt = new Attempt(result, execution.feed().decisions().lastIndex());
             List<Instance> waiting = execution.instances().stream()
-                    .filter(each -> canHelp(each, attempt) && wantsState(each))
+                    .filter(each -> canHelp(each, attempt) && wantsState(each, result))
                     .toList();
             if (releases.idleNanos(result.sequence(), System.nanoTime()) < STANDSTILL_NANOS || waiting.isEmpty()) {
                 return;
@@ -157,13 +157,13 @@ public final class NeededRebuild {
         return isStopped || execution.mostAdvanced().isEnded();
     }
 
-    /** A stalled instance is given up only if enough others exist to have computed the results without it. */
-    private boolean wantsState(Instance instance) {
+    /** A stalled instance may be slow and right, so it is given up only if enough others can confirm the state. */
+    private boolean wantsState(Instance instance, Input.Checkpoint result) {
         if (execution.release().dissents().isOpen(instance)) {
             return false;
         }
-        boolean isSpare = execution.instances().size()
-                > ReleasePolicy.instancesNeeded(leadership.rules().policy());
+        boolean isSpare = states.witnesses(result).size()
+                >= ReleasePolicy.instancesNeeded(leadership.rules().policy());
         return execution.instances().size() == 1
                 || instance.life().need(nodeRebuild.ownIndex()) == InstanceLife.Need.LATER_STATE
                 || isSpare
@@ -247,9 +247,12 @@ public final class NeededRebuild {
         return execution.isUnloaded() ? StateVote.MISSING : StateVote.NO_SAY;
     }
 
-    private static List<List<StateVote>> votes(Map<String, Peer.ReleasedStateReport> reports) {
+    /** A stalled node may be slow and right, so it gives up its state only for that of most voters. */
+    private List<List<StateVote>> votes(Map<String, Peer.ReleasedStateReport> reports) {
+        boolean needsMostVoters = execution.isStalled();
         return reports.values().stream()
-                .map(report -> List.of(PeerCodec.decode(report.getVote())))
+                .map(report -> PeerCodec.decode(report.getVote()))
+                .map(vote -> List.of(needsMostVoters && vote.equals(StateVote.NO_SAY) ? StateVote.MISSING : vote))
                 .toList();
     }
 

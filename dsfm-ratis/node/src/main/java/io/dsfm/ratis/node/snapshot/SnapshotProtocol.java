@@ -231,6 +231,9 @@ public final class SnapshotProtocol implements AutoCloseable {
         updates.add(() -> {
             if (turns != null) {
                 turns.onSupplyRequested(from);
+                if (snapshots.trials.hasRefusedUntried(from)) {
+                    turns.onCopyRefused();
+                }
             }
         });
         return supply.onRequest(request.getIndex()).thenApply(PeerCodec::encode);

@@ -296,6 +296,11 @@ final class SnapshotTurns {
         }
     }
 
+    /** Records that a member cannot restore a snapshot. Another copy may have the same writer, so the leader writes the next one. */
+    void onCopyRefused() {
+        members.values().forEach(member -> member.strikes = STRIKES_MAX);
+    }
+
     /** Records that the leader needs no snapshot, so that every member gets a new chance with the next one. */
     void onSatisfied() {
         members.values().forEach(member -> member.strikes = 0);

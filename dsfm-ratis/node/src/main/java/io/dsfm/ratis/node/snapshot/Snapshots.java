@@ -562,10 +562,12 @@ public final class Snapshots {
         Taken taken;
         try {
             // First, so that the node is never left with a local snapshot that this one has made stale.
-            local.tryTakeIncremental(
-                    running.steps(),
-                    draft.file().stored().index(),
-                    Files.size(draft.file().file()));
+            if (!writers.isAnyHung()) { // it would hang again
+                local.tryTakeIncremental(
+                        running.steps(),
+                        draft.file().stored().index(),
+                        Files.size(draft.file().file()));
+            }
             beforeSeal.run();
             var sealed = running.seal(draft);
             synchronized (directoryLock) {

@@ -201,6 +201,12 @@ final class TrialRestores {
         failures.putIfAbsent(build(), 0);
     }
 
+    /** Whether a member cannot restore a snapshot although the build has passed its trial, so that one node's writer is suspect. */
+    boolean hasRefusedUntried(String node) {
+        Peer.Trials report = members.get(node);
+        return report != null && !report.getRefusal().isEmpty() && !hasSeveralVariants() && !isUntried();
+    }
+
     /** Fails early if this build's snapshots are known not to restore. */
     void requireHope(Kind kind) throws IOException {
         if (kind == Kind.BESIDE || !isUntried()) {

@@ -159,7 +159,13 @@ final class MachineSlot {
         changeJars(jars.running(expected), undo);
         settle(expected, index, undo);
         if (isUnused && version != expected && version != Versions.ANY) {
-            use(expected);
+            try {
+                use(expected);
+            } catch (VersionException e) {
+                throw e;
+            } catch (Throwable e) {
+                throw failure("cannot create a state machine: version=" + expected, e);
+            }
             undo.clear();
             forgetBefore(Long.MAX_VALUE);
         }

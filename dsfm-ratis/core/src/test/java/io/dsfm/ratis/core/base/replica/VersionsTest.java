@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dsfm.ratis.core.base.key.KeyStorage;
 import io.dsfm.ratis.core.base.log.Batches;
 import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.machine.ExecutionException;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.base.machine.VersionException;
 import io.dsfm.ratis.core.base.outcome.Outcome;
@@ -27,6 +28,9 @@ import org.junit.jupiter.api.Test;
 final class VersionsTest {
 
     private static final long CLIENT = 7;
+
+    /** The version whose machine cannot be created. */
+    private static final int BROKEN = 77;
 
     /** Version 2 counts what it has executed, in counter 0. */
     private static final class Next extends RevertibleCounters {
@@ -64,6 +68,7 @@ final class VersionsTest {
                 case 1 -> new RevertibleCounters();
                 case 2 -> new Next();
                 case 3 -> new Plain();
+                case BROKEN -> throw new IllegalStateException("injected");
                 default -> throw new VersionException(version);
             };
         }
@@ -119,6 +124,13 @@ final class VersionsTest {
         add(1, 5);
 
         assertThat(versions.used).isEqualTo(2);
+    }
+
+    @Test
+    void aFailureToCreateTheLogsFirstVersionCostsOnlyTheInstance() {
+        assertThatThrownBy(() -> driver.execute(new Batches().add(new Input.Running(BROKEN))))
+                .isInstanceOf(ExecutionException.class)
+                .hasRootCauseMessage("injected");
     }
 
     @Test

@@ -72,6 +72,10 @@ final class StateJudge {
 
     private long disputedNanos;
     private boolean isAlarmRaised;
+
+    /** Whether an instance that has shown no fault was behind during this poll. It may yet break a tie. */
+    private boolean hasLagging;
+
     private CompletableFuture<?> halt = CompletableFuture.completedFuture(null);
 
     StateJudge(
@@ -100,6 +104,9 @@ final class StateJudge {
         if (disputed != null && isMoot(disputed, decisions)) {
             endDispute();
         }
+        hasLagging = poll != null && hasLagging
+                || execution.instances().stream()
+                        .anyMatch(each -> !each.isTrusted() && each.life().mayBeRight());
         StatePoll current = poll == null ? nextPoll(decisions, nowNanos) : poll;
         poll = current;
         if (current == null) {
@@ -212,6 +219,7 @@ final class StateJudge {
         // A halt names a sequence. Before the first input, the dispute itself keeps the node from serving.
         if (!trustsLeader
                 && count.isTie()
+                && !hasLagging
                 && point.sequence() > 0
                 && execution.release().isLeader()
                 && halt.isDone()) {
