@@ -142,7 +142,7 @@ final class FaultyVariantTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a+b+c", "a b c"})
+    @ValueSource(strings = {"b+a+c", "a b c"})
     void readersThatHangInOneWritersSnapshotStillAcceptEachOthers(String layout) throws Exception {
         start("earliest", layout);
         bugs.plant("a", "writeSnapshot", Symptom.INVERTS);
@@ -336,12 +336,11 @@ final class FaultyVariantTest {
     @CsvSource({"agree:2, a+b+c", "majority, a b c"})
     void twoSlowVariantsDoNotCopyTheQuickOne(String policy, String layout) throws Exception {
         start(policy, layout);
-        submit("drift a");
         submit("hang b");
 
         CompletableFuture<Result> waiting = client.submit(LedgerMachine.input("hang c"));
 
-        // Only a copy of the wrong state could supply this result. A node gives up a call after about seven seconds.
+        // Only a copy of the unconfirmed state could supply this result. A node gives up a call after about seven seconds.
         long seconds = group.isRunning("n2") ? 12 : 5;
         assertThatThrownBy(() -> waiting.get(seconds, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
         bugs.close();
