@@ -340,9 +340,13 @@ final class FaultyVariantTest {
 
         CompletableFuture<Result> waiting = client.submit(LedgerMachine.input("hang c"));
 
-        // Only a copy of the unconfirmed state could supply this result. A node gives up a call after about seven seconds.
-        long seconds = group.isRunning("n2") ? 12 : 5;
-        assertThatThrownBy(() -> waiting.get(seconds, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+        var checkpoints =
+                execution(group.isRunning("n2") ? "n2" : "n1").release().checkpoints();
+        eventually(
+                "the result needs the first slow instance",
+                () -> group.isRunning("n2") ? checkpoints.lacksMajority() : checkpoints.isBlocked());
+        // Only a copy of the unconfirmed state could supply it.
+        assertThatThrownBy(() -> waiting.get(4, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
         bugs.close();
         await(waiting);
     }
@@ -376,6 +380,7 @@ final class FaultyVariantTest {
             group.lead("n1");
             group.compact("n2");
             ofFollower.plant("a", "writeSnapshot", Symptom.FORGETS);
+            submit("second");
             group.compact("n1");
 
             group.with(bugs.catalog()).join("n3", "a");
