@@ -244,7 +244,9 @@ final class StuckCallTest {
         try (TestGroup group = group("plain+other");
                 GroupClient client = group.client()) {
             get(client.submit(input("one")));
-            group.digestsAt(1); // so that the first instance is asked
+            group.digestsAt(1);
+            var all = group.node("n1").parts().execution().instances();
+            eventually("the first instance would be asked", () -> !all.get(1).isFreerThan(all.get(0)));
 
             assertThat(ByteBuffer.wrap(get(client.query(input("wait")))).getLong())
                     .isEqualTo(1);

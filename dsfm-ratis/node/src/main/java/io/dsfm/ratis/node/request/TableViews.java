@@ -14,7 +14,9 @@ import io.dsfm.ratis.stored.tables.RowSource;
 import io.dsfm.ratis.stored.tables.SnapshotRows;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.statemachine.Freezable;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -209,9 +211,27 @@ public final class TableViews {
                     }
                 });
             } else {
-                RowSource source = rows == null ? new SnapshotRows(temporary, replica.machine()::writeSnapshot) : rows;
+                RowSource source =
+                        rows == null ? new SnapshotRows(temporary, out -> writeSnapshot(instance, replica, out)) : rows;
                 tables.complete(new FrozenTables(origin, timers, source));
             }
+        }
+
+        /** Shows progress, so that a long copy is not taken for a hang. */
+        private void writeSnapshot(Instance instance, Replica replica, OutputStream target) throws IOException {
+            replica.machine().writeSnapshot(new FilterOutputStream(target) {
+                @Override
+                public void write(int value) throws IOException {
+                    instance.onTaskStep();
+                    target.write(value);
+                }
+
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    instance.onTaskStep();
+                    target.write(bytes, offset, length);
+                }
+            });
         }
 
         void expire() {

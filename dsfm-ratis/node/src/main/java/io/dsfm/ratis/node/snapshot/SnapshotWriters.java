@@ -59,14 +59,19 @@ final class SnapshotWriters {
         return isBest ? slowest : all.get(0);
     }
 
-    /** Returns the instances that may try a writer's snapshot: those of other variants or, if there are none, all. */
-    synchronized List<Instance> readersOf(@Nullable Instance writer) {
+    /**
+     * Returns the instances that may try a writer's snapshot: those of other variants or, if there are none, all.
+     *
+     * @param isSpareInUse whether an earlier trial is still running, and may be the call that hangs
+     */
+    synchronized List<Instance> readersOf(@Nullable Instance writer, boolean isSpareInUse) {
         List<Instance> others = healthy().stream()
                 .filter(each -> (writer == null || differ(each, writer)) && !selfRefused.contains(each))
+                .sorted(Comparator.comparing((Instance each) -> isHungReading(each)))
                 .toList();
         List<Instance> readers = others.isEmpty() ? healthy() : others;
         // Another node's file is tried on a spare machine, which does not need the instance whose write hangs.
-        return readers.isEmpty() && writer == null
+        return readers.isEmpty() && writer == null && !isSpareInUse
                 ? execution.instances().stream().filter(Instance::isTrusted).toList()
                 : readers;
     }

@@ -274,7 +274,7 @@ final class TrialRestores {
     private Instance findReader(Kind kind, Path file, @Nullable Instance writer, JobSteps steps) throws IOException {
         steps.report(() -> "trying to restore the snapshot");
         List<String> refusals = new ArrayList<>();
-        List<Instance> readers = writers.readersOf(writer);
+        List<Instance> readers = writers.readersOf(writer, spares.get() > 0);
         for (Instance reader : readers) {
             boolean isForeign = writer == null || SnapshotWriters.differ(reader, writer);
             String refusal = writer != null && writers.isHungReading(reader, writer)

@@ -88,7 +88,7 @@ public final class Restore {
         this.until = until;
     }
 
-    /** Lets the node's other variants try the snapshot that this restore writes. Without any, its writer does. */
+    /** Lets the node's other variants try the snapshot that this restore writes. Its writer always does. */
     public Restore checkingWith(List<StateMachineProvider> variantsOfNode) {
         variants = List.copyOf(variantsOfNode);
         return this;
@@ -131,7 +131,7 @@ public final class Restore {
             Path jars = config.network().deploy() ? config.dataDirectory() : temporary.path();
             Written written = replayAndWrite(backup, name, jars, directory.path());
             WrittenSnapshot snapshot = written.snapshot();
-            snapshot.requireRestores(readersOf(snapshot, jars));
+            snapshot.requireRestores(readersOf(snapshot, jars), config.arbiter().stall());
             directory.finish(snapshot.identity().specificationVersion());
             return written.restored();
         }

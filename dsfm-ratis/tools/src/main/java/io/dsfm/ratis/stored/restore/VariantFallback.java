@@ -38,7 +38,7 @@ public final class VariantFallback {
             LOG.warn("trying another variant: {}", failure.getMessage());
             try {
                 return run(others, attempt);
-            } catch (RestoreException next) {
+            } catch (Exception | LinkageError next) { // that variant may not even run in this process
                 LOG.warn("no other variant succeeds: {}", next.getMessage());
                 throw failure;
             }

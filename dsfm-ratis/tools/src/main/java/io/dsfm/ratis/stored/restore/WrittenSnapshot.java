@@ -3,17 +3,27 @@ package io.dsfm.ratis.stored.restore;
 import io.dsfm.ratis.application.version.ProviderVersions;
 import io.dsfm.ratis.core.base.machine.RestoreFailure;
 import io.dsfm.ratis.core.base.machine.VersionException;
+import io.dsfm.ratis.core.base.machine.WatchedInput;
 import io.dsfm.ratis.core.base.replica.Replica;
+import io.dsfm.ratis.core.fault.recovery.Headway;
 import io.dsfm.ratis.stored.replay.LimitFailures;
 import io.dsfm.ratis.stored.replay.ReplayEngine;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.support.disk.KeyFile;
+import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,49 +31,84 @@ import org.slf4j.LoggerFactory;
 record WrittenSnapshot(Path file, SnapshotFile.Identity identity, StateMachineProvider writer) {
     private static final Logger LOG = LoggerFactory.getLogger(WrittenSnapshot.class);
 
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     /**
-     * Returns once another variant has restored the file. A single refusal may be that reader's fault, so the writer then decides.
+     * Returns if the writer restores the file, unless two other variants refuse it and none accepts it. A single refusal may be that
+     * reader's fault.
      *
      * @param readers one build of each other variant
+     * @param patience how long one of those may read nothing before it is left behind
      */
-    void requireRestores(List<StateMachineProvider> readers) throws RestoreException {
+    void requireRestores(List<StateMachineProvider> readers, Duration patience) throws RestoreException {
         if (!writer.callTimeLimit().isZero()) {
             return; // a service has no snapshot code of its own
+        }
+        Optional<Throwable> own = refusalOf(writer, () -> {});
+        if (own.isPresent()) {
+            throw refused(List.of(describe(writer, own.get())));
+        }
+        if (readers.size() < 2) {
+            return;
         }
         List<String> refusals = new ArrayList<>();
         for (StateMachineProvider reader : readers) {
             try {
-                Optional<String> refusal = refusalOf(reader);
+                Optional<Throwable> refusal = awaitRefusalOf(reader, patience);
                 if (refusal.isEmpty()) {
                     return;
                 }
-                refusals.add(refusal.get());
-            } catch (RuntimeException | LinkageError e) {
-                LOG.warn("a variant cannot try the snapshot: variant={}, {}", reader.variant(), e.toString());
+                boolean lacksHeap = refusal.get() instanceof OutOfMemoryError
+                        && Restore.mayExceedHeap(file.toFile().length());
+                if (!lacksHeap) {
+                    refusals.add(describe(reader, refusal.get()));
+                }
+            } catch (CompletionException e) {
+                LOG.warn("a variant cannot try the snapshot: variant={}, {}", reader.variant(), e.getMessage());
             }
         }
-        if (refusals.size() < 2) {
-            Optional<String> refusal = refusalOf(writer);
-            if (refusal.isEmpty()) {
-                return;
-            }
-            refusals.add(refusal.get());
+        if (refusals.size() >= 2) {
+            throw refused(refusals);
         }
-        throw RestoreException.ofWriter(writer, "it does not restore: " + String.join("; ", refusals));
+    }
+
+    private RestoreException refused(List<String> refusals) {
+        return RestoreException.ofWriter(writer, "it does not restore: " + String.join("; ", refusals));
+    }
+
+    private static String describe(StateMachineProvider reader, Throwable refusal) {
+        return "reader=" + reader.variant() + ": " + RestoreFailure.describe(refusal) + LimitFailures.advice(refusal);
+    }
+
+    /** Throws a {@link CompletionException} if the reader gives no verdict. */
+    private Optional<Throwable> awaitRefusalOf(StateMachineProvider reader, Duration patience) {
+        AtomicLong reads = new AtomicLong();
+        CompletableFuture<Optional<Throwable>> verdict = CompletableFuture.supplyAsync(
+                () -> refusalOf(reader, reads::incrementAndGet), task -> Daemons.start("trial-restore", task));
+        Headway headway = new Headway();
+        while (!verdict.isDone()) {
+            if (headway.idleNanos(reads.get(), System.nanoTime()) > patience.toNanos()) {
+                verdict.completeExceptionally(new TimeoutException("it makes no progress"));
+            }
+            LockSupport.parkNanos(CHECK_NANOS);
+        }
+        return verdict.join();
     }
 
     /** Throws only if the machine cannot be created, or is not of the snapshot's jar. */
-    private Optional<String> refusalOf(StateMachineProvider reader) {
+    private Optional<Throwable> refusalOf(StateMachineProvider reader, Runnable onRead) {
         Replica replica = new ProviderVersions(List.of(reader))
                 .replica(identity.specificationVersion(), ReplayEngine.OUTPUT_BYTES_MAX, new KeyFile());
         try (replica) {
-            SnapshotFile.read(file, identity, replica::restoreSnapshot);
+            SnapshotFile.read(
+                    file,
+                    identity,
+                    (version, in) -> replica.restoreSnapshot(version, new WatchedInput(in, bytes -> onRead.run())));
             return Optional.empty();
         } catch (VersionException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) {
-            return Optional.of(
-                    "reader=" + reader.variant() + ": " + RestoreFailure.describe(e) + LimitFailures.advice(e));
+            return Optional.of(e);
         }
     }
 }
