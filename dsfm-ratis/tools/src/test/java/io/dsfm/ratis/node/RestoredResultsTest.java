@@ -264,7 +264,7 @@ final class RestoredResultsTest {
         try (backup;
                 TestGroup group = new TestGroup(directory.resolve("new-" + ++restores), variant)) {
             StateMachineProvider provider =
-                    variant.equals("drifting") ? new DriftingLedger(3) : LedgerMachine.provider(variant);
+                    variant.equals("drifting") ? new DriftingLedger(3, true) : LedgerMachine.provider(variant);
             Restore restore = new Restore(group.config("n1"), "test.yaml", provider, List.of(), until);
             Restored restored = restore.run(backup, Path.of("test.backup"));
             isStateChecked = restore.isStateChecked();
