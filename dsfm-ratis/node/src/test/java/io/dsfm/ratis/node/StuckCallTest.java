@@ -252,6 +252,8 @@ final class StuckCallTest {
                     .isEqualTo(1);
 
             assertThat(stuck).hasSize(1);
+            // The client's retry may have been answered before the deadline.
+            eventually("the query is abandoned", () -> all.get(0).rebuilds() > 0);
             releaseAbandonedThreads();
         }
     }
