@@ -122,10 +122,17 @@ final class FaultyMachine {
                 case CORRUPTING ->
                     altered = new Call(call.number(), call.flags(), 0, 0, bugs.error()).replacingIn(input);
                 case THROWING -> altered = new Call(call.number(), Call.THROWS, 0, 0, 0).replacingIn(input);
-                case HANGING, SLOW -> obstruct(bug);
+                case HANGING -> hangWithoutResult();
+                case SLOW -> obstruct(bug);
             }
         }
         return altered;
+    }
+
+    /** If the call returned when its node begins to stop, the group could still release its result, and then no longer skip it. */
+    private void hangWithoutResult() {
+        bugs.end.join();
+        throw new PlantedException();
     }
 
     private @Nullable Object callWrongly(String name, Object target, Method method, Object[] arguments)
