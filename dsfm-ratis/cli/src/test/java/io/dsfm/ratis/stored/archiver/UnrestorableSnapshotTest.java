@@ -16,6 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** The application writes a snapshot whose checksums are right, but which does not restore. */
 @Tag("slow")
@@ -70,6 +72,28 @@ final class UnrestorableSnapshotTest extends ArchivedNodeFixture {
         client = GroupClient.connect(
                 ClientOptions.builder(address).deadline(Duration.ofMinutes(1)).build());
         assertThat(submit("x").get().reply()).asString().isEqualTo("778");
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void aRestoreFromAPipeSucceedsIfOnlyTheWriterCannotReadItsSnapshot() throws Exception {
+        start("first");
+        submit("one").get();
+        String backup = directory.resolve("backup").toString();
+        output(0, run("backup", backup));
+        String source = SOURCE.formatted(1, 1).replace("\"plain\"", "\"unreading\"");
+        build("unreading", source.replace("readLong();", "readLong() + 1;"));
+        Path config = config("again", "first");
+        String writer = "{variant: unreading, jar: '" + jars.resolve("unreading.jar") + "'}, {variant: plain";
+        Files.writeString(config, Files.readString(config).replace("{variant: plain", writer));
+        String pipe = directory.resolve("pipe").toString();
+        assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+        Process feeder = new ProcessBuilder("cp", backup, pipe).start();
+
+        CommandRun restore = CommandRun.of("restore", pipe, "--config", config.toString());
+
+        feeder.destroy();
+        assertThat(output(0, restore)).contains("live: sequence=1,");
     }
 
     @Test

@@ -34,27 +34,25 @@ record WrittenSnapshot(Path file, SnapshotFile.Identity identity, StateMachinePr
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /**
-     * Returns if the writer restores the file, unless two other variants refuse it and none accepts it. A single refusal may be that
-     * reader's fault.
+     * Returns if another variant restores the file. Otherwise the writer must restore it, and at most one other variant may refuse
+     * it, since a single refusal may be that reader's fault.
      *
      * @param readers one build of each other variant
-     * @param patience how long one of those may read nothing before it is left behind
+     * @param timeout how long one of those may read nothing before it is left behind
      */
-    void requireRestores(List<StateMachineProvider> readers, Duration patience) throws RestoreException {
+    void requireRestores(List<StateMachineProvider> readers, Duration timeout) throws RestoreException {
         if (!writer.callTimeLimit().isZero()) {
             return; // a service has no snapshot code of its own
         }
         Optional<Throwable> own = refusalOf(writer, () -> {});
-        if (own.isPresent()) {
-            throw refused(List.of(describe(writer, own.get())));
-        }
-        if (readers.size() < 2) {
+        if (own.isEmpty() && readers.size() < 2) {
             return;
         }
         List<String> refusals = new ArrayList<>();
+        own.ifPresent(refusal -> refusals.add(describe(writer, refusal)));
         for (StateMachineProvider reader : readers) {
             try {
-                Optional<Throwable> refusal = awaitRefusalOf(reader, patience);
+                Optional<Throwable> refusal = awaitRefusalOf(reader, timeout);
                 if (refusal.isEmpty()) {
                     return;
                 }
@@ -67,7 +65,7 @@ record WrittenSnapshot(Path file, SnapshotFile.Identity identity, StateMachinePr
                 LOG.warn("a variant cannot try the snapshot: variant={}, {}", reader.variant(), e.getMessage());
             }
         }
-        if (refusals.size() >= 2) {
+        if (own.isPresent() || refusals.size() >= 2) {
             throw refused(refusals);
         }
     }
@@ -81,13 +79,13 @@ record WrittenSnapshot(Path file, SnapshotFile.Identity identity, StateMachinePr
     }
 
     /** Throws a {@link CompletionException} if the reader gives no verdict. */
-    private Optional<Throwable> awaitRefusalOf(StateMachineProvider reader, Duration patience) {
+    private Optional<Throwable> awaitRefusalOf(StateMachineProvider reader, Duration timeout) {
         AtomicLong reads = new AtomicLong();
         CompletableFuture<Optional<Throwable>> verdict = CompletableFuture.supplyAsync(
                 () -> refusalOf(reader, reads::incrementAndGet), task -> Daemons.start("trial-restore", task));
         Headway headway = new Headway();
         while (!verdict.isDone()) {
-            if (headway.idleNanos(reads.get(), System.nanoTime()) > patience.toNanos()) {
+            if (headway.idleNanos(reads.get(), System.nanoTime()) > timeout.toNanos()) {
                 verdict.completeExceptionally(new TimeoutException("it makes no progress"));
             }
             LockSupport.parkNanos(CHECK_NANOS);
