@@ -384,7 +384,7 @@ final class FaultyVariantTest {
             group.compact("n1");
 
             group.with(bugs.catalog()).join("n3", "a");
-            var unused = CompletableFuture.runAsync(() -> addAsObserver("n3"));
+            var unused = CompletableFuture.runAsync(() -> addMember("n3"));
 
             eventually(
                     "the new member has the state",
@@ -394,7 +394,7 @@ final class FaultyVariantTest {
         }
     }
 
-    private void addAsObserver(String node) {
+    private void addMember(String node) {
         try {
             group.change(MemberAction.ADD_MEMBER, node);
         } catch (Exception e) {

@@ -152,13 +152,13 @@ final class JobSteps {
     }
 
     /** Returns the instances whose code has read and written nothing for this long. One thread calls it periodically. */
-    List<Instance> hungIn(long patienceNanos) {
+    List<Instance> hungIn(long hangNanos) {
         List<Instance> running = List.copyOf(called); // read before the steps
         long idleNanos = idleNanos();
         if (idleNanos == 0) {
             running.forEach(Instance::onTaskStep);
         }
-        return idleNanos > patienceNanos ? running : List.of();
+        return idleNanos > hangNanos ? running : List.of();
     }
 
     /** Describes a state that stays with its instance. Call it on the instance's thread, before the snapshot takes its digest. */

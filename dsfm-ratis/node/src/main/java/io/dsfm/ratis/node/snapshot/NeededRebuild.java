@@ -46,7 +46,7 @@ public final class NeededRebuild {
     private static final Logger LOG = LoggerFactory.getLogger(NeededRebuild.class);
 
     /** While results are released more often than this, an ordinary snapshot will do, and costs no replay. */
-    private static final long STANDSTILL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long IDLE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(300);
 
     private static final long STOP_MILLIS = 2_000;
 
@@ -121,7 +121,7 @@ public final class NeededRebuild {
             List<Instance> waiting = execution.instances().stream()
                     .filter(each -> canHelp(each, attempt) && wantsState(each, result))
                     .toList();
-            if (releases.idleNanos(result.sequence(), System.nanoTime()) < STANDSTILL_NANOS || waiting.isEmpty()) {
+            if (releases.idleNanos(result.sequence(), System.nanoTime()) < IDLE_NANOS_MIN || waiting.isEmpty()) {
                 return;
             }
             boolean isDone = execution.instances().size() > 1 ? tryFromOwn(result, waiting) : tryFromVoters(result);

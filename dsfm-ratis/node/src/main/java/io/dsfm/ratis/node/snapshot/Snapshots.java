@@ -89,7 +89,7 @@ public final class Snapshots {
     private long failures;
 
     /** How long a variant may show no progress before another takes over. It doubles each time, since the first may only be slow. */
-    private long patienceNanos;
+    private long hangNanos;
 
     /** Why the last writer has failed, until the needs are settled. */
     private volatile @Nullable Throwable writeFailure;
@@ -142,7 +142,7 @@ public final class Snapshots {
         this.releasedStates = new ReleasedStates(execution, store);
         this.writers = new SnapshotWriters(execution);
         this.trials = new TrialRestores(execution, store, writers, local.buildOfVersion);
-        this.patienceNanos = HANG_STALLS * execution.release().stallNanos();
+        this.hangNanos = HANG_STALLS * execution.release().stallNanos();
     }
 
     /** Makes each later snapshot wait for a majority to confirm its state. */
@@ -232,14 +232,14 @@ public final class Snapshots {
 
     /** The job's thread cleans up after itself if the call ever returns. */
     private void abandonIfHung() {
-        List<Instance> hung = job == null ? List.of() : job.steps().hungIn(patienceNanos);
+        List<Instance> hung = job == null ? List.of() : job.steps().hungIn(hangNanos);
         if (job == null || hung.isEmpty() || !trials.hasSeveralVariants()) {
             return;
         }
         LOG.warn(
                 "a snapshot makes no progress, trying another variant: instances={}, millis={}",
                 hung,
-                TimeUnit.NANOSECONDS.toMillis(patienceNanos));
+                TimeUnit.NANOSECONDS.toMillis(hangNanos));
         for (Instance instance : hung) {
             if (job.isReadBeside(instance)) {
                 writers.onHungReading(
@@ -248,7 +248,7 @@ public final class Snapshots {
                 writers.onHung(instance, Objects.requireNonNull(jobThread));
             }
         }
-        patienceNanos *= 2;
+        hangNanos *= 2;
         job.cancel();
         job = null;
         jobThread = null;

@@ -62,8 +62,8 @@ final class TrialSupply {
         if (reader == null) {
             return report(Verdict.SAME_VARIANT);
         }
-        long patienceNanos = Snapshots.HANG_STALLS * execution.release().stallNanos();
-        if (running.values().stream().anyMatch(each -> each.steps().idleNanos() <= patienceNanos)) {
+        long hangNanos = Snapshots.HANG_STALLS * execution.release().stallNanos();
+        if (running.values().stream().anyMatch(each -> each.steps().idleNanos() <= hangNanos)) {
             return report(Verdict.PENDING);
         }
         // The hang may be the fault of the file's writer, so other members still get their trials.
