@@ -29,4 +29,15 @@ public interface LogReader {
     long lastIndex();
 
     long committedIndex();
+
+    /**
+     * Rereads the entries from {@code fromIndex} on from their file, up to about {@code bytesMax}. If they are damaged, the
+     * node repairs its log by itself, as it does after a failed {@link #read}.
+     *
+     * @return the index at which to continue, or -1 at the end of the log
+     * @throws IOException if the file cannot be opened for a reason other than damage
+     */
+    default long verify(long fromIndex, int bytesMax) throws IOException {
+        return -1;
+    }
 }

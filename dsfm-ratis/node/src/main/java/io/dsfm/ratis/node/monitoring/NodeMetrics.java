@@ -25,6 +25,7 @@ import io.dsfm.ratis.raft.Durability;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.tls.NodeTls;
 import java.io.File;
 import java.nio.file.Path;
@@ -188,6 +189,7 @@ public final class NodeMetrics extends MetricRegistry {
         File file = directory.toFile(); // File reports 0 instead of throwing
         add("disk.freeBytes", file::getUsableSpace);
         add("disk.bytes", file::getTotalSpace);
+        add("disk.damagedFiles", new DamagedFiles(directory)::count);
         add("snapshots.failures", problems::failures);
         add("snapshots.failing", () -> problems.isOwnFailing() ? 1 : 0);
         add("snapshots.index", store::latestIndex);

@@ -89,9 +89,10 @@ public record OldestData(SnapshotStore store, Execution execution, LongSupplier 
                 store.directory().storage().toAbsolutePath().getParent()));
     }
 
-    /** Lists damaged snapshots, and those that have not arrived completely. */
+    /** Lists damaged files, and snapshots that have not arrived completely. */
     List<Path> setAside() throws IOException {
         List<Path> files = FileTree.list(store.directory().snapshots(), "*.{damaged,corrupt*}");
+        files.addAll(store.directory().damagedFiles().files());
         for (Path transfer : FileTree.list(store.directory().temporary(), "snapshot-*")) {
             files.addAll(FileTree.files(transfer));
         }

@@ -6,6 +6,7 @@ import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -327,6 +328,7 @@ public final class SegmentLog implements RaftLog {
                 }
             } catch (IOException e) {
                 if (removals == removalsBefore) {
+                    place.file().onUnreadable(e);
                     throw new RaftLogIOException(
                             "cannot read a log entry: index=" + index + ", file="
                                     + place.file().path(),
@@ -334,6 +336,45 @@ public final class SegmentLog implements RaftLog {
                 }
             }
         }
+    }
+
+    /** Rereads flushed records of one segment, bypassing the caches. Returns the next index, or -1 at the end. */
+    public long verify(long fromIndex, int bytesMax) throws IOException {
+        SegmentPath file;
+        List<Integer> bounds = new ArrayList<>();
+        long nextIndex;
+        long removalsBefore;
+        synchronized (this) {
+            nextIndex = Math.max(fromIndex, segments.firstIndex());
+            if (!isOpen || !segments.contains(nextIndex) || nextIndex > flushIndex.get()) {
+                return INVALID_LOG_INDEX;
+            }
+
+            Segment segment = segments.of(nextIndex);
+            long lastIndex = Math.min(segment.lastIndex(), flushIndex.get());
+            int start = segment.position(nextIndex);
+            bounds.add(start);
+            do {
+                nextIndex++;
+                bounds.add(segment.position(nextIndex));
+            } while (nextIndex <= lastIndex && segment.position(nextIndex) - start < bytesMax);
+            file = segment.file;
+            removalsBefore = removals;
+        }
+
+        try {
+            file.verify(bounds);
+        } catch (IOException e) {
+            if (removals == removalsBefore && !file.onUnreadable(e)) {
+                throw e;
+            }
+        }
+        return nextIndex;
+    }
+
+    /** The last index of the newest segment that a read has found damaged, or -1. */
+    public synchronized long damagedThrough() {
+        return segments.damagedThrough();
     }
 
     @Override

@@ -52,6 +52,14 @@ final class Segments {
         return all.stream().mapToLong(Segment::sizeBytes).sum();
     }
 
+    long damagedThrough() {
+        return all.stream()
+                .filter(segment -> segment.file.isDamaged())
+                .mapToLong(Segment::lastIndex)
+                .max()
+                .orElse(RaftLog.INVALID_LOG_INDEX);
+    }
+
     boolean contains(long index) {
         return !isEmpty() && firstIndex() <= index && index <= lastIndex();
     }

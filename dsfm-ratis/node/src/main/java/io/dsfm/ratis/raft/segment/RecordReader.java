@@ -147,7 +147,7 @@ public final class RecordReader {
     }
 
     /** Whether the last four bytes of a record are the checksum of the rest. */
-    static boolean hasValidChecksum(byte[] bytes, int offset, int length) {
+    public static boolean hasValidChecksum(byte[] bytes, int offset, int length) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, offset, length - CRC_BYTES);
         return (int) crc.getValue() == ByteBuffer.wrap(bytes).getInt(offset + length - CRC_BYTES);

@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.log.InputBatchCodec;
 import io.dsfm.ratis.core.race.UncommittedTail;
 import io.dsfm.ratis.raft.LogReader;
+import io.dsfm.ratis.raft.log.SegmentLog;
 import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
@@ -61,6 +62,11 @@ record RatisLogReader(RatisReplica log) implements LogReader {
     @Override
     public long committedIndex() {
         return entries().getLastCommittedIndex();
+    }
+
+    @Override
+    public long verify(long fromIndex, int bytesMax) throws IOException {
+        return ((SegmentLog) entries()).verify(fromIndex, bytesMax);
     }
 
     private RaftLog entries() {

@@ -2,6 +2,7 @@ package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,11 @@ public record RaftDirectory(Path path) {
     /** Ratis's storage directory, which contains this one. */
     public Path storage() {
         return Objects.requireNonNull(path.getParent());
+    }
+
+    /** Where the node that owns this directory puts its damaged files. */
+    public DamagedFiles damagedFiles() {
+        return new DamagedFiles(Objects.requireNonNull(storage().toAbsolutePath().getParent()));
     }
 
     /** The directory with the log and the {@link StoredVote}. */

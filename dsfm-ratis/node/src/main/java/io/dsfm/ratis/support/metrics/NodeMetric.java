@@ -255,6 +255,10 @@ public enum NodeMetric {
             "snapshots.failing",
             "dsfm_snapshot_failing",
             "1 from a failed portable snapshot until the node takes one or restarts."),
+    DAMAGED_FILES(
+            "disk.damagedFiles",
+            "dsfm_damaged_files_total",
+            "Times that the node has set damaged data aside. The count survives a restart."),
     DISK_FREE("disk.freeBytes", "dsfm_disk_free_bytes", "Free space on the data directory's file system."),
     DISK_SIZE("disk.bytes", "dsfm_disk_bytes", "Size of the data directory's file system."),
     HEAP_LIVE(

@@ -1,0 +1,126 @@
+package io.dsfm.ratis.support.disk;
+
+import io.dsfm.ratis.config.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The subdirectory to which a node moves damaged files. Each finding gets a numbered directory there, so the highest number
+ * counts the findings across restarts. The node never reads these files again.
+ *
+ * <p>Threading: any thread that may block.
+ */
+public record DamagedFiles(Path dataDirectory) {
+    public static final String DIRECTORY = "damaged";
+
+    private static final Logger LOG = LoggerFactory.getLogger(DamagedFiles.class);
+
+    private static final int FINDINGS_MAX = 100;
+
+    /** Beyond this size, a finding is kept only for {@link #AGE_MIN}. */
+    private static final long BYTES_MAX = 1L << 30;
+
+    private static final Duration AGE_MIN = Duration.ofDays(1);
+
+    /** Durably moves a file or directory aside, and returns its new path. A missing file is only counted. */
+    public Path setAside(Path damaged) throws IOException {
+        return setAside(List.of(damaged)).resolve(damaged.getFileName());
+    }
+
+    /** Moves files aside in the given order, as one finding, and returns their new directory. */
+    public Path setAside(List<Path> files) throws IOException {
+        Path finding = newFinding();
+        for (Path file : files) {
+            if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+                Files.move(file, finding.resolve(file.getFileName()));
+                DurableFile.force(finding);
+                DurableFile.force(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+            }
+        }
+
+        LOG.warn("set damaged data aside: files={}, to={}", files, finding);
+        return finding;
+    }
+
+    /** Like {@link #setAside(Path)}, but leaves the file in place, for a caller that replaces it atomically. */
+    public void keepCopy(Path damaged) throws IOException {
+        Path finding = newFinding();
+        try {
+            Files.copy(damaged, finding.resolve(damaged.getFileName()));
+        } catch (IOException e) {
+            LOG.debug("cannot copy a damaged file, which may be missing or unreadable: {}", e.toString());
+        }
+
+        LOG.warn("replacing a damaged or missing file: file={}, copyIn={}", damaged, finding);
+    }
+
+    /** The number of the newest finding; 0 if there is none, or the directory cannot be read. */
+    public long count() {
+        try {
+            return findings().stream().findFirst().map(DamagedFiles::number).orElse(0L);
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    /** Lists all files that were set aside. */
+    public List<Path> files() throws IOException {
+        return FileTree.files(directory());
+    }
+
+    private Path newFinding() throws IOException {
+        synchronized (DamagedFiles.class) { // any component may create an instance
+            Files.createDirectories(directory());
+            deleteOldest();
+            Path finding = Files.createDirectory(directory().resolve(Long.toString(count() + 1)));
+            DurableFile.force(directory());
+            DurableFile.force(dataDirectory);
+            return finding;
+        }
+    }
+
+    private void deleteOldest() throws IOException {
+        List<Path> findings = findings();
+        long oldMillis = System.currentTimeMillis() - AGE_MIN.toMillis();
+        long bytes = 0;
+        for (int i = 0; i < findings.size(); i++) {
+            Path finding = findings.get(i);
+            for (Path file : FileTree.files(finding)) {
+                bytes += file.toFile().length();
+            }
+
+            boolean isOld = Files.getLastModifiedTime(finding).toMillis() < oldMillis;
+            if (i + 1 >= FINDINGS_MAX || i > 0 && isOld && bytes > BYTES_MAX) {
+                FileTree.delete(finding);
+            }
+        }
+    }
+
+    /** Newest first. */
+    private List<Path> findings() throws IOException {
+        if (!Files.isDirectory(directory())) {
+            return List.of();
+        }
+
+        return FileTree.list(directory(), "*").stream()
+                .filter(path -> path.getFileName().toString().matches("\\d{1,18}"))
+                .sorted(Comparator.comparingLong(DamagedFiles::number).reversed())
+                .toList();
+    }
+
+    private static long number(Path finding) {
+        return Long.parseLong(finding.getFileName().toString());
+    }
+
+    private Path directory() {
+        return dataDirectory.resolve(DIRECTORY);
+    }
+}
