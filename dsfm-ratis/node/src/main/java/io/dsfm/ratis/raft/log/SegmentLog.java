@@ -239,7 +239,7 @@ public final class SegmentLog implements RaftLog {
             worker.create(openSegment.file);
         }
         segments.append(entry, recordBytes);
-        segments.evictThrough(Math.min(commitIndex, flushIndex.get()));
+        segments.evictThrough(flushIndex.get());
         metrics.openBytes = openSegment.sizeBytes();
         worker.write(entry, done);
     }

@@ -190,6 +190,23 @@ final class SegmentLogTest {
     }
 
     @Test
+    void entriesOnDiskLeaveTheHeapWithoutACommit() throws Exception {
+        List<LogEntryProto> all = new ArrayList<>(entries(1, 0, 2 * Segments.CACHED_ENTRIES_MAX, 100));
+        append(all);
+        all.add(entry(1, all.size(), 100));
+        append(all);
+
+        assertThat(log.get(0)).isNotSameAs(all.get(0));
+
+        List<LogEntryProto> replaced = new ArrayList<>(all.subList(0, 10));
+        replaced.addAll(entries(2, 10, 2 * Segments.CACHED_ENTRIES_MAX, 90));
+        append(replaced);
+        replaced.add(entry(2, replaced.size(), 90));
+        append(replaced);
+        assertHolds(log, replaced);
+    }
+
+    @Test
     void aFullQueueBlocksAppendsButNotReads() throws Exception {
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(128 << 20));
         restart(-1);
