@@ -4,6 +4,7 @@ import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
 import io.dsfm.ratis.node.group.election.LeaderReturn;
 import io.dsfm.ratis.node.group.election.Leadership;
+import io.dsfm.ratis.node.group.election.StepAside;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.group.membership.MemberChanges;
@@ -79,7 +80,7 @@ final class GroupParts {
         lease = executing.lease();
         Execution execution = executing.execution();
         RatisReplica log = storage.log();
-        peers = new PeerParts(stored, network, log, executing, snapshots, callbacks);
+        peers = new PeerParts(stored, network, storage, executing, snapshots, callbacks);
 
         leadership = new Leadership(
                 log,
@@ -174,10 +175,12 @@ final class GroupParts {
 
     void startTicking(Runnable slowTasks) {
         peers.ticker.start(tick -> events.onTick(tick, slowTasks));
+        storage.disk().start(storage.log().diskCalls(), new StepAside(storage.disk(), leadership));
     }
 
-    void stopTicking() {
+    void stopTicking() throws InterruptedException {
         peers.ticker.stop();
+        storage.disk().stop();
     }
 
     /** Stops accepting entries, and closes the log once it is flushed. */

@@ -152,6 +152,7 @@ final class NodeParts {
         LocalHealth health = new LocalHealth(
                 execution,
                 stored.directory().toFile(),
+                storage.disk(),
                 surroundings.tls(),
                 config.api(),
                 ports::isApiOpen,

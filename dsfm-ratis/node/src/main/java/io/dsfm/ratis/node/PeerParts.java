@@ -33,6 +33,7 @@ import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.AppendGate;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.Raft;
+import io.dsfm.ratis.support.disk.DiskWatch;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.Termination;
@@ -71,11 +72,13 @@ final class PeerParts {
     PeerParts(
             StoredState stored,
             PeerNetwork network,
-            Raft log,
+            StorageParts storage,
             ExecutionParts executing,
             Snapshots snapshots,
             GroupParts.Callbacks callbacks) {
         NodeConfig config = stored.config();
+        Raft log = storage.log();
+        DiskWatch disk = storage.disk();
         String node = config.node();
         Path directory = stored.directory();
         Members members = stored.members();
@@ -96,9 +99,9 @@ final class PeerParts {
         failover = new FastFailover(node, members::voters, log, network, this::isFitToLead, executor, fatal);
         DivisionMonitor division =
                 new DivisionMonitor(config, members, membership, log, Ticker.TICK_MILLIS, callbacks.onRemoved(), fatal);
-        guard = new VoteGuard(node, members, recovery, stored.votes(), log, execution, division, failover);
+        guard = new VoteGuard(node, members, recovery, stored.votes(), log, execution, division, failover, disk);
 
-        sender = new ProgressSender(node, members, network, log, execution, recovery);
+        sender = new ProgressSender(node, members, network, log, execution, recovery, disk);
         boolean isAcknowledging = ReleaseRules.level(config) != ReleaseLevel.COMMITTED;
         progress = new ProgressProtocol(sender, log, execution, recovery, followers, isAcknowledging);
         recoveryPolls = new RecoveryProtocol(sender, members, log, recovery);

@@ -13,6 +13,8 @@ import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.stored.snapshot.SnapshotTransfers;
+import io.dsfm.ratis.support.disk.DiskWatch;
+import java.time.Duration;
 
 /**
  * The Raft log and the snapshot files, with the readers that keep them from being purged.
@@ -21,6 +23,10 @@ import io.dsfm.ratis.stored.snapshot.SnapshotTransfers;
  */
 final class StorageParts {
 
+    /** Leaves time for a transfer or an election within 5 seconds. A longer election timeout raises it. */
+    private static final Duration STALL_MIN = Duration.ofSeconds(2);
+
+    private final DiskWatch disk;
     private final SnapshotProblems snapshotProblems = new SnapshotProblems();
     private final ReplicationDelay replicationDelay;
     private final RatisReplica log;
@@ -32,6 +38,8 @@ final class StorageParts {
     /** Creates the components without opening anything. {@code version} is the version of the node's data. */
     StorageParts(StoredState stored, PeerNetwork network, int version) {
         NodeConfig config = stored.config();
+        Duration electionMin = config.timeouts().electionMin();
+        disk = new DiskWatch(stored.directory(), electionMin.compareTo(STALL_MIN) > 0 ? electionMin : STALL_MIN);
         replicationDelay = ReleaseRules.level(config) == ReleaseLevel.LOCAL
                 ? ReplicationDelay.every(config.timeouts().replicationPause())
                 : ReplicationDelay.NONE;
@@ -41,6 +49,10 @@ final class StorageParts {
         archives = new ArchiveHolds(stored.raft().segments());
         compactedTerms = new CompactedTerms(stored.raft());
         transfers = new SnapshotTransfers(store, snapshotProblems);
+    }
+
+    DiskWatch disk() {
+        return disk;
     }
 
     RatisReplica log() {

@@ -60,6 +60,12 @@ public interface ElectionControl {
      */
     CompletableFuture<Void> transfer(String node, long timeoutMillis);
 
+    /**
+     * Sends nothing more as the leader of {@code term}, as if this node were cut off. The followers then elect another
+     * leader. Any thread; needs neither the replica's lock nor the disk.
+     */
+    void fallSilent(long term);
+
     /** The followers that have replied within the given time, the latest first. Empty unless this node leads. */
     List<String> responsiveFollowers(long silentMillisMax);
 }

@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.fault.recovery.WaitReason;
 import io.dsfm.ratis.network.access.MethodGuard;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.support.disk.DiskWatch;
 import io.dsfm.ratis.tls.NodeTls;
 import java.io.File;
 import java.util.Locale;
@@ -29,6 +30,7 @@ public final class LocalHealth {
 
     private final Execution execution;
     final File directory;
+    private final DiskWatch disk;
     private final @Nullable NodeTls tls;
     final @Nullable Api api;
     private final BooleanSupplier isApiOpen;
@@ -47,6 +49,7 @@ public final class LocalHealth {
     public LocalHealth(
             Execution execution,
             File directory,
+            DiskWatch disk,
             @Nullable NodeTls tls,
             @Nullable Api api,
             BooleanSupplier isApiOpen,
@@ -56,6 +59,7 @@ public final class LocalHealth {
         this.whyUndecided = whyUndecided;
         this.execution = execution;
         this.directory = directory;
+        this.disk = disk;
         this.tls = tls;
         this.api = api;
         this.isApiOpen = isApiOpen;
@@ -80,6 +84,10 @@ public final class LocalHealth {
 
     @Nullable
     Wait problem() {
+        DiskWatch.Fault fault = disk.fault();
+        if (fault != null && !isDiskFull) { // first, because it can cause the other problems
+            return new Wait(fault.hasFailed() ? WaitReason.DISK_FAILED : WaitReason.DISK_STALLED, fault.text());
+        }
         Wait held = execution.release().problem();
         if (held != null) {
             return held;

@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
  * metric and the live page all report it. A node is ready if it
  *
  * <ul>
- *   <li>counts for the quorum, or is an observer: it has its data, a healthy instance and disk space;
+ *   <li>counts for the quorum, or is an observer: it has its data, a healthy instance and a working disk with space;
  *   <li>has caught up, and has heard from a leader recently or leads a quorum ({@link CatchUpProtocol});
  *   <li>can accept connections, also at its API port if it has one;
- *   <li>as the leader, has enough instances for the release policy, and releases results while inputs are pending.
+ *   <li>as the leader, has enough instances for the release policy, releases results while inputs are pending, and
+ *       commits its entries.
  * </ul>
  *
  * <p>The second condition tolerates elections, short delays and a follower's snapshot. Pending inputs get the same
@@ -53,6 +54,11 @@ public final class Readiness implements Runnable {
 
     /** When this node last released a result or had none due. An election does not reset it, since stuck nodes may take turns. */
     private volatile long releasingNanos = System.nanoTime();
+
+    private long commitIndexBefore = -1;
+
+    /** When this node last was not a leader whose entries waited in vain for their commit. */
+    private volatile long committingNanos = releasingNanos;
 
     /** When this node last was not paused for a snapshot. */
     private long unpausedNanos = releasingNanos;
@@ -88,6 +94,9 @@ public final class Readiness implements Runnable {
         if (isReleasing()) {
             releasingNanos = nowNanos;
         }
+        if (isCommitting()) {
+            committingNanos = nowNanos;
+        }
         if (!snapshots.isPausing()) {
             unpausedNanos = nowNanos;
         } else if (!log.isLeader() && nowNanos - unpausedNanos < SNAPSHOT_PAUSE.toNanos()) {
@@ -108,6 +117,14 @@ public final class Readiness implements Runnable {
         boolean isProgressing = released != releasedBefore || !isDue;
         releasedBefore = released;
         return isProgressing;
+    }
+
+    /** Below {@code committed}, results do not show this. Yet without commits, the leader soon appends nothing more. */
+    private boolean isCommitting() {
+        long commitIndex = log.commitIndex();
+        boolean hasAdvanced = commitIndex != commitIndexBefore;
+        commitIndexBefore = commitIndex;
+        return hasAdvanced || !log.isLeader() || commitIndex >= log.lastEntry().index();
     }
 
     /** How many of the leader's released results this node had not executed at the last run. */
@@ -145,6 +162,10 @@ public final class Readiness implements Runnable {
         if (System.nanoTime() - releasingNanos > catchUp.tolerance().toNanos()) {
             Wait step = leaderProblem();
             return new Wait(step.reason(), "inputs are pending but no results are released: " + step.text());
+        }
+        if (System.nanoTime() - committingNanos > catchUp.tolerance().toNanos()) {
+            Wait step = leaderProblem();
+            return new Wait(step.reason(), "no entries are committed: " + step.text());
         }
         boolean areQueriesStuck = execution.isHung()
                 && execution.executedOfLog() >= execution.feed().lastIndex();

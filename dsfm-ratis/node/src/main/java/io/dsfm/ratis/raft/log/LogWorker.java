@@ -3,6 +3,7 @@ package io.dsfm.ratis.raft.log;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
+import io.dsfm.ratis.support.disk.DiskCalls;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,6 +43,8 @@ final class LogWorker {
 
     private static final long STOP_MILLIS = 3_000;
 
+    final DiskCalls diskCalls = new DiskCalls();
+
     private final RaftServer.Division division;
     private final Path directory;
     private final SegmentWriter writer;
@@ -51,6 +54,7 @@ final class LogWorker {
     private final Queue<Task> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final List<Write> batch = new ArrayList<>();
+    private final FileAction writeBatch = this::writeBatch;
 
     /** Runs the fsyncs if entries do not wait for them. */
     private final @Nullable ExecutorService background;
@@ -227,7 +231,7 @@ final class LogWorker {
                 attempt(flush, first.entry);
                 completeBatch(takenNanos);
             } else if (task instanceof Change change) {
-                attempt(change.action, null);
+                attempt(() -> useDisk(change.action), null);
                 complete(change.done, null);
             } else {
                 awaitTask();
@@ -259,6 +263,23 @@ final class LogWorker {
     private void flushBatch() throws IOException {
         long lastIndex = batch.get(batch.size() - 1).entry.getIndex();
         division.getStateMachine().data().flush(lastIndex).join();
+        useDisk(writeBatch);
+        metrics.syncedEntries = batch.size();
+        flushIndex.onFlushed(lastIndex);
+        afterFlush.run();
+    }
+
+    private void useDisk(FileAction action) throws IOException {
+        diskCalls.begin();
+        try {
+            CodeInjectionForTesting.execute(SegmentLog.DISK_HOOK, division.getId(), null);
+            action.run();
+        } finally {
+            diskCalls.end();
+        }
+    }
+
+    private void writeBatch() throws IOException {
         long startNanos = System.nanoTime();
         for (int i = 0; i < batch.size(); i++) {
             Write write = batch.get(i);
@@ -270,9 +291,6 @@ final class LogWorker {
         } else {
             background.execute(() -> forceQuietly(startNanos));
         }
-        metrics.syncedEntries = batch.size();
-        flushIndex.onFlushed(lastIndex);
-        afterFlush.run();
     }
 
     private void force(long startNanos) throws IOException {

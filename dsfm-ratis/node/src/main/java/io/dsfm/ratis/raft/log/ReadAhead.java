@@ -1,6 +1,7 @@
 package io.dsfm.ratis.raft.log;
 
 import io.dsfm.ratis.raft.segment.RecordReader;
+import io.dsfm.ratis.support.disk.DiskCalls;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,6 +21,8 @@ final class ReadAhead {
 
     private static final int BLOCK_BYTES = 128 << 10;
     private static final int BLOCKS = 8;
+
+    final DiskCalls diskCalls = new DiskCalls();
 
     private final AtomicReferenceArray<@Nullable Block> blocks = new AtomicReferenceArray<>(BLOCKS);
     private final AtomicInteger reads = new AtomicInteger();
@@ -66,11 +69,20 @@ final class ReadAhead {
         }
         long startNanos = System.nanoTime();
         int length = Math.max(place.length, Math.min(BLOCK_BYTES, place.writtenEnd - place.position));
-        Block block = new Block(place.file, place.position, place.file.read(place.position, length));
+        Block block = new Block(place.file, place.position, readFile(place, length));
         if (length <= BLOCK_BYTES) {
             blocks.set(Math.floorMod(reads.getAndIncrement(), BLOCKS), block);
         }
         readTime.update(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
         return block;
+    }
+
+    private byte[] readFile(Place place, int length) throws IOException {
+        diskCalls.begin();
+        try {
+            return place.file.read(place.position, length);
+        } finally {
+            diskCalls.end();
+        }
     }
 }

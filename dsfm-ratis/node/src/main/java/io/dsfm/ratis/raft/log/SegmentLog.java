@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
+import io.dsfm.ratis.support.disk.DiskCalls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +46,11 @@ public final class SegmentLog implements RaftLog {
     /** So many of the entries appended last are in memory, unless they are very large. */
     public static final int RECENT_ENTRIES = 128;
 
+    /** Where tests can hold up each write of the log or the vote. */
+    public static final String DISK_HOOK = "SegmentLog.disk";
+
     private static final long ROOM_CHECK_MILLIS = 5;
+    private static final long STORING = -1;
 
     private final RaftServer.Division division;
     private final Path directory;
@@ -55,6 +61,7 @@ public final class SegmentLog implements RaftLog {
     private final LogMetrics metrics;
     private final ReadAhead files;
     private final LogWorker worker;
+    private final DiskCalls voteCalls = new DiskCalls();
 
     private @Nullable Segment openSegment;
 
@@ -64,6 +71,9 @@ public final class SegmentLog implements RaftLog {
     private volatile long commitIndex = INVALID_LOG_INDEX;
     private volatile long snapshotIndex = INVALID_LOG_INDEX;
     private volatile boolean isOpen;
+
+    /** The term in the vote file, or {@link #STORING}. Ratis writes that file under the division's monitor. */
+    private volatile long storedTerm;
 
     /** Creates the log of a division whose state machine is initialized. */
     public SegmentLog(RaftServer.Division division, Path directory, RaftProperties properties) {
@@ -470,12 +480,32 @@ public final class SegmentLog implements RaftLog {
 
     @Override
     public void persistMetadata(RaftStorageMetadata vote) throws IOException {
-        division.getRaftStorage().getMetadataFile().persist(vote);
+        storedTerm = STORING;
+        voteCalls.begin();
+        try {
+            CodeInjectionForTesting.execute(DISK_HOOK, division.getId(), null);
+            division.getRaftStorage().getMetadataFile().persist(vote);
+            storedTerm = vote.getTerm();
+        } finally {
+            voteCalls.end();
+        }
     }
 
     @Override
     public RaftStorageMetadata loadMetadata() throws IOException {
-        return division.getRaftStorage().getMetadataFile().getMetadata();
+        RaftStorageMetadata vote = division.getRaftStorage().getMetadataFile().getMetadata();
+        storedTerm = vote.getTerm();
+        return vote;
+    }
+
+    /** Whether an append from a leader of this term may wait for the disk: for room, or for the term or a vote to be stored. */
+    public boolean mayBlock(long leaderTerm) {
+        return worker.isFull() || Math.max(leaderTerm, division.getInfo().getCurrentTerm()) > storedTerm;
+    }
+
+    /** The writes of the log, its reads, and the writes of the vote. */
+    public List<DiskCalls> diskCalls() {
+        return List.of(worker.diskCalls, files.diskCalls, voteCalls);
     }
 
     @Override

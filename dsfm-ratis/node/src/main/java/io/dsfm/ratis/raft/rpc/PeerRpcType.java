@@ -5,6 +5,7 @@ import io.dsfm.ratis.raft.PeerWiring;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
 
 /**
  * Makes Ratis send its messages through a {@link PeerNetwork}. Ratis instantiates this class by name and passes it the
@@ -26,6 +27,11 @@ public final class PeerRpcType implements RpcType {
         Parameters parameters = new Parameters();
         parameters.put(PeerWiring.class.getName(), wiring, PeerWiring.class);
         return parameters;
+    }
+
+    /** Makes a server of this type send nothing more as the leader of {@code term}. */
+    public static void fallSilent(RaftServer server, long term) {
+        ((PeerServerRpc) server.getServerRpc()).fallSilent(term);
     }
 
     @Override

@@ -80,6 +80,9 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
     /** Null until this node has had a follower. */
     private volatile @Nullable EarlyCommit earlyCommit;
 
+    /** The term in which this leader has fallen silent, or -1. */
+    private volatile long silentTerm = -1;
+
     PeerServerRpc(PeerRpcType type, RaftServer server, PeerWiring wiring) {
         this.type = type;
         this.server = server;
@@ -282,8 +285,13 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
         adapter.stepDown(leader, term);
     }
 
-    boolean isConnected(String node) {
-        return network.isConnected(node);
+    void fallSilent(long term) {
+        silentTerm = term;
+    }
+
+    /** Whether the leader of {@code term} can send to the node. */
+    boolean isConnected(String node, long term) {
+        return term != silentTerm && network.isConnected(node);
     }
 
     @Override

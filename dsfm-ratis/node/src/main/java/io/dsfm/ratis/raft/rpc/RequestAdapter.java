@@ -8,6 +8,7 @@ import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.GroupTime;
 import io.dsfm.ratis.raft.PeerListener;
 import io.dsfm.ratis.raft.PeerWiring;
+import io.dsfm.ratis.raft.log.SegmentLog;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Termination;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -58,6 +60,12 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
      */
     private static final int UNWRITTEN_MAX = PeerRpcType.UNFLUSHED_ENTRIES_MAX * 3 / 4;
 
+    /** Above a leader's window. Each reconnect adds a request while the disk hangs. */
+    private static final long OFFLOADED_BYTES_MAX = 32L << 20;
+
+    /** Each vote request takes a thread, and keeps it while the disk hangs. */
+    private static final int BALLOTS_MAX = 32;
+
     private final RaftServer server;
     private final PeerWiring wiring;
     private final PeerListener listener;
@@ -73,6 +81,11 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     private final ExecutorService appends = Executors.newSingleThreadExecutor(Daemons.named("peer-appends"));
     /** Appends queued or running on {@link #appends}. */
     private final AtomicInteger offloaded = new AtomicInteger();
+
+    private final AtomicLong offloadedBytes = new AtomicLong();
+
+    /** Unanswered vote requests. Each may hold Ratis's lock while the vote is written to disk. */
+    private final AtomicInteger ballots = new AtomicInteger();
     /** Received entries that are in the log but not on disk yet. */
     private final AtomicInteger unwritten = new AtomicInteger();
     /** Unprocessed snapshot chunks. Each holds Ratis's lock while it is written to disk. */
@@ -107,7 +120,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
                 case APPEND_ENTRIES -> appendInOrder(from, AppendEntriesRequestProto.parseFrom(body));
                 case REQUEST_VOTE -> {
                     RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(body);
-                    yield call(votes, () -> vote(from, request));
+                    yield voteLater(from, request);
                 }
                 case INSTALL_SNAPSHOT -> {
                     InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(body);
@@ -138,10 +151,26 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         }
     }
 
+    private CompletableFuture<byte[]> voteLater(String from, RequestVoteRequestProto request) {
+        if (ballots.get() >= BALLOTS_MAX) {
+            return CompletableFuture.failedFuture(
+                    new PeerException("too many vote requests are waiting for the disk: requests=" + BALLOTS_MAX));
+        }
+        ballots.incrementAndGet();
+        return call(votes, () -> {
+            try {
+                return vote(from, request);
+            } finally {
+                ballots.decrementAndGet();
+            }
+        });
+    }
+
     /**
      * Appends entries in the order in which the leader sent them. When a candidate or leader hears from another leader,
      * Ratis blocks the append until the role has ended. An election waits for votes that this network thread would
-     * deliver, so such an append is offloaded. The same applies while the disk is behind or a snapshot is loading.
+     * deliver, so such an append is offloaded. The same applies while the disk is behind, a term or a vote is being
+     * stored, or a snapshot is loading.
      *
      * <p>One leader's requests arrive in order on one network thread. While any offloaded append is pending, later ones
      * are offloaded too, which preserves that order.
@@ -156,12 +185,13 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
             }
         }
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        if (offloaded.incrementAndGet() > OFFLOADED_MAX) {
+        if (offloaded.incrementAndGet() > OFFLOADED_MAX || offloadedBytes.get() > OFFLOADED_BYTES_MAX) {
             offloaded.decrementAndGet();
             answer.completeExceptionally(new PeerException(
-                    "too many appends are waiting for an election or the disk: appends=" + OFFLOADED_MAX));
+                    "too many appends are waiting for an election or the disk: appends=" + offloaded.get()));
             return answer;
         }
+        offloadedBytes.addAndGet(request.getSerializedSize());
         try {
             appends.execute(() -> appendOffloaded(from, request, answer));
         } catch (RejectedExecutionException e) {
@@ -172,8 +202,11 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     }
 
     private boolean mayBlock(AppendEntriesRequestProto request) throws IOException {
-        return !DivisionLock.isFollowing(division(request.getServerRequest()))
+        RaftServer.Division own = division(request.getServerRequest());
+        return !DivisionLock.isFollowing(own)
                 || chunks.get() > 0
+                || ballots.get() > 0
+                || own.getRaftLog() instanceof SegmentLog log && log.mayBlock(request.getLeaderTerm())
                 || unwritten.get() + request.getEntriesCount() > UNWRITTEN_MAX;
     }
 
@@ -204,6 +237,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
             listener.onFailed("cannot serve requests from other nodes: " + e, e);
         } finally {
             logLock.unlock();
+            offloadedBytes.addAndGet(-request.getSerializedSize());
             offloaded.decrementAndGet();
         }
         reply.whenComplete((bytes, failure) -> {

@@ -67,7 +67,7 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
 
     /** Returns whether the follower is connected, and otherwise logs that it needs the snapshot. */
     boolean isReachable(SnapshotInfo snapshot) {
-        if (rpc.isConnected(to)) {
+        if (rpc.isConnected(to, term)) {
             return true;
         }
         String text = "a node is unreachable and needs a snapshot when it returns: " + describe(snapshot);
@@ -168,7 +168,7 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
     public boolean awaitLink() throws InterruptedIOException {
         long startNanos = System.nanoTime();
         while (appender.isRunning() && System.nanoTime() - startNanos < LINK_TIMEOUT_NANOS) {
-            if (rpc.isConnected(to)) {
+            if (rpc.isConnected(to, term)) {
                 return true;
             }
             try {

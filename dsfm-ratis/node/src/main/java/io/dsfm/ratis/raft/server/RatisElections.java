@@ -5,6 +5,7 @@ import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.ElectionControl;
 import io.dsfm.ratis.raft.rpc.Ballot;
+import io.dsfm.ratis.raft.rpc.PeerRpcType;
 import io.dsfm.ratis.raft.rpc.RatisState;
 import java.io.IOException;
 import java.util.Comparator;
@@ -116,6 +117,11 @@ public record RatisElections(RatisReplica log, PeerNetwork network) implements E
                 RaftPeerId.valueOf(node),
                 timeoutMillis);
         return AdminRequest.send(() -> log.server().transferLeadershipAsync(request));
+    }
+
+    @Override
+    public void fallSilent(long term) {
+        PeerRpcType.fallSilent(log.server(), term);
     }
 
     @Override

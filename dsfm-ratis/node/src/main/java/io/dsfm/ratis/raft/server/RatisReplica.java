@@ -16,6 +16,7 @@ import io.dsfm.ratis.raft.rpc.PeerRpcType;
 import io.dsfm.ratis.raft.rpc.RatisState;
 import io.dsfm.ratis.raft.rpc.ReadQuorum;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.support.disk.DiskCalls;
 import io.dsfm.ratis.support.metrics.Exposition;
 import java.io.IOException;
 import java.time.Duration;
@@ -189,6 +190,11 @@ public final class RatisReplica implements Raft {
         // After a restart from a local snapshot, the instances are ahead of Ratis, which still reads every entry.
         long purgeable = Math.min(index, appliedIndex());
         division.getRaftLog().purge(purgeable);
+    }
+
+    /** The replica's calls to the disk. It must have started. */
+    public List<DiskCalls> diskCalls() {
+        return ((SegmentLog) division.getRaftLog()).diskCalls();
     }
 
     @Override

@@ -34,6 +34,10 @@ public enum WaitReason {
     NO_INSTANCE,
     /** The node's disk is full. */
     DISK_FULL,
+    /** The node's disk hangs, or is very slow. */
+    DISK_STALLED,
+    /** The node's disk returns errors. */
+    DISK_FAILED,
     /** Clients cannot use the node, because of its API port, certificates or method permissions. */
     NO_ACCESS,
     /** The node knows no leader. */

@@ -9,6 +9,7 @@ import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
+import io.dsfm.ratis.support.disk.DiskWatch;
 import java.util.List;
 import java.util.function.Function;
 
@@ -32,6 +33,7 @@ public final class ProgressSender {
     private final RaftStatus log;
     private final Execution execution;
     private final RecoveryState recovery;
+    private final DiskWatch disk;
     private volatile boolean isLeader;
     /** The term in which this node leads or last led. */
     private volatile long ledTerm;
@@ -42,13 +44,15 @@ public final class ProgressSender {
             PeerNetwork network,
             RaftStatus log,
             Execution execution,
-            RecoveryState recovery) {
+            RecoveryState recovery,
+            DiskWatch disk) {
         this.self = self;
         this.members = members;
         this.network = network;
         this.log = log;
         this.execution = execution;
         this.recovery = recovery;
+        this.disk = disk;
     }
 
     String self() {
@@ -113,12 +117,13 @@ public final class ProgressSender {
         long term = log.term();
         recovery.learn(execution.release().released().watermark());
         // Leaders of all versions pass over a follower that reports this flag when they choose a successor.
-        boolean cannotLead = recovery.isRecovering() || execution.isRestoring();
+        boolean cannotLead = recovery.isRecovering() || execution.isRestoring() || disk.fault() != null;
         var report = Peer.Executed.newBuilder()
                 .setEntry(PeerCodec.encode(entry))
                 .setTerm(term)
                 .setWatermark(PeerCodec.encode(recovery.watermark()))
-                .setCannotLead(cannotLead);
+                .setCannotLead(cannotLead)
+                .setHasSlowDisk(disk.isSlow());
         network.tellBack(
                 leader,
                 PeerMessage.PROGRESS,

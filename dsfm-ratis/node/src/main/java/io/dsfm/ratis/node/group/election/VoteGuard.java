@@ -9,6 +9,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.raft.storage.StoredVote;
+import io.dsfm.ratis.support.disk.DiskWatch;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,6 +41,7 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
     private final Execution execution;
     private final DivisionMonitor division;
     private final FastFailover failover;
+    private final DiskWatch disk;
     private final LateCandidacy late;
     private final RateLimitedWarning warning = new RateLimitedWarning();
 
@@ -52,7 +54,8 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
             RaftStatus log,
             Execution execution,
             DivisionMonitor division,
-            FastFailover failover) {
+            FastFailover failover,
+            DiskWatch disk) {
         this.self = self;
         this.members = members;
         this.recovery = recovery;
@@ -61,6 +64,7 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
         this.execution = execution;
         this.division = division;
         this.failover = failover;
+        this.disk = disk;
         this.late = new LateCandidacy(execution, log);
     }
 
@@ -71,6 +75,9 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
     @Override
     public long appliedIndex() {
         division.onVoteAsked();
+        if (disk.isBlocked()) {
+            return VoteRule.UNFIT;
+        }
         long deadlineNanos = System.nanoTime() + EXECUTION_WAIT_NANOS;
         while (!hasExecutedItsLog()
                 && !late.isAllowed(log.lastEntry())
@@ -89,7 +96,8 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
     /** Whether this node knows of no reason why it could not be elected. */
     public boolean isFitToLead() {
         // The members follow the log only on the next tick, and a fast failover may come sooner.
-        return members.willVote(self) && log.membership().votersNext().contains(self) && candidacyIndex() >= 0;
+        boolean willVote = members.willVote(self) && log.membership().votersNext().contains(self);
+        return willVote && !disk.isBlocked() && candidacyIndex() >= 0;
     }
 
     /** Returns the applied index that this node would report as a candidate. */

@@ -26,9 +26,15 @@ public final class FollowerTracker {
 
     private static final String RESTORING = "it is still restoring its state";
 
+    /** Followers report twice in this time. An older report may predate a stall that all nodes share. */
+    private static final long FRESH_NANOS = 500_000_000L;
+
     private record Report(long executedIndex, boolean isRecovering) {}
 
+    private record DiskReport(boolean isSlow, long receivedNanos) {}
+
     private final Map<String, Report> reports = new HashMap<>();
+    private final Map<String, DiskReport> disks = new HashMap<>();
     private final Set<String> disconnected = new HashSet<>();
     private final Set<String> neverConnected = new HashSet<>();
     /** The order in which followers first reported. The longest-connected follower has the warmest JVM. */
@@ -91,6 +97,7 @@ public final class FollowerTracker {
     /** Forgets a disconnected node's progress, because it may return as a new process. */
     public synchronized void onLinkDown(String node) {
         reports.remove(node);
+        disks.remove(node);
         arrivals.remove(node);
         disconnected.add(node);
     }
@@ -104,6 +111,20 @@ public final class FollowerTracker {
         reports.put(node, new Report(executedIndex, isRecovering));
         neverConnected.remove(node);
         arrivals.computeIfAbsent(node, first -> ++lastArrival);
+    }
+
+    public synchronized void onDisk(String node, boolean isSlow, long nowNanos) {
+        disks.put(node, new DiskReport(isSlow, nowNanos));
+    }
+
+    /** Whether the node has just reported, and its disk is not slow. Versions up to 1.1 never report a slow disk. */
+    public synchronized boolean hasWorkingDisk(String node, long nowNanos) {
+        DiskReport report = disks.get(node);
+        return report != null && !report.isSlow() && nowNanos - report.receivedNanos() <= FRESH_NANOS;
+    }
+
+    private boolean hasSlowDisk(String node) {
+        return disks.containsKey(node) && disks.get(node).isSlow();
     }
 
     /** Records the leader's released index. Called on every tick. */
@@ -147,6 +168,9 @@ public final class FollowerTracker {
         Report report = reports.get(node);
         if (report == null) {
             return null;
+        }
+        if (report.isRecovering() && hasSlowDisk(node)) {
+            return "its disk is slow or fails";
         }
         if (report.isRecovering() && report.executedIndex() == EntryId.NONE.index()) {
             return RESTORING;

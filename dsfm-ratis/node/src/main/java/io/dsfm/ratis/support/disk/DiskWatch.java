@@ -1,0 +1,114 @@
+package io.dsfm.ratis.support.disk;
+
+import io.dsfm.ratis.support.thread.Daemons;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices that a disk has stalled or fails: a watched call, or the {@link DiskProbe}, has not succeeded within the limit.
+ * The verdicts {@link #fault} and {@link #isSlow} outlast their cause, so that a disk on which every call is slow does not
+ * count as healthy between two calls.
+ *
+ * <p>Threading: its own thread, which never uses the disk. It counts checks instead of time, so that a process that is
+ * paused or short of CPU time does not blame its disk. Any thread may read the verdicts.
+ */
+public final class DiskWatch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
+    private static final long CHECK_MILLIS = 100;
+
+    /** Why the disk does not work. */
+    public record Fault(boolean hasFailed, String text) {}
+
+    private final Path directory;
+    private final DiskProbe probe;
+    private final long limitChecks;
+    private final long holdChecks;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("disk-watch"));
+
+    private long faultChecksLeft;
+    private long slowChecksLeft;
+
+    private volatile @Nullable Fault fault;
+    private volatile boolean isBlocked;
+    private volatile boolean isSlow;
+
+    public DiskWatch(Path directory, Duration limit) {
+        this.directory = directory;
+        this.probe = new DiskProbe(directory);
+        this.limitChecks = limit.toMillis() / CHECK_MILLIS;
+        this.holdChecks = limitChecks * 3 / 2;
+    }
+
+    /** Starts watching. {@code afterCheck} must neither block nor throw. */
+    public void start(List<DiskCalls> watched, Runnable afterCheck) {
+        probe.start();
+        Runnable check = () -> {
+            check(watched);
+            afterCheck.run();
+        };
+        var unused = timer.scheduleWithFixedDelay(check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    public void stop() throws InterruptedException {
+        timer.shutdown();
+        probe.stop();
+    }
+
+    /** Whether a call has exceeded the limit, and has still not succeeded. */
+    public boolean isBlocked() {
+        return isBlocked;
+    }
+
+    /** Returns the fault while the disk {@link #isBlocked}, and until it has worked for a while; otherwise null. */
+    public @Nullable Fault fault() {
+        return fault;
+    }
+
+    /** Whether a recent call has taken half the limit. If two disks stall together, each is slow before the other is blocked. */
+    public boolean isSlow() {
+        return isSlow;
+    }
+
+    private void check(List<DiskCalls> watched) {
+        int waitedChecks = probe.calls.check();
+        for (DiskCalls calls : watched) {
+            waitedChecks = Math.max(waitedChecks, calls.check());
+        }
+        slowChecksLeft = waitedChecks >= limitChecks / 2 ? holdChecks : Math.max(0, slowChecksLeft - 1);
+        faultChecksLeft = waitedChecks >= limitChecks ? holdChecks : Math.max(0, faultChecksLeft - 1);
+
+        isSlow = slowChecksLeft > 0;
+        if (waitedChecks >= limitChecks) {
+            report(describe(probe.failure()));
+        } else if (faultChecksLeft == 0 && fault != null) {
+            fault = null;
+            LOG.info("the disk works again: directory={}", directory);
+        }
+        isBlocked = waitedChecks >= limitChecks;
+    }
+
+    private Fault describe(@Nullable IOException failure) {
+        if (failure != null) {
+            return new Fault(true, "the disk fails: directory=" + directory + ", " + DiskFault.describe(failure));
+        }
+        return new Fault(
+                false, "the disk is stalled: directory=" + directory + ", limitMillis=" + limitChecks * CHECK_MILLIS);
+    }
+
+    private void report(Fault found) {
+        if (!found.equals(fault)) {
+            fault = found;
+            LOG.warn("{}", found.text());
+        }
+    }
+}
