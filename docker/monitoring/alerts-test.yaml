@@ -17,6 +17,9 @@ tests:
       - {series: 'dsfm_behind_results{group="g", node="n1"}', values: '0 5 0 70 0x127'}
       - {series: 'dsfm_disk_free_bytes{group="g", node="n1"}', values: '50x130'}
       - {series: 'dsfm_disk_bytes{group="g", node="n1"}', values: '100x130'}
+      - {series: 'dsfm_damaged_files_total{group="g", node="n1"}', values: '2x130'}
+      - {series: 'dsfm_scrub_completed_timestamp_seconds{group="g", node="n1"}', values: '0x130'}
+      - {series: 'dsfm_stream_incomplete{group="g", node="n1"}', values: '0x80 1 0x49'}
       - {series: 'dsfm_heap_live_ratio{group="g", node="n1"}', values: '0.74x80 0.86 0.74x49'}
       - {series: 'dsfm_heap_refusing{group="g", node="n1"}', values: '0x80 1 0x49'}
       - {series: 'dsfm_calls_oldest_seconds{group="g", node="n1", peer="h"}', values: '0x78 50 60 70 0x49'}
@@ -51,6 +54,9 @@ tests:
       - {series: 'dsfm_behind_results{group="g", node="n1"}', values: '0x5 10+10x60'}
       - {series: 'dsfm_disk_free_bytes{group="g", node="n1"}', values: '50x5 9x60'}
       - {series: 'dsfm_disk_bytes{group="g", node="n1"}', values: '100x65'}
+      - {series: 'dsfm_damaged_files_total{group="g", node="n1"}', values: '0x5 1x60'}
+      - {series: 'dsfm_scrub_completed_timestamp_seconds{group="g", node="n1"}', values: '-300000x65'}
+      - {series: 'dsfm_stream_gaps_total{group="g", node="n1"}', values: '0x5 1x60'}
       - {series: 'dsfm_heap_live_ratio{group="g", node="n1"}', values: '0.5x5 0.75x60'}
       - {series: 'dsfm_heap_refusing{group="g", node="n1"}', values: '0x5 1x60'}
       - {series: 'dsfm_calls_oldest_seconds{group="g", node="n1", peer="h"}', values: '0x5 10+10x60'}
@@ -77,6 +83,9 @@ tests:
           - {labels: '{alertname="DsfmNodeNotReady"}', value: 1}
           - {labels: '{alertname="DsfmNodeLagging"}', value: 1}
           - {labels: '{alertname="DsfmDiskNearlyFull"}', value: 1}
+          - {labels: '{alertname="DsfmFilesDamaged"}', value: 1}
+          - {labels: '{alertname="DsfmScrubOverdue"}', value: 1}
+          - {labels: '{alertname="DsfmResultsMissing"}', value: 1}
           - {labels: '{alertname="DsfmHeapNearlyFull"}', value: 1}
           - {labels: '{alertname="DsfmHeapFull"}', value: 1}
           - {labels: '{alertname="DsfmCallsBacklog"}', value: 1}

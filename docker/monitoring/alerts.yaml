@@ -163,6 +163,30 @@ groups:
           runbook_url: docs/operating/runbooks.md#dsfmdisknearlyfull
           description: The node exits when its disk is full. Free some space, or retain fewer snapshots and results.
 
+      - alert: DsfmFilesDamaged
+        expr: increase(dsfm_damaged_files_total[1h]) > 0 or dsfm_scrub_damaged_files > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.node }} of group {{ $labels.group }} has found damaged files
+          runbook_url: docs/operating/runbooks.md#dsfmfilesdamaged
+          description: The node repairs them by itself if it can. Check its disk, and run `dsfm verify` on its data directory.
+
+      - alert: DsfmScrubOverdue
+        expr: time() - dsfm_scrub_completed_timestamp_seconds > 3 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.node }} of group {{ $labels.group }} has not reread its files for three days
+          runbook_url: docs/operating/runbooks.md#dsfmscruboverdue
+          description: Damage may go unnoticed. Search the node's log for "cannot reread".
+
+      - alert: DsfmResultsMissing
+        expr: increase(dsfm_stream_gaps_total[1h]) > 0 or min_over_time(dsfm_stream_incomplete[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Results are missing on node {{ $labels.node }} of group {{ $labels.group }}
+          runbook_url: docs/operating/runbooks.md#dsfmresultsmissing
+          description: Subscribers that need them are sent to another node. Check this node's disk.
+
       - alert: DsfmHeapNearlyFull
         expr: dsfm_heap_live_ratio >= 0.75
         for: 1m

@@ -9,13 +9,14 @@ import io.dsfm.ratis.node.snapshot.NeededRebuild;
 import io.dsfm.ratis.node.snapshot.NodeRebuild;
 import io.dsfm.ratis.node.snapshot.OldestData;
 import io.dsfm.ratis.node.snapshot.PeerSnapshots;
+import io.dsfm.ratis.node.snapshot.ResultReplay;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import java.util.Optional;
 
 /**
- * The background work on stored data: housekeeping, and the erasure of old data.
+ * The background work on stored data: housekeeping, the refill of missing results, and the erasure of old data.
  *
  * <p>Threading: one thread starts and stops the components; {@link #run} on the tick thread.
  */
@@ -27,6 +28,7 @@ final class MaintenanceParts {
     private final Eraser eraser;
     private final NodeRebuild rebuild;
     private final NeededRebuild neededRebuild;
+    private final ResultReplay resultReplay;
 
     MaintenanceParts(
             PeerNetwork network,
@@ -50,6 +52,7 @@ final class MaintenanceParts {
         snapshots.borrowFrom(new PeerSnapshots(network, storage.log(), group.members(), execution.feed(), store));
         housekeeping = new Housekeeping(
                 execution, rebuild, snapshots, group.leadership(), group.peers().snapshotPolls::executedIndex);
+        resultReplay = new ResultReplay(execution, store, snapshots);
         oldest = new OldestData(store, execution, requests.clock()::now);
         eraser = new Eraser(oldest, snapshots, storage.log(), requests::expireReplies);
     }
@@ -66,11 +69,13 @@ final class MaintenanceParts {
     void run() {
         housekeeping.run();
         neededRebuild.tick();
+        resultReplay.tick();
     }
 
     void stop() throws InterruptedException {
         rebuild.stop();
         neededRebuild.stop();
+        resultReplay.stop();
         eraser.stop();
     }
 }

@@ -36,6 +36,7 @@ import io.dsfm.ratis.stored.backup.ArchiveSource;
 import io.dsfm.ratis.stored.backup.BackupSender;
 import io.dsfm.ratis.stored.backup.format.BackupHeader;
 import io.dsfm.ratis.support.disk.DiskFault;
+import io.dsfm.ratis.support.disk.Scrubber;
 import io.dsfm.ratis.support.memory.HeapUsage;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.tls.NodeTls;
@@ -62,6 +63,7 @@ import org.slf4j.LoggerFactory;
  * AccessParts        callers, tokens, restricted methods and a shard's gate
  * MonitoringParts    metrics and readiness
  * UpgradeParts       deployed jars and shadows
+ * ScrubParts         rereading the stored files
  * </pre>
  *
  * <p>Each is created from earlier ones only, and none sees this class. Calls in the other direction go through {@link
@@ -92,6 +94,7 @@ final class NodeParts {
     private final AccessParts access;
     private final MonitoringParts monitoring;
     private final UpgradeParts upgrade;
+    private final ScrubParts scrub;
     private final StreamWatch streamWatch;
 
     /** Whether shutdown should flush the log: Ratis has started, and the node has not failed. */
@@ -173,6 +176,7 @@ final class NodeParts {
                 metrics, new ApplicationMetrics(execution), readiness, new StopNotices(), callReport);
 
         upgrade = new UpgradeParts(config, network, storage, execution, snapshots, group, versions);
+        scrub = new ScrubParts(storage, execution, snapshots, upgrade.deployment());
     }
 
     private CompletableFuture<DeployRequest> onJarRequest(Peer.JarRead request) {
@@ -212,6 +216,7 @@ final class NodeParts {
         Gateway gateway = openPorts();
         snapshotParts.loader().start();
         maintenance.start(config);
+        scrub.scrubber().start();
         return gateway;
     }
 
@@ -260,6 +265,7 @@ final class NodeParts {
             versions.change().run();
             Optional.ofNullable(surroundings.tls()).ifPresent(NodeTls::poll);
             maintenance.run();
+            scrub.run();
             announceStop();
             calls.run();
         }
@@ -279,6 +285,7 @@ final class NodeParts {
         metrics.ofShadows(upgrade.shadows(), execution);
         metrics.ofInputPath(requests.inputPath());
         metrics.ofStorage(stored.directory(), storage.store(), storage.snapshotProblems());
+        metrics.ofScrubber(scrub.scrubber());
         metrics.ofGroup(group.members(), storage.log(), group.catchUp());
         metrics.ofPriority(config.network().priorities().of(config.node()));
         metrics.ofReadiness(monitoring.readiness());
@@ -384,6 +391,7 @@ final class NodeParts {
         streamWatch.stop();
         access.tokens().close();
         try {
+            scrub.scrubber().stop();
             maintenance.stop();
             upgrade.deployment().stop();
             snapshotParts.snapshots().close();
@@ -462,6 +470,10 @@ final class NodeParts {
 
     CallParts calls() {
         return calls;
+    }
+
+    Scrubber scrubber() {
+        return scrub.scrubber();
     }
 
     UpgradeParts upgrade() {

@@ -76,7 +76,8 @@ final class HungDiskTest {
 
             heal(leader);
             eventually("the former leader is ready", group.node(leader)::isReady);
-            assertThat(group.digestsAt(sequence)).containsOnly(group.digestsAt(sequence).get(0));
+            assertThat(group.digestsAt(sequence))
+                    .containsOnly(group.digestsAt(sequence).get(0));
         }
     }
 

@@ -144,6 +144,20 @@ final class LocalSnapshotsTest {
     }
 
     @Test
+    void theScrubberSetsADamagedLocalSnapshotAside() throws Exception {
+        start("n1");
+        fill();
+        Path damaged = localDirectories("n1").get(0);
+        flipAByte(damaged.resolve("state"));
+
+        group.node("n1").parts().scrubber().scrubNow();
+
+        TestGroup.eventually("it is gone", () -> Files.notExists(damaged));
+        assertThat(raft("n1").damagedFiles().count()).isEqualTo(1);
+        awaitLocalSnapshot("n1");
+    }
+
+    @Test
     void aChangedBuildExecutesTheLogAfterThePortableSnapshot() throws Exception {
         start("n1");
         fill();

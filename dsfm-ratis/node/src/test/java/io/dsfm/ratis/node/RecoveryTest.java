@@ -158,7 +158,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void usesOlderSnapshotWhenNewestIsDamagedAndRefusesWhenAllAre() throws Exception {
+    void usesOlderSnapshotWhenNewestIsDamagedAndAnotherNodesWhenAllAre() throws Exception {
         group.start();
         String victim = follower();
         for (int i = 0; i < 4; i++) {
@@ -175,10 +175,8 @@ final class RecoveryTest {
         for (Path file : snapshots(victim)) {
             flipByte(file);
         }
-        assertThatThrownBy(() -> group.start(victim))
-                .isInstanceOf(NodeStartException.class)
-                .hasMessageContaining("every snapshot is damaged")
-                .hasMessageContaining("snapshot.");
+        group.start(victim);
+        assertThat(group.digestsAt(1_200)).containsOnly(group.digestsAt(1_200).get(0));
     }
 
     @Test

@@ -252,7 +252,8 @@ public final class TailCommand extends GroupCommand {
     private static String message(StreamEndedException e) {
         return switch (e.reason()) {
             case TOO_OLD ->
-                "results from sequence " + e.resumeSequence() + " are no longer retained; the oldest has sequence "
+                "results from sequence " + e.resumeSequence()
+                        + " are no longer retained; the next retained one has sequence "
                         + e.oldestSequence() + "; 'dsfm replay DIRECTORY --from " + e.resumeSequence()
                         + " --to " + (e.oldestSequence() - 1) + " --results FILE' regenerates earlier ones, as far"
                         + " back as the snapshots (snapshots.kept) and the log in that directory reach";

@@ -26,6 +26,7 @@ import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DamagedFiles;
+import io.dsfm.ratis.support.disk.Scrubber;
 import io.dsfm.ratis.tls.NodeTls;
 import java.io.File;
 import java.nio.file.Path;
@@ -181,6 +182,7 @@ public final class NodeMetrics extends MetricRegistry {
     private void ofStream(StreamAgent stream) {
         add("stream.subscribers", stream::subscribers);
         add("stream.gaps", stream::gaps);
+        add("stream.incomplete", () -> stream.needsLog() ? 1 : 0);
         add("stream.oldest", stream::oldest);
         add("stream.newest", stream::newest);
     }
@@ -196,6 +198,11 @@ public final class NodeMetrics extends MetricRegistry {
         add("snapshots.bytes", () -> newest(store).map(File::length).orElse(0L));
         register("snapshots.writtenMillis", (Gauge<@Nullable Long>)
                 () -> newest(store).map(File::lastModified).orElse(null));
+    }
+
+    public void ofScrubber(Scrubber scrubber) {
+        add("scrub.completedMillis", scrubber::completedMillis);
+        add("scrub.damagedFiles", scrubber::damagedFiles);
     }
 
     private static Optional<File> newest(SnapshotStore store) {

@@ -40,7 +40,7 @@ public final class DataVersion {
     /** Updates the record from the newest snapshot. Call before announcing a new snapshot. */
     public synchronized void update() {
         SnapshotHandle newest = store.latest();
-        if (newest == null || newest.name().index() == seenSnapshot) {
+        if (newest == null || newest.name().index() == seenSnapshot || store.isLatestDamaged()) {
             return;
         }
         try {

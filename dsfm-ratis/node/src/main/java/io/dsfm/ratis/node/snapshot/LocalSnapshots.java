@@ -19,10 +19,12 @@ import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.StateMachine;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntToLongFunction;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -298,6 +300,21 @@ public final class LocalSnapshots {
     void onDamaged(Throwable failure) {
         isDamaged = true;
         distrust("the instance's rows or keys are damaged: " + failure);
+    }
+
+    /** Rereads the snapshot, and returns 1 if it was damaged. The next one is then written in full. */
+    int scrub(LongConsumer onRead) throws IOException {
+        LocalSnapshotDirectory current = store.current();
+        Path damaged = current == null ? null : current.findDamaged(onRead);
+        if (damaged == null || store.current() != current) { // a replaced one is being deleted
+            return 0;
+        }
+        try {
+            portable.directory().damagedFiles().setAside(damaged);
+        } finally {
+            distrust("a file is damaged: " + damaged);
+        }
+        return 1;
     }
 
     /** Deletes the snapshot, if there is one, and warns that the next start needs a full restore. */

@@ -8,6 +8,7 @@ import io.dsfm.ratis.node.release.Restore;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.storage.InterruptedPurge;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.DamagedSnapshotsException;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>Ratis needs only the snapshot's last entry, which is in the file's name. The content is verified and loaded in the
  * background, while the node already stores entries and votes. If the content is damaged, the instances restore an
  * older snapshot and replay the log from there. Ratis need not know, because those entries are committed. The same holds for an intact
- * snapshot that does not restore. If no older state connects to the log, {@link NodeRebuild} then gets a moment to fetch another.
+ * snapshot that does not restore. If no older state connects to the log, {@link NodeRebuild} gets a moment to fetch another.
  *
  * <p>If there is a usable {@linkplain LocalSnapshots local snapshot}, the instances start from that instead, and the
  * portable one is verified afterwards.
@@ -53,6 +55,8 @@ public final class SnapshotLoader {
 
     /** How long a starting node looks for another member's snapshot before it fails. */
     private static final long REPAIR_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** Longer for damage, which the others are unlikely to share. They may just be starting too. */
+    private static final long DAMAGE_REPAIR_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Execution execution;
     private final SnapshotStore store;
@@ -114,13 +118,18 @@ public final class SnapshotLoader {
         boolean canDefer =
                 assumed == null ? hasOnlyLocal(segments) : !InterruptedPurge.isPending(segments, assumed.entry());
         if (canDefer) {
-            execution.deferRestore(assumed == null ? EntryId.NONE : assumed.entry());
-            deferred = assumed;
-            isDeferred = true;
-            onDeferred.run();
-            return assumed;
+            return defer(assumed);
         }
-        SnapshotName newest = store.findNewest();
+        SnapshotName newest;
+        try {
+            newest = store.findNewest();
+        } catch (DamagedSnapshotsException e) {
+            SnapshotName damaged = Objects.requireNonNull(store.latest()).name();
+            if (!hasOtherMembers || InterruptedPurge.isPending(segments, damaged.entry())) {
+                throw e;
+            }
+            return defer(damaged); // the restore then asks the others
+        }
         local.distrust("the portable snapshot is missing or damaged, or the log does not continue from it");
         if (newest != null) {
             InterruptedPurge.finish(segments, newest.entry());
@@ -128,6 +137,14 @@ public final class SnapshotLoader {
         }
         outcome.complete(null);
         return newest;
+    }
+
+    private @Nullable SnapshotName defer(@Nullable SnapshotName assumed) throws IOException {
+        execution.deferRestore(assumed == null ? EntryId.NONE : assumed.entry());
+        deferred = assumed;
+        isDeferred = true;
+        onDeferred.run();
+        return assumed;
     }
 
     private boolean hasOnlyLocal(Path segments) throws IOException {
@@ -166,7 +183,7 @@ public final class SnapshotLoader {
         long startNanos = System.nanoTime();
         try {
             EntryId kept = local.tryRestore(assumed, () -> isSuperseded);
-            long index = kept == null ? restorePortable(assumed) : kept.index();
+            long index = kept == null ? restorePortable() : kept.index();
             LOG.info(
                     "restored the state: index={}, tookMillis={}, source={} snapshot",
                     index,
@@ -177,7 +194,7 @@ public final class SnapshotLoader {
         } catch (IOException | RuntimeException | Error e) {
             if (isSuperseded) {
                 LOG.info("abandoned the restore, because the leader has sent a newer snapshot");
-            } else if (hasOtherMembers && isReplaceable(e)) {
+            } else if (hasOtherMembers && (isReplaceable(e) || e instanceof DamagedSnapshotsException)) {
                 LOG.error("asking the other members for a snapshot: {}", e.getMessage());
                 startFailedNanos = System.nanoTime();
                 startFailure = e;
@@ -190,11 +207,8 @@ public final class SnapshotLoader {
     }
 
     /** Restores the newest intact snapshot, and returns its last index. */
-    private long restorePortable(@Nullable SnapshotName assumed) throws IOException {
+    private long restorePortable() throws IOException {
         SnapshotName intact = store.findNewest();
-        if (intact != null && assumed != null && intact.index() < assumed.index()) {
-            requireLogAfter(intact);
-        }
         while (true) {
             try {
                 execution.load(intact == null ? null : intact.file(), store.identity(), () -> isSuperseded);
@@ -226,9 +240,10 @@ public final class SnapshotLoader {
     /** Ends a start that has been waiting for another member's snapshot. */
     void onRebuildAttempted() {
         Throwable failure = startFailure;
+        long patienceNanos = failure instanceof DamagedSnapshotsException ? DAMAGE_REPAIR_NANOS : REPAIR_NANOS;
         if (failure != null && execution.isFit()) {
             outcome.complete(null);
-        } else if (failure != null && !execution.isLoading() && System.nanoTime() - startFailedNanos > REPAIR_NANOS) {
+        } else if (failure != null && !execution.isLoading() && System.nanoTime() - startFailedNanos > patienceNanos) {
             outcome.completeExceptionally(failure);
         }
     }
@@ -242,13 +257,6 @@ public final class SnapshotLoader {
         } catch (IOException e) {
             LOG.warn("a snapshot is damaged, writing a new one: file={}, {}", unread.file(), e.getMessage());
             replaceDamaged.run();
-        }
-    }
-
-    private void requireLogAfter(SnapshotName older) throws IOException {
-        if (execution.feed().termAt(older.index() + 1) == UncommittedTail.NO_TERM) {
-            throw new IOException("the newest snapshot is damaged, and the log after the previous one was purged: file="
-                    + older.file());
         }
     }
 
@@ -268,6 +276,7 @@ public final class SnapshotLoader {
     /** Cancels the restore and suspends execution, because a snapshot from the leader is about to replace the files. */
     public void onInstalling() throws IOException {
         store.forceTransfers();
+        execution.stream().onInstalling();
         replaced.close();
         replaced = DeferredDeletion.of(store.files());
         isSuperseded = true;
@@ -285,6 +294,7 @@ public final class SnapshotLoader {
         requireSameLog(installed);
         try {
             execution.restore(installed.file(), store.identity(), installed.entry());
+            execution.stream().onInstalled();
         } catch (IOException e) {
             if (e.getCause() instanceof MachineLostException) {
                 fatal.onFatal("no instance could restore the received snapshot: " + e.getMessage(), e);

@@ -15,6 +15,7 @@ import io.dsfm.ratis.stored.snapshot.WriteControl;
 import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
+import java.io.File;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,6 +55,9 @@ public final class Snapshots {
     static final long STOP_MILLIS = 1_000;
 
     static final int HANG_STALLS = 3;
+
+    /** The most free space, besides room for snapshots, that is worth giving up missing results for. */
+    private static final long RESERVE_BYTES_MAX = 1L << 30;
 
     /** A snapshot fails once this many attempts in a row were written in vain. */
     private static final int UNCONFIRMED_MAX = 4;
@@ -609,12 +613,24 @@ public final class Snapshots {
                 }
             }
             List<SnapshotName> all = store.list();
-            if (all.size() >= policy.kept()) {
+            if (all.size() >= policy.kept() && !isLogHeldForResults()) {
                 deleteBefore(all.get(policy.kept() - 1).index());
             }
         } catch (IOException e) {
             warning.log(LOG, Level.WARN, "not removed", "could not delete old snapshots: " + e);
         }
+    }
+
+    /** Whether the log and the snapshots must stay, so that a replay can refill the stored results. */
+    private boolean isLogHeldForResults() {
+        File disk = store.directory().path().toFile();
+        long neededBytes = Math.min(disk.getTotalSpace() / 10, RESERVE_BYTES_MAX) + 2 * store.latestBytes();
+        return execution.stream().needsLog() && disk.getUsableSpace() > neededBytes;
+    }
+
+    /** Rereads the snapshots, has the damaged ones replaced, and returns their number. */
+    public int scrub(LongConsumer onRead) throws IOException {
+        return isRestoring() ? 0 : store.scrub(onRead) + local.scrub(onRead);
     }
 
     /** Deletes the snapshots before {@code index}, which may hold a losing state, so that no backup starts from them. */

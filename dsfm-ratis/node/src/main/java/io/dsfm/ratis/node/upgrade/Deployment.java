@@ -5,6 +5,7 @@ import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.jar.Fingerprint;
 import io.dsfm.ratis.application.jar.JarStore;
 import io.dsfm.ratis.application.jar.OfflineJar;
+import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
@@ -36,6 +37,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +62,7 @@ public final class Deployment {
 
     private final NodeConfig config;
     private final JarKeeper keeper;
+    private final JarRepair repair;
     private final InstalledBuilds builds;
     private final JarStore store;
     private final Execution execution;
@@ -91,6 +94,7 @@ public final class Deployment {
             BooleanSupplier isReturning) {
         this.config = config;
         this.keeper = keeper;
+        this.repair = new JarRepair(config.dataDirectory(), keeper.builds, keeper.peers);
         this.builds = keeper.builds;
         this.store = builds.stored();
         this.execution = keeper.execution;
@@ -106,11 +110,34 @@ public final class Deployment {
             Future<?> unused =
                     thread.scheduleWithFixedDelay(() -> logFailure(this::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
         } else {
-            List<StateMachineProvider> all = Stream.concat(builds.configured().stream(), builds.shadows().stream())
-                    .map(Build::provider)
-                    .toList();
-            thread.execute(
-                    () -> logFailure(() -> OfflineJar.keep(all, keeper.versionsOfLog(), config.dataDirectory())));
+            thread.execute(() -> logFailure(this::keepOfflineJars));
+        }
+    }
+
+    private void keepOfflineJars() throws IOException {
+        List<StateMachineProvider> all = Stream.concat(builds.configured().stream(), builds.shadows().stream())
+                .map(Build::provider)
+                .toList();
+        OfflineJar.keep(all, keeper.versionsOfLog(), config.dataDirectory());
+    }
+
+    /** Rereads the stored jars on the caller's thread, has the damaged ones replaced, and returns their number. */
+    public int scrub(LongConsumer onRead) throws IOException {
+        int damaged = 0;
+        for (StoredJar jar : repair.jars()) {
+            if (repair.isDamaged(jar)) {
+                damaged++;
+                thread.execute(() -> logFailure(() -> replace(jar)));
+            }
+            onRead.accept(jar.file().toFile().length());
+        }
+        return damaged;
+    }
+
+    private void replace(StoredJar damaged) throws IOException, InterruptedException {
+        repair.repair(damaged);
+        if (!store.isEnabled()) {
+            keepOfflineJars();
         }
     }
 
@@ -134,6 +161,7 @@ public final class Deployment {
     }
 
     private void resume() throws IOException, InterruptedException {
+        logFailure(repair::setAsideUnloaded);
         keeper.copyConfigured();
         Path file = config.dataDirectory().resolve(FILE);
         if (Files.exists(file)) {

@@ -12,8 +12,10 @@ import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.support.disk.DiskFault;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -77,6 +79,19 @@ public final class JarProtocol {
             chunk = ask(node, version, jar, offset);
         }
         return false;
+    }
+
+    /** Writes a node's jar to a file, without verifying it. The file is empty if the node does not have the jar. */
+    void download(String node, int version, long jar, Path target) throws IOException, InterruptedException {
+        try (OutputStream out = Files.newOutputStream(target)) {
+            long offset = 0;
+            DeployRequest chunk;
+            do {
+                chunk = ask(node, version, jar, offset);
+                chunk.getData().writeTo(out);
+                offset += chunk.getData().size();
+            } while (!chunk.getData().isEmpty() && offset < chunk.getSizeBytes());
+        }
     }
 
     /** Throws unless every connected node has deployment enabled. */

@@ -227,7 +227,9 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
             long leftNanos = retryAt - System.nanoTime();
             return Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos + TimeUnit.MILLISECONDS.toNanos(1) - 1));
         }
-        return rpc.isConnected(node, term) && !isSnapshotWithheld ? Math.max(1, getHeartbeatWaitTimeMs()) : RETRY_MILLIS;
+        return rpc.isConnected(node, term) && !isSnapshotWithheld
+                ? Math.max(1, getHeartbeatWaitTimeMs())
+                : RETRY_MILLIS;
     }
 
     private void drain() {

@@ -34,7 +34,8 @@ public record RaftDirectory(Path path) {
 
     /** Where the node that owns this directory puts its damaged files. */
     public DamagedFiles damagedFiles() {
-        return new DamagedFiles(Objects.requireNonNull(storage().toAbsolutePath().getParent()));
+        return new DamagedFiles(
+                Objects.requireNonNull(storage().toAbsolutePath().getParent()));
     }
 
     /** The directory with the log and the {@link StoredVote}. */

@@ -2,6 +2,8 @@ package io.dsfm.ratis.stored.results;
 
 import io.dsfm.ratis.stream.ResultCodec;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -60,6 +62,19 @@ final class Frame {
         }
         int crc = crc(bytes, at, (int) sizeBytes);
         return bytes.getInt(at + CRC_AT) == (isBlock(bytes, at) ? ~crc : crc);
+    }
+
+    /** Decodes a whole frame. */
+    static List<byte[]> records(ByteBuffer bytes, int at) {
+        byte[] frame = new byte[(int) sizeBytes(bytes, at)];
+        bytes.get(at, frame);
+        if (!isBlock(bytes, at)) {
+            return List.of(frame);
+        }
+        List<byte[]> records = new ArrayList<>();
+        new BlockReader(ByteBuffer.wrap(frame), ByteBuffer.allocate(BlockWriter.RECORD_BYTES_MAX))
+                .read(0, records::add);
+        return records;
     }
 
     /** Writes the header of a block that fills the buffer from 0 to its limit. */

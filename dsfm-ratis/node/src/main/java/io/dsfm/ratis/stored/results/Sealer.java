@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread calls the methods; the executor does the work.
  *
- * <p>Failure: a failed fsync is thrown by the next {@link #check} or {@link #close}.
+ * <p>Failure: a failed fsync runs its file's callback, and is thrown by the next {@link #check} or {@link #close}.
  */
 final class Sealer {
 
@@ -42,20 +42,21 @@ final class Sealer {
     }
 
     /** Counts written bytes, and schedules an fsync after each step unless one is still pending. */
-    void onWritten(FileChannel file, int bytes) {
+    void onWritten(FileChannel file, int bytes, Runnable onFailed) {
         unsyncedBytes += bytes;
         if (unsyncedBytes >= STEP_BYTES && !isStepPending) {
             unsyncedBytes = 0;
             isStepPending = true;
-            executor.execute(() -> step(file));
+            executor.execute(() -> step(file, onFailed));
         }
     }
 
-    private void step(FileChannel file) {
+    private void step(FileChannel file, Runnable onFailed) {
         try {
             file.force(false);
         } catch (IOException e) {
             if (file.isOpen()) { // otherwise the file was abandoned concurrently
+                onFailed.run();
                 failure = e;
             }
         } finally {
@@ -64,20 +65,22 @@ final class Sealer {
     }
 
     /** Fsyncs and closes the file in the background. */
-    void seal(FileChannel file) {
+    void seal(FileChannel file, Runnable onFailed) {
         executor.execute(() -> {
             try (file) {
                 file.force(true);
             } catch (IOException e) {
+                onFailed.run();
                 failure = e;
             }
         });
     }
 
-    /** Throws if an fsync has failed. */
+    /** Throws if an fsync has failed since the last call. */
     void check() throws IOException {
         IOException failed = failure;
         if (failed != null) {
+            failure = null;
             throw new IOException("cannot fsync results: " + failed.getMessage(), failed);
         }
     }

@@ -7,7 +7,9 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Locale;
@@ -39,6 +41,16 @@ final class Segment {
     private long lastSequence;
     private long sizeBytes;
     private boolean isSurveyed;
+    /** Whether the file has more than the results through {@code lastSequence}, or none at all. */
+    private boolean isDamaged;
+    /** Where the frames end that have reached the operating system. */
+    private long writtenBytes;
+
+    private long writtenSequence;
+    /** Whether a write or an fsync has failed. The page cache may then have data that the disk will never get. */
+    private volatile boolean isSuspect;
+
+    private final Runnable onSyncFailed = this::distrust;
     /** Open while the file is being written. */
     private @Nullable FileChannel channel;
     /** Opened on the first read. */
@@ -48,6 +60,7 @@ final class Segment {
         this.file = file;
         this.firstSequence = firstSequence;
         this.lastSequence = lastSequence;
+        this.writtenSequence = lastSequence;
     }
 
     static Segment create(Path directory, long firstSequence) throws IOException {
@@ -85,6 +98,7 @@ final class Segment {
             segment.survey(segment.channel, throughSequence);
             segment.channel.truncate(segment.sizeBytes);
             segment.channel.position(segment.sizeBytes);
+            segment.onAllWritten();
             return segment;
         } catch (IOException | RuntimeException | Error e) {
             segment.abandon();
@@ -92,7 +106,7 @@ final class Segment {
         }
     }
 
-    /** Writes frames that {@link #onAppended} has already counted. */
+    /** Writes all the frames that {@link #onAppended} has counted since the last call. */
     void write(ByteBuffer frames, Sealer sealer) throws IOException {
         FileChannel open = channel;
         if (open == null) {
@@ -102,7 +116,94 @@ final class Segment {
         while (frames.hasRemaining()) {
             open.write(frames);
         }
-        sealer.onWritten(open, bytes);
+        onAllWritten();
+        sealer.onWritten(open, bytes, onSyncFailed);
+    }
+
+    private void onAllWritten() {
+        writtenBytes = sizeBytes;
+        writtenSequence = lastSequence;
+    }
+
+    boolean isWritable() {
+        return channel != null;
+    }
+
+    /** Ends writing after a failure, and forgets the frames that may not be in the file. */
+    void onWriteFailed() {
+        if (channel == null) {
+            return;
+        }
+        abandon();
+        distrust();
+        sizeBytes = writtenBytes;
+        lastSequence = writtenSequence;
+        while (!offsets.isEmpty() && offsets.getLong(offsets.size() - 1) >= sizeBytes) {
+            offsets.removeAt(offsets.size() - 1);
+            sequences.removeAt(sequences.size() - 1);
+        }
+    }
+
+    /** Has the file {@linkplain #rewriteIfSuspect written again}. Any thread. */
+    void distrust() {
+        isSuspect = true;
+    }
+
+    /** Writes the same bytes again, since a second fsync alone would report success without writing them. It needs no free space. */
+    void rewriteIfSuspect() throws IOException {
+        if (!isSuspect || isDamaged) {
+            return;
+        }
+        try (FileChannel open = FileChannel.open(file, READ, WRITE)) {
+            open.truncate(sizeBytes);
+            ByteBuffer chunk = FrameCursor.newChunk();
+            for (long at = 0; open.read(chunk.clear(), at) > 0; at += chunk.limit()) {
+                chunk.flip();
+                while (chunk.hasRemaining()) {
+                    open.write(chunk, at + chunk.position());
+                }
+            }
+            open.force(true);
+        } catch (NoSuchFileException e) {
+            // The check below finds it.
+        }
+        check();
+        isSuspect = false;
+    }
+
+    /** Scans a file that is no longer written. It may turn out to end early, or to be {@linkplain #isDamaged damaged}. */
+    void check() throws IOException {
+        long expected = lastSequence;
+        abandon();
+        try (FileChannel in = FileChannel.open(file, READ)) {
+            survey(in, Long.MAX_VALUE);
+            isDamaged = sizeBytes != in.size() || lastSequence > expected || results() == 0;
+        } catch (NoSuchFileException e) {
+            isDamaged = true;
+            lastSequence = firstSequence - 1;
+        } catch (FileSystemException e) {
+            throw e; // a file that cannot be opened is not necessarily damaged
+        } catch (IOException e) {
+            isDamaged = true;
+        }
+        lastSequence = Math.min(lastSequence, expected);
+        isSurveyed = true;
+    }
+
+    boolean isDamaged() {
+        return isDamaged;
+    }
+
+    boolean isSurveyed() {
+        return isSurveyed;
+    }
+
+    boolean has(long sequence) {
+        return firstSequence <= sequence && sequence <= lastSequence;
+    }
+
+    ResultFile describe() {
+        return new ResultFile(file, firstSequence, lastSequence, sizeBytes);
     }
 
     /** Counts a frame that is about to be written, and ends with this sequence. */
@@ -118,13 +219,13 @@ final class Segment {
     /** Ends writing, and has the file fsynced and closed. */
     void seal(Sealer sealer) {
         if (channel != null) {
-            sealer.seal(channel);
+            sealer.seal(channel, onSyncFailed);
             channel = null;
         }
     }
 
     /**
-     * Passes records to the reader, from a sequence in this file on, until it returns false.
+     * Passes records to the reader, from a sequence in this file on, until it returns false. The file must have been surveyed.
      *
      * @param chunk a buffer from {@link FrameCursor#newChunk}
      * @throws IOException if the file cannot be read, or is damaged before the reader stops
@@ -134,14 +235,6 @@ final class Segment {
             reading = FileChannel.open(file, READ);
         }
         FileChannel in = reading;
-        if (!isSurveyed) {
-            long expected = lastSequence;
-            survey(in, Long.MAX_VALUE);
-            if (lastSequence != expected) {
-                throw new IOException("damaged result file: file=" + file + ", lastSequence=" + lastSequence
-                        + ", expected=" + expected);
-            }
-        }
         int found = Collections.binarySearch(sequences, from);
         int slot = found >= 0 ? found : -found - 2;
         FrameCursor frames = new FrameCursor(in, chunk, offsets.getLong(slot), sequences.getLong(slot), sizeBytes);

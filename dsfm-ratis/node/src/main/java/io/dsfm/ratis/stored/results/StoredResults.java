@@ -15,9 +15,13 @@ import java.util.List;
  *
  * @param oldestSequence the first record; greater than {@code newestSequence} if there is none
  * @param newestSequence the last valid record
- * @param damaged files that end before the next one starts, and the newest file if a crash cannot explain how it ends
+ * @param damaged files with anything but valid frames, except for a torn write at the end of the newest
+ * @param gaps the results that are missing after intact files
  */
-public record StoredResults(long oldestSequence, long newestSequence, List<Path> damaged) {
+public record StoredResults(long oldestSequence, long newestSequence, List<Path> damaged, List<Gap> gaps) {
+
+    /** The fsync of a finished file runs in the background, and may still be pending for the last one. */
+    static final int FORCED_FILES = 2;
 
     /** Returns the log time of the first result in a directory, or {@link Long#MAX_VALUE} if there is none. */
     public static long oldestNanos(Path directory) throws IOException {
@@ -34,8 +38,7 @@ public record StoredResults(long oldestSequence, long newestSequence, List<Path>
         if (files.isEmpty()) {
             return;
         }
-        // The fsync of a finished file runs in the background, and may still be pending for the last one.
-        for (Path file : files.subList(Math.max(0, files.size() - 2), files.size())) {
+        for (Path file : files.subList(Math.max(0, files.size() - FORCED_FILES), files.size())) {
             DurableFile.force(file);
         }
         DurableFile.force(directory);
@@ -49,19 +52,21 @@ public record StoredResults(long oldestSequence, long newestSequence, List<Path>
     public static StoredResults in(Path directory, boolean wasShutdownClean) throws IOException {
         List<Path> files = DiskLog.files(directory);
         List<Path> damaged = new ArrayList<>();
+        List<Gap> gaps = new ArrayList<>();
         long newest = 0;
         for (int i = 0; i < files.size(); i++) {
             ResultsEnd end = ResultsEnd.of(files.get(i));
             long reached = end.newest().map(NewestResult::sequence).orElse(Segment.firstSequence(files.get(i)) - 1);
             boolean isNewest = i == files.size() - 1;
-            boolean isDamaged = isNewest
-                    ? end.rest() == Rest.RECORDS || end.rest() == Rest.TORN && wasShutdownClean
-                    : reached != Segment.firstSequence(files.get(i + 1)) - 1;
-            if (isDamaged) {
+            long next = isNewest ? reached + 1 : Segment.firstSequence(files.get(i + 1));
+            boolean mayBeTorn = isNewest && !wasShutdownClean;
+            if (end.rest() == Rest.RECORDS || end.rest() == Rest.TORN && !mayBeTorn || reached >= next) {
                 damaged.add(files.get(i));
+            } else if (reached + 1 < next) {
+                gaps.add(new Gap(reached + 1, next - 1));
             }
             newest = reached;
         }
-        return new StoredResults(files.isEmpty() ? 1 : Segment.firstSequence(files.get(0)), newest, damaged);
+        return new StoredResults(files.isEmpty() ? 1 : Segment.firstSequence(files.get(0)), newest, damaged, gaps);
     }
 }

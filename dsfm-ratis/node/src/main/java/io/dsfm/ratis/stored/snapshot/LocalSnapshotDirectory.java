@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntToLongFunction;
+import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -181,6 +183,21 @@ public final class LocalSnapshotDirectory implements KeyFiles {
         Files.move(path.resolve(UNPUBLISHED_STATE), path.resolve(STATE), StandardCopyOption.ATOMIC_MOVE);
         force(path);
         force(Objects.requireNonNull(path.getParent()));
+    }
+
+    /** Rereads the files that have a checksum of their own, and returns a damaged one, or null. */
+    public @Nullable Path findDamaged(LongConsumer onRead) throws IOException {
+        try {
+            for (Path file : FileTree.files(path)) {
+                String name = String.valueOf(file.getFileName());
+                if ((name.equals(STATE) || name.startsWith(PART_PREFIX)) && SnapshotFile.isDamaged(file, onRead)) {
+                    return file;
+                }
+            }
+            return null;
+        } catch (NoSuchFileException e) {
+            return null; // it has been replaced
+        }
     }
 
     /** Verifies the main file, and then reads it. */

@@ -14,10 +14,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -35,6 +38,7 @@ public final class SnapshotFile {
     private static final long MAGIC = 0x4453464d_534e4150L;
     private static final int TRAILER_BYTES = 16;
     private static final int BUFFER_BYTES = 1 << 16;
+    private static final int VERIFIED_BYTES = 256 << 10;
 
     /** Whose state a snapshot holds. Reading checks the group and application, and passes the version to the reader. */
     public record Identity(String group, String application, int specificationVersion) {
@@ -96,6 +100,22 @@ public final class SnapshotFile {
 
     /** Checks the whole file against its trailer. */
     public static void verify(Path file) throws IOException {
+        verify(file, bytes -> {});
+    }
+
+    /** Like {@link #verify}, but throws only if the file cannot be opened or the reader is interrupted. */
+    static boolean isDamaged(Path file, LongConsumer onRead) throws IOException {
+        try {
+            verify(file, onRead);
+            return false;
+        } catch (FileSystemException | ClosedByInterruptException e) {
+            throw e;
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    private static void verify(Path file, LongConsumer onRead) throws IOException {
         long contentBytes = Files.size(file) - TRAILER_BYTES;
         if (contentBytes < 0) {
             throw new IOException("truncated: bytes=" + (contentBytes + TRAILER_BYTES));
@@ -103,7 +123,13 @@ public final class SnapshotFile {
         CRC32C crc = new CRC32C();
         try (InputStream stream = open(file)) {
             InputStream content = new CheckedInputStream(new Bounded(stream, contentBytes), crc);
-            if (content.transferTo(OutputStream.nullOutputStream()) < contentBytes) {
+            byte[] step = new byte[(int) Math.min(VERIFIED_BYTES, contentBytes + 1)];
+            long readBytes = 0;
+            for (int count = content.read(step); count >= 0; count = content.read(step)) {
+                readBytes += count;
+                onRead.accept(count);
+            }
+            if (readBytes < contentBytes) {
                 throw new IOException("truncated while being read");
             }
             DataInputStream trailer = new DataInputStream(stream);

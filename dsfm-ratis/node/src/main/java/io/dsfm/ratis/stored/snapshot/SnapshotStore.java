@@ -1,6 +1,5 @@
 package io.dsfm.ratis.stored.snapshot;
 
-import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.log.Decisions;
 import io.dsfm.ratis.core.base.log.EntryId;
@@ -14,7 +13,6 @@ import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
-import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.KeyFile;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -22,6 +20,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -31,6 +30,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,14 +50,13 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
-    private static final String DAMAGED_SUFFIX = ".damaged";
     private static final String TEMPORARY_SUFFIX = ".aside";
 
     private final SnapshotFile.Identity identity;
     private final RaftDirectory directory;
     private volatile @Nullable SnapshotHandle latest;
-    /** A snapshot that {@link #verifyAssumed} has found damaged. It stays the latest until another is published. */
-    private volatile @Nullable SnapshotName knownDamaged;
+    /** The damaged snapshots that are still in place. The latest one stays until another is published, since the log continues from it. */
+    private final Set<SnapshotName> knownDamaged = ConcurrentHashMap.newKeySet();
 
     private volatile Supplier<Decisions> decisions = () -> Decisions.NONE;
 
@@ -123,16 +122,9 @@ public final class SnapshotStore {
         return newest;
     }
 
-    /** Verifies the result of {@link #assumeNewest} while the node runs. If it is damaged, {@link #publish} renames it. */
+    /** Verifies the result of {@link #assumeNewest} while the node runs. If it is damaged, {@link #publish} sets it aside. */
     public void verifyAssumed(SnapshotName assumed) throws IOException {
-        try {
-            SnapshotFile.verify(assumed.file());
-        } catch (FileSystemException e) {
-            throw e; // a file that cannot be opened is not necessarily damaged
-        } catch (IOException e) {
-            knownDamaged = assumed;
-            throw e;
-        }
+        verify(assumed);
         SnapshotHandle verified = SnapshotHandle.of(assumed, assumed.file()); // the saved checksum may be damaged
         synchronized (this) {
             if (latestIndex() == assumed.index()) {
@@ -141,48 +133,96 @@ public final class SnapshotStore {
         }
     }
 
+    private void verify(SnapshotName snapshot) throws IOException {
+        try {
+            SnapshotFile.verify(snapshot.file());
+        } catch (FileSystemException | ClosedByInterruptException e) {
+            throw e; // a file that cannot be opened, or whose reader is interrupted, is not necessarily damaged
+        } catch (IOException e) {
+            knownDamaged.add(snapshot);
+            throw e;
+        }
+    }
+
     /**
-     * Finds the newest intact snapshot, and renames damaged ones.
+     * Finds the newest intact snapshot, and sets newer ones aside.
      *
      * @return null if there never was a snapshot, or if the log is complete from its start
-     * @throws IOException if every snapshot is damaged and the log was purged; the message gives the remedy
+     * @throws DamagedSnapshotsException if the log does not continue from there. All files then stay, and the newest is the latest
      */
     @Nullable
     public SnapshotName findNewest() throws IOException {
-        List<Path> damaged = new ArrayList<>();
+        List<SnapshotName> damaged = new ArrayList<>();
+        SnapshotName intact = null;
         for (SnapshotName stored : list()) {
-            try {
-                SnapshotFile.verify(stored.file());
-                SnapshotHandle handle = SnapshotHandle.of(stored, stored.file());
-                synchronized (this) {
-                    latest = handle;
-                }
-                return stored;
-            } catch (FileSystemException | ClosedByInterruptException e) {
-                throw e; // a file that cannot be opened, or whose reader is interrupted, is not necessarily damaged
-            } catch (IOException e) {
-                Path renamed = setAside(stored);
-                LOG.warn(
-                        "a snapshot is damaged and will be ignored: file={}, renamedTo={}, {}",
-                        stored.file(),
-                        renamed,
-                        e.getMessage());
-                damaged.add(renamed);
+            if (!SnapshotFile.isDamaged(stored.file(), bytes -> {})) {
+                intact = stored;
+                break;
             }
+            damaged.add(stored);
         }
+        long nextIndex = intact == null ? 0 : intact.index() + 1;
         if (!damaged.isEmpty()
-                && SegmentName.in(directory.segments()).stream().noneMatch(segment -> segment.firstIndex() == 0)) {
-            throw new IOException("every snapshot is damaged, and the log before them was purged: files=" + damaged
-                    + ". Restore an intact copy under the same name without " + DAMAGED_SUFFIX
-                    + "; " + DamagedDataException.FROM_THE_OTHERS);
+                && SegmentName.in(directory.segments()).stream().noneMatch(each -> each.firstIndex() <= nextIndex)) {
+            knownDamaged.addAll(damaged);
+            latest = SnapshotHandle.withSavedChecksum(damaged.get(0));
+            throw new DamagedSnapshotsException(
+                    damaged.stream().map(SnapshotName::file).toList(), intact != null);
         }
-        latest = null;
-        return null;
+        for (SnapshotName each : damaged) {
+            LOG.warn("a snapshot is damaged and will be ignored: file={}", each.file());
+            setAside(each);
+        }
+        SnapshotHandle handle = intact == null ? null : SnapshotHandle.of(intact, intact.file());
+        synchronized (this) {
+            latest = handle;
+        }
+        knownDamaged.removeIf(each -> each.index() >= latestIndex());
+        return intact;
     }
 
-    private static Path setAside(SnapshotName damaged) throws IOException {
-        Path renamed = damaged.file().resolveSibling(damaged.file().getFileName() + DAMAGED_SUFFIX);
-        return Files.move(damaged.file(), renamed, StandardCopyOption.REPLACE_EXISTING);
+    private void setAside(SnapshotName damaged) throws IOException {
+        if (Files.exists(damaged.file())) {
+            directory.damagedFiles().setAside(List.of(damaged.file(), damaged.checksumFile()));
+        }
+        knownDamaged.remove(damaged);
+    }
+
+    /** Rereads all snapshots, and returns how many are damaged. A damaged latest one counts as {@linkplain #isLatestRefused refused}. */
+    public int scrub(LongConsumer onRead) throws IOException {
+        int found = 0;
+        SnapshotHandle newest = latest;
+        if (newest != null && Files.notExists(newest.name().file()) && newest.equals(latest)) {
+            onDamaged(newest.name());
+            found++;
+        }
+        for (SnapshotName stored : list()) {
+            try {
+                boolean isSuspect = SnapshotFile.isDamaged(stored.file(), onRead);
+                // Again, because a snapshot of the same entry may have replaced the file during the slow read.
+                if (isSuspect && SnapshotFile.isDamaged(stored.file(), onRead)) {
+                    onDamaged(stored);
+                    found++;
+                }
+            } catch (NoSuchFileException e) {
+                // It has been deleted meanwhile.
+            }
+        }
+        return found;
+    }
+
+    private void onDamaged(SnapshotName snapshot) throws IOException {
+        if (knownDamaged.add(snapshot)) {
+            LOG.warn("a snapshot is damaged or missing, and will be replaced: file={}", snapshot.file());
+        }
+        if (snapshot.index() < latestIndex() && !isLatestDamaged()) {
+            setAside(snapshot);
+        }
+    }
+
+    public boolean isLatestDamaged() {
+        SnapshotHandle newest = latest;
+        return newest != null && knownDamaged.contains(newest.name());
     }
 
     /**
@@ -236,6 +276,9 @@ public final class SnapshotStore {
     /** Renames a sealed snapshot into place. */
     public SnapshotName publish(Temporary written, SnapshotHandle handle) throws IOException {
         SnapshotName stored = written.stored();
+        if (knownDamaged.contains(stored)) {
+            directory.damagedFiles().keepCopy(stored.file());
+        }
         handle.saveChecksum();
         Files.move(written.file(), stored.file(), StandardCopyOption.ATOMIC_MOVE);
         DurableFile.force(directory.snapshots());
@@ -245,10 +288,9 @@ public final class SnapshotStore {
             }
         }
         refused.remove(stored.entry());
-        SnapshotName damaged = knownDamaged;
-        if (damaged != null && damaged.index() <= stored.index()) {
-            knownDamaged = null;
-            if (damaged.index() < stored.index() && Files.exists(damaged.file())) {
+        knownDamaged.remove(stored);
+        for (SnapshotName damaged : List.copyOf(knownDamaged)) {
+            if (damaged.index() < stored.index()) {
                 setAside(damaged); // otherwise it would count as one of those to keep
             }
         }
@@ -277,9 +319,9 @@ public final class SnapshotStore {
         return !isUnusable(directory.snapshot(snapshot));
     }
 
-    /** Whether a snapshot is refused, or may hold revoked results. It can still be the {@link #latest}, since the log continues from it. */
+    /** Whether a snapshot is refused or damaged, or may hold revoked results. It can still be the {@link #latest}, since the log continues from it. */
     boolean isUnusable(SnapshotName snapshot) {
-        if (refused.contains(snapshot.entry())) {
+        if (refused.contains(snapshot.entry()) || knownDamaged.contains(snapshot)) {
             return true;
         }
         Decisions known = decisions.get();
@@ -323,7 +365,7 @@ public final class SnapshotStore {
     public SnapshotName newestThrough(long index) throws IOException {
         for (SnapshotName stored : list()) {
             if (stored.index() <= index && !isUnusable(stored)) {
-                SnapshotFile.verify(stored.file());
+                verify(stored);
                 return stored;
             }
         }
@@ -385,7 +427,7 @@ public final class SnapshotStore {
     }
 
     public boolean isLatestRefused() {
-        return isRefused(latestEntry());
+        return isRefused(latestEntry()) || isLatestDamaged();
     }
 
     /** Whether an operator has settled a dispute, and no snapshot has a later result. */
@@ -480,10 +522,12 @@ public final class SnapshotStore {
         return identity;
     }
 
-    /** Lists the snapshots under a group's directory that were renamed as damaged. */
+    /** Lists the snapshots that a node has set aside as damaged. */
     public static List<Path> findSetAside(RaftDirectory group) {
         try {
-            return FileTree.list(group.snapshots(), "*" + DAMAGED_SUFFIX);
+            return group.damagedFiles().files().stream()
+                    .filter(file -> String.valueOf(file.getFileName()).matches("snapshot\\.\\d+_\\d+"))
+                    .toList();
         } catch (IOException | DirectoryIteratorException e) {
             return List.of(); // the directory may not exist yet
         }

@@ -211,7 +211,11 @@ public enum NodeMetric {
             "dsfm_idempotency_refusals_total",
             "New keys that this node refused for lack of room."),
     SUBSCRIBERS("stream.subscribers", "dsfm_stream_subscribers", "Subscribers to the result stream."),
-    STREAM_GAPS("stream.gaps", "dsfm_stream_gaps_total", "Gaps in the retained results."),
+    STREAM_GAPS("stream.gaps", "dsfm_stream_gaps_total", "Gaps in the retained results that could not be refilled."),
+    STREAM_INCOMPLETE(
+            "stream.incomplete",
+            "dsfm_stream_incomplete",
+            "1 while results wait to be stored or refilled, which delays log compaction."),
     STREAM_OLDEST("stream.oldest", "dsfm_stream_oldest_sequence", "Sequence of the oldest retained result."),
     STREAM_NEWEST("stream.newest", "dsfm_stream_newest_sequence", "Sequence of the newest retained result."),
     CALLS_PENDING(
@@ -259,6 +263,15 @@ public enum NodeMetric {
             "disk.damagedFiles",
             "dsfm_damaged_files_total",
             "Times that the node has set damaged data aside. The count survives a restart."),
+    SCRUB_TIME(
+            "scrub.completedMillis",
+            "dsfm_scrub_completed_timestamp_seconds",
+            1e-3,
+            "Unix time when the node last finished rereading its files, or else when it started."),
+    SCRUB_DAMAGE(
+            "scrub.damagedFiles",
+            "dsfm_scrub_damaged_files",
+            "Damaged snapshots, result files and jars that the last pass found."),
     DISK_FREE("disk.freeBytes", "dsfm_disk_free_bytes", "Free space on the data directory's file system."),
     DISK_SIZE("disk.bytes", "dsfm_disk_bytes", "Size of the data directory's file system."),
     HEAP_LIVE(

@@ -151,7 +151,7 @@ final class BlocksTest {
         long oldest = store.oldest();
         store.truncate(sequence);
         last = sequence;
-        assertThat(StoredResults.in(directory, true)).isEqualTo(new StoredResults(oldest, last, List.of()));
+        assertThat(StoredResults.in(directory, true)).isEqualTo(new StoredResults(oldest, last, List.of(), List.of()));
         assertThat(NewestResult.in(directory)).contains(new NewestResult(last, ResultCodec.index(record(last))));
     }
 

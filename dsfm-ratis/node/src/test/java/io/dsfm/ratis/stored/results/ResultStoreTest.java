@@ -95,7 +95,7 @@ final class ResultStoreTest {
         ThreadPoolExecutor forcing = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
         CountDownLatch isOver = new CountDownLatch(1);
         forcing.execute(() -> await(isOver));
-        DiskLog log = DiskLog.open(directory, ResultFormat.BLOCKS, SMALL, new Sealer(forcing));
+        DiskLog log = DiskLog.open(directory, ResultFormat.BLOCKS, SMALL, new Sealer(forcing), SetAside.BY_RENAMING);
 
         for (int i = 1; i <= 35; i++) {
             append(log, Records.record(i, 10, HISTORY));
@@ -118,7 +118,11 @@ final class ResultStoreTest {
         CountDownLatch isOver = new CountDownLatch(1);
         forcing.execute(() -> await(isOver));
         DiskLog log = DiskLog.open(
-                directory, ResultFormat.BLOCKS, new StoreLimits(16, 1 << 20, 160, 1 << 30), new Sealer(forcing));
+                directory,
+                ResultFormat.BLOCKS,
+                new StoreLimits(16, 1 << 20, 160, 1 << 30),
+                new Sealer(forcing),
+                SetAside.BY_RENAMING);
         append(log, Records.record(1, Sealer.STEP_BYTES / 2, HISTORY));
         log.flush();
         assertThat(forcing.getQueue()).isEmpty();
@@ -264,24 +268,92 @@ final class ResultStoreTest {
     }
 
     @Test
-    void aDamagedFileIsDroppedWithWhatIsBeforeIt() throws IOException {
+    void aDamagedFileIsSetAsideAndOnlyItsDamagedBlockNeedsAReplay() throws IOException {
         ResultStore before = open(SMALL);
-        fill(before, 1, 100); // ten to a file
+        for (long first = 1; first < 100; first += 2) { // ten to a file
+            fill(before, first, first + 1);
+            before.flush();
+        }
         before.close();
-        Path file = directory.resolve("0000000000000000051.results");
-        byte[] bytes = Files.readAllBytes(file);
-        bytes[bytes.length / 2 + 30] ^= 1; // in the middle of a block
-        Files.write(file, bytes);
+        for (long first : new long[] {51, 91}) {
+            Path file = directory.resolve("%019d.results".formatted(first));
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(file, bytes);
+        }
 
         ResultStore store = open(SMALL);
 
+        assertThat(store.last()).isEqualTo(100);
+        assertThat(read(store, 51)).startsWith(51L, 52L).doesNotContain(60L);
+        assertThat(read(store, 60)).containsExactly(60L);
+        assertThat(directory.resolve("0000000000000000051.results.damaged")).exists();
+        assertThat(store.openGaps()).hasSize(2).allMatch(gap -> gap.last() == gap.first() + 1);
+        assertThat(store.read(store.openGaps().get(0).first(), record -> true)).isFalse();
+
+        replay(store, 1, 99, HISTORY + 1);
+        assertThat(store.openGaps()).as("after a replay of another history").hasSize(2);
+        replay(store, 1, 99, HISTORY);
+        assertThat(store.openGaps()).isEmpty();
         assertThat(store.oldest()).isEqualTo(1);
-        assertThat(read(store, 41)).containsExactly(41L, 42L, 43L, 44L, 45L, 46L, 47L, 48L, 49L, 50L);
-        assertThat(store.read(51, record -> true)).isFalse();
-        assertThat(store.oldest()).isEqualTo(61);
-        assertAllThere(store);
         fill(store, 101, 120);
         reopened(store, SMALL);
+    }
+
+    @Test
+    void aCheckFindsFilesThatWereDamagedOrDeletedWhileInUse() throws IOException {
+        ResultStore store = open(SMALL);
+        fill(store, 1, 45);
+        List<ResultFile> files = store.files();
+        fill(store, 46, 47);
+        assertThat(files).allMatch(ResultFile::isAsExpected).noneMatch(store::check);
+
+        Files.write(files.get(0).path(), new byte[200]);
+        Files.delete(files.get(2).path());
+        Files.write(files.get(4).path(), new byte[0]);
+
+        assertThat(files).filteredOn(store::check).hasSize(3);
+        store.maintain(0); // the newest are still in memory
+        assertThat(store.openGaps()).containsExactly(new Gap(1, 10), new Gap(21, 30));
+        assertThat(store.isLost(25)).isFalse();
+        assertThat(store.giveUp(new Gap(21, 30))).containsExactly(new Gap(21, 30));
+        assertThat(store.isLost(25)).isTrue();
+        assertThat(store.nextRetained(25)).isEqualTo(31);
+        replay(store, 1, 11, HISTORY);
+        assertThat(store.openGaps()).isEmpty();
+        store.close();
+        assertThat(StoredResults.in(directory, true))
+                .isEqualTo(new StoredResults(1, 47, List.of(), List.of(new Gap(21, 30))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"40, 0", "70, 1"})
+    void resumesAfterAFailedWriteAndFillsTheHoleFromMemoryAsFarAsItReaches(long last, int gaps) {
+        ResultStore store = open(SMALL);
+        fill(store, 1, 32);
+        store.flush();
+        fill(store, 33, 35);
+        Thread.currentThread().interrupt(); // makes the write fail
+        store.flush();
+        assertThat(Thread.interrupted()).isTrue();
+        fill(store, 36, last);
+        assertThat(store.isFailed()).isTrue();
+        assertThat(read(store, 31)).startsWith(31L, 32L);
+
+        store.maintain(TimeUnit.SECONDS.toNanos(1));
+
+        assertThat(store.isFailed()).isFalse();
+        assertThat(store.openGaps()).hasSize(gaps);
+        replay(store, 1, last, HISTORY);
+        assertThat(store.oldest()).isEqualTo(1);
+        fill(store, last + 1, 100);
+        reopened(store, SMALL);
+    }
+
+    private static void replay(ResultStore store, long from, long to, long history) {
+        for (long sequence = from; sequence <= to; sequence++) {
+            assertThat(store.append(Records.record(sequence, 10, history))).isEqualTo(Appended.KNOWN);
+        }
     }
 
     @Test
@@ -292,7 +364,7 @@ final class ResultStoreTest {
             fill(killed, 1, 100);
             killed.flush();
             ResultStore store = open(SMALL);
-            assertThat(store.restart(restored, HISTORY + restored)).isTrue();
+            assertThat(store.restart(restored, HISTORY + restored, true)).isTrue();
             for (long sequence = restored + 1; sequence <= 100; sequence++) {
                 assertThat(store.append(Records.record(sequence, 10, HISTORY))).isEqualTo(Appended.KNOWN);
             }
@@ -303,13 +375,13 @@ final class ResultStoreTest {
     }
 
     @Test
-    void aSnapshotBehindWhatIsKeptLeavesNothingOfIt() {
+    void aLaterSnapshotOfAnUnknownHistoryDiscardsTheResults() {
         ResultStore killed = open(SMALL);
         fill(killed, 1, 100);
         killed.flush();
 
         ResultStore store = open(SMALL);
-        assertThat(store.restart(101, 5)).isFalse();
+        assertThat(store.restart(101, 5, false)).isFalse();
 
         assertThat(store.oldest()).isEqualTo(102);
         assertThat(store.last()).isEqualTo(101);
@@ -320,13 +392,18 @@ final class ResultStoreTest {
     }
 
     @Test
-    void whereResultsAreMissedNothingOlderIsKept() {
+    void missedResultsAndALaterSnapshotLeaveGapsThatAReplayFills() {
         ResultStore store = open(SMALL);
         fill(store, 1, 100);
         assertThat(store.append(Records.record(102, 10, HISTORY))).isEqualTo(Appended.AFTER_GAP);
-        assertThat(store.oldest()).isEqualTo(102);
-        assertThat(store.last()).isEqualTo(102);
-        fill(store, 103, 200);
+        assertThat(store.restart(110, HISTORY + 110, true)).isTrue();
+        assertThat(store.oldest()).isEqualTo(1);
+        assertThat(store.openGaps()).containsExactly(new Gap(101, 101), new Gap(103, 110));
+
+        replay(store, 90, 110, HISTORY);
+
+        assertThat(store.openGaps()).isEmpty();
+        fill(store, 111, 200);
         reopened(store, SMALL);
     }
 
@@ -337,7 +414,7 @@ final class ResultStoreTest {
         killed.flush();
 
         ResultStore store = open(SMALL);
-        store.restart(90, HISTORY + 90);
+        store.restart(90, HISTORY + 90, true);
         for (long sequence = 91; sequence < 100; sequence++) {
             store.append(Records.record(sequence, 10, HISTORY + 1));
         }
@@ -383,7 +460,7 @@ final class ResultStoreTest {
                     case 2 -> {
                         long restored = Math.max(0, last + 3 - random.nextInt(40));
                         boolean isAnyKept = store.oldest() <= store.last();
-                        boolean isContinued = store.restart(restored, HISTORY + restored);
+                        boolean isContinued = store.restart(restored, HISTORY + restored, false);
                         if (restored > last || !isAnyKept) {
                             last = restored;
                             assertThat(store.oldest()).isEqualTo(restored + 1);

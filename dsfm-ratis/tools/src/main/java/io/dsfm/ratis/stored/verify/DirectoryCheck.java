@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /**
  * Verifies a node's data directory, or a copy of one: every log and result record, every snapshot, and the identity and
@@ -126,7 +127,7 @@ public final class DirectoryCheck {
             if (!StoredJar.sha256(jar.file()).equals(jar.sha256())) {
                 damage.add(new Finding(
                         jar.file() + " (SHA-256 mismatch)",
-                        "delete the file and restart the node, which fetches it again"));
+                        "no action needed if another node has the jar: this node fetches it again"));
             }
         }
     }
@@ -212,15 +213,16 @@ public final class DirectoryCheck {
     private void checkResults() throws IOException {
         StoredResults results = StoredResults.in(directory.resolve("stream"), CleanShutdownFile.exists(directory));
         for (Path file : results.damaged()) {
-            damage.add(new Finding(
-                    file + " (damaged record in the result stream)",
-                    "no action needed: the node keeps running and serves only later results; 'dsfm replay --results'"
-                            + " regenerates the earlier ones"));
+            damage.add(
+                    new Finding(
+                            file + " (damaged record in the result stream)",
+                            "no action needed: the node keeps the intact results, and refills the others from its log if it can"));
         }
         parts.add("results: "
                 + (results.oldestSequence() > results.newestSequence()
                         ? "none"
-                        : results.oldestSequence() + " to " + results.newestSequence()));
+                        : results.oldestSequence() + " to " + results.newestSequence())
+                + results.gaps().stream().map(gap -> ", without " + gap).collect(Collectors.joining()));
     }
 
     private boolean isSingleNode() {

@@ -43,7 +43,7 @@ final class Coverage {
             Map.entry("this node has no healthy instance", "gave up leadership for lack of an instance"),
             Map.entry("fetched the jar", "fetched a missed deploy"),
             Map.entry("removing revoked results", "removed revoked results"),
-            Map.entry("discarding unreadable results", "discarded unreadable results"),
+            Map.entry("refilled missing results", "refilled missing results"),
             Map.entry("disk error, keeping results in memory", "stopped storing results"));
 
     private static final int LINES_MAX = 5_000;

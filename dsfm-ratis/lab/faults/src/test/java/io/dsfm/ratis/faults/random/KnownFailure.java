@@ -15,8 +15,6 @@ enum KnownFailure {
     HUNG_LEADER_DISK,
     /** A follower cannot catch up past a damaged entry in the leader's log. */
     DAMAGED_LEADER_LOG,
-    /** A disk that was full for a moment leaves the result store off, so the node no longer serves its earlier results. */
-    FULL_DISK_LOSES_RESULTS,
     /** The leader is ready, although a faulty disk keeps the group from serving. */
     STUCK_BUT_READY;
 
@@ -42,8 +40,6 @@ enum KnownFailure {
             case HUNG_LEADER_DISK -> isLate && violation.mentions(hasHungLeader ? "hung-disk" : "hung-disk.*]: LEADER");
             case DAMAGED_LEADER_LOG ->
                 isLate && violation.mentions("flipped-bit.*]: LEADER") && outcome.hasLogged("cannot read a log entry");
-            case FULL_DISK_LOSES_RESULTS ->
-                check == Check.RETENTION && plan.has(Action.FULL_DISK) && outcome.hasLogged("results in memory only");
             case STUCK_BUT_READY -> check == Check.FALSE_READY && violation.mentions("hung-disk|flipped-bit");
         };
     }

@@ -96,7 +96,8 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
     /** Whether this node knows of no reason why it could not be elected. */
     public boolean isFitToLead() {
         // The members follow the log only on the next tick, and a fast failover may come sooner.
-        boolean willVote = members.willVote(self) && log.membership().votersNext().contains(self);
+        boolean willVote =
+                members.willVote(self) && log.membership().votersNext().contains(self);
         return willVote && !disk.isBlocked() && candidacyIndex() >= 0;
     }
 

@@ -17,12 +17,16 @@ import org.slf4j.LoggerFactory;
  * Keeps revoked results out of the stream. A restarted node may compute them again before it learns that the operator's choice
  * is committed, so the choices are stored with the results. Version 1.1 reads only the first, which is the newest.
  *
- * <p>Threading: the stream thread.
+ * <p>A node that gets the leader's snapshot instead of the log may miss a choice. Unless its results reach that snapshot, nothing
+ * shows that they are still valid. A marker file says so until they have been compared with it, even across a restart.
+ *
+ * <p>Threading: the stream thread, except for {@link #onInstalling}.
  */
 final class Revocation {
 
     private static final Logger LOG = LoggerFactory.getLogger(Revocation.class);
     private static final String FILE = "last-choice";
+    private static final String INSTALLING = "installing-snapshot";
     private static final int CHOICE_BYTES = 3 * Long.BYTES;
 
     private final Path directory;
@@ -32,6 +36,8 @@ final class Revocation {
     private Decisions.Choice last = new Decisions.Choice(0, Input.Checkpoint.NONE);
     /** Whether the arriving results continue a revoked one. */
     private boolean isLosing;
+    /** Whether an installation of this run is unfinished. Otherwise a marker is from an earlier run. */
+    private volatile boolean isInstalling;
 
     Revocation(Path directory) {
         this.directory = directory;
@@ -85,6 +91,30 @@ final class Revocation {
 
     void onRestored() {
         isLosing = false;
+    }
+
+    void onInstalling() {
+        isInstalling = true;
+        try {
+            DurableFile.write(Files.createDirectories(directory), INSTALLING, new byte[0]);
+        } catch (IOException e) {
+            LOG.debug("cannot mark the installation of a snapshot: {}", e.toString());
+        }
+    }
+
+    /** Whether this node has seen every choice up to the state that it restores. */
+    boolean hasSeenAllChoices() {
+        return !isInstalling && Files.notExists(directory.resolve(INSTALLING));
+    }
+
+    /** The results agree with a restored state. {@code isInstalled} says that it is the leader's snapshot. */
+    void onCompared(boolean isInstalled) {
+        if (isInstalled) {
+            isInstalling = false;
+        }
+        if (!isInstalling) {
+            var unused = directory.resolve(INSTALLING).toFile().delete(); // a leftover only errs on the safe side
+        }
     }
 
     /** Whether the next results, which start at this sequence, are valid without a call of {@link #admit}. */

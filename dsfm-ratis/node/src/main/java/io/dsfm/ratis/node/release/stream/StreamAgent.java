@@ -10,27 +10,34 @@ import io.dsfm.ratis.network.gateway.StreamSink;
 import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribe;
+import io.dsfm.ratis.stored.results.Gap;
 import io.dsfm.ratis.stored.results.OutcomeCodec;
+import io.dsfm.ratis.stored.results.ResultFile;
 import io.dsfm.ratis.stored.results.ResultFormat;
 import io.dsfm.ratis.stored.results.ResultStore;
+import io.dsfm.ratis.stored.results.SetAside;
 import io.dsfm.ratis.stored.results.StoreLimits;
 import io.dsfm.ratis.stored.results.StoredResults;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Wake;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +49,8 @@ import org.slf4j.LoggerFactory;
  * block. Any thread may call the subscription methods. A dedicated thread does the rest; the release thread wakes it
  * after each batch only while there are subscribers.
  *
- * <p>Invariants: only results that this node knows to be committed are sent, in sequence order and without gaps.
+ * <p>Invariants: only results that this node knows to be committed are sent, in sequence order and without gaps. At a gap
+ * in the store, the subscriber is sent to another node.
  */
 public final class StreamAgent implements Runnable {
 
@@ -88,6 +96,11 @@ public final class StreamAgent implements Runnable {
 
     private volatile long oldest = 1;
     private volatile long newest;
+    private volatile boolean hasOpenGaps;
+    private volatile boolean isIncomplete;
+    /** Whether {@link #force} has failed, and the store does not know it yet. */
+    private volatile boolean isSyncFailed;
+
     private volatile long oldestNanosInMemory = Long.MAX_VALUE;
     private volatile long ageNanosMax;
     private volatile boolean isStopped;
@@ -95,6 +108,9 @@ public final class StreamAgent implements Runnable {
     private volatile @Nullable String stall;
 
     private volatile boolean isBlocked;
+
+    /** Whether the queue has delivered a result or a restore. Confined to the stream thread. */
+    private boolean hasTakenAny;
 
     /** Whether a result was added since the last flush. Confined to the release thread. */
     private boolean isAnyAdded;
@@ -110,6 +126,11 @@ public final class StreamAgent implements Runnable {
         this.nanoClock = nanoClock;
         this.store = new ResultStore(new StoreLimits(
                 config.memoryResults(), config.memoryBytes(), config.diskResults(), config.diskBytes()));
+    }
+
+    /** Says where damaged files go. Call it before {@link #start}. */
+    public void setAsideWith(SetAside mover) {
+        store.setAsideWith(mover);
     }
 
     public void start() {
@@ -149,6 +170,19 @@ public final class StreamAgent implements Runnable {
     public void onRestored(long sequence, long chainDigest) {
         queue.restart(sequence, chainDigest);
         isAnyAdded = true;
+    }
+
+    /** The leader's snapshot is about to replace the log. Blocks. */
+    public void onInstalling() {
+        revocation.onInstalling();
+    }
+
+    /** That snapshot has been {@linkplain #onRestored restored}. */
+    public void onInstalled() {
+        command(() -> {
+            takeWaitingResults();
+            revocation.onCompared(true);
+        });
     }
 
     /** Wakes the thread if results were added and there are subscribers or the queue is half full. */
@@ -267,7 +301,7 @@ public final class StreamAgent implements Runnable {
         return CompletableFuture.supplyAsync(
                 () -> {
                     takeWaitingResults();
-                    return from < store.oldest() ? List.of() : records(from, count);
+                    return records(from, count);
                 },
                 this::command);
     }
@@ -327,12 +361,87 @@ public final class StreamAgent implements Runnable {
     public void force() {
         try {
             StoredResults.force(directory);
+        } catch (NoSuchFileException e) {
+            LOG.debug("a result file was deleted during an fsync: {}", e.toString());
         } catch (IOException e) {
-            LOG.debug("cannot fsync the results: {}", e.toString()); // the store reports a failing disk
+            isSyncFailed = true;
+            command(() -> {
+                store.onSyncFailed(e);
+                publish();
+                isSyncFailed = false;
+            });
         }
     }
 
-    /** Returns the number of gaps so far. Each one discarded the results before it. */
+    /** Whether results are missing from the disk that a replay of the log may bring back. */
+    public boolean needsLog() {
+        return (isSyncFailed || isIncomplete) && !isStopped;
+    }
+
+    public boolean hasOpenGaps() {
+        return hasOpenGaps && !isStopped;
+    }
+
+    /** Looks up the gaps that wait for a replay. Like the next two, it never completes once the stream has stopped. */
+    public CompletableFuture<List<Gap>> openGaps() {
+        return ask(() -> {
+            takeWaitingResults();
+            return store.openGaps();
+        });
+    }
+
+    /** Offers consecutive records from a replay. */
+    public CompletableFuture<Boolean> refill(List<byte[]> records) {
+        return ask(() -> {
+            records.forEach(record -> store.refill(record, record.length));
+            return true;
+        });
+    }
+
+    /** Counts what remains of a gap as lost. */
+    public CompletableFuture<Boolean> giveUp(Gap gap, String why) {
+        return ask(() -> {
+            store.giveUp(gap).forEach(lost -> onLost(lost, why));
+            return true;
+        });
+    }
+
+    private void onLost(Gap gap, String why) {
+        gaps.incrementAndGet();
+        LOG.warn("gap in the result stream, whose subscribers need another node: sequences={}, {}", gap, why);
+    }
+
+    /** Rereads the result files on the caller's thread, has the damaged ones repaired, and returns their number. */
+    public int scrub(LongConsumer onRead) throws IOException {
+        int damaged = 0;
+        for (ResultFile file : await(store::files)) {
+            if (!file.isAsExpected() && await(() -> store.check(file))) {
+                damaged++;
+            }
+            onRead.accept(file.sizeBytes());
+        }
+        return damaged;
+    }
+
+    private <T> T await(Supplier<T> question) throws IOException {
+        try {
+            return ask(question).orTimeout(STOP_MILLIS, TimeUnit.MILLISECONDS).join();
+        } catch (CompletionException e) {
+            throw new IOException("the result stream does not answer", e);
+        }
+    }
+
+    private <T> CompletableFuture<T> ask(Supplier<T> question) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    T answer = question.get();
+                    publish();
+                    return answer;
+                },
+                this::command);
+    }
+
+    /** Returns the number of gaps so far that could not be refilled. */
     public int gaps() {
         return gaps.get();
     }
@@ -385,15 +494,22 @@ public final class StreamAgent implements Runnable {
         steps.incrementAndGet();
         boolean isBusy = takeResults();
         store.flush();
+        store.maintain(nanoClock.getAsLong());
         isBusy |= serve();
         store.flush();
         subscribers = subscriptions.size();
-        oldest = store.oldest();
-        newest = store.last();
+        publish();
+        newest = store.last(); // last, since a snapshot that sees it goes on to compact the log
         if (config.diskBytes() == 0) {
             oldestNanosInMemory = store.oldestNanosInMemory();
         }
         return isBusy;
+    }
+
+    private void publish() {
+        hasOpenGaps = !store.openGaps().isEmpty();
+        isIncomplete = hasOpenGaps || store.isFailed();
+        oldest = store.oldest();
     }
 
     private boolean takeResults() {
@@ -407,17 +523,22 @@ public final class StreamAgent implements Runnable {
                 if (store.contradicts(restart.sequence(), restart.chainDigest())) {
                     discard(restart.sequence(), "this node sent results that differ from the restored snapshot");
                 }
-                if (!store.restart(restart.sequence(), restart.chainDigest())) {
+                // A later restore skips inputs that this node has failed on, or has never had. No replay can confirm
+                // those.
+                boolean isSameHistory = !hasTakenAny && revocation.hasSeenAllChoices();
+                if (!store.restart(restart.sequence(), restart.chainDigest(), isSameHistory)) {
                     LOG.info(
                             "restored a state newer than the retained results, discarding them: sequence={}",
                             restart.sequence());
                 }
+                revocation.onCompared(false);
             } else if (next instanceof ResultRun run) {
                 take(run);
                 taken += run.size() - 1;
             } else {
                 take((Outcome) next);
             }
+            hasTakenAny = true;
         }
         return true;
     }
@@ -463,10 +584,12 @@ public final class StreamAgent implements Runnable {
 
     private void onStored(long sequence, ResultStore.Appended appended) {
         if (appended == ResultStore.Appended.AFTER_GAP) {
-            gaps.incrementAndGet();
             LOG.warn(
-                    "gap in the result stream because the disk or CPU did not keep up, discarding earlier results: sequence={}",
+                    "the result stream has missed results, because the disk or CPU did not keep up: before={}",
                     sequence);
+            if (store.oldest() == sequence) { // otherwise a replay may refill them
+                gaps.incrementAndGet();
+            }
         } else if (appended == ResultStore.Appended.CONTRADICTED) {
             discard(sequence, "this node sent results that differ from its re-execution");
         }
@@ -531,8 +654,9 @@ public final class StreamAgent implements Runnable {
         takeWaitingResults();
         oldest = store.oldest();
         long from = StreamStart.of(request, store, TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
-        if (from < store.oldest()) {
-            reject(request, sink, StreamEndReason.STREAM_TOO_OLD, "results are no longer retained: sequence=" + from);
+        if (from <= store.last() && !store.isRetained(from)) {
+            MissingResult missing = MissingResult.at(from, store);
+            reject(request, sink, missing.reason(), missing.nextRetained(), missing.detail());
             return;
         }
         String stalled = stall;
@@ -574,11 +698,16 @@ public final class StreamAgent implements Runnable {
     }
 
     private void reject(Subscribe request, StreamSink sink, StreamEndReason reason, String detail) {
+        reject(request, sink, reason, oldest, detail);
+    }
+
+    private static void reject(
+            Subscribe request, StreamSink sink, StreamEndReason reason, long oldestSequence, String detail) {
         sink.onEnded(StreamEnded.newBuilder()
                 .setSubscriptionId(request.getSubscriptionId())
                 .setReason(reason)
                 .setResumeSequence(request.getFromSequence())
-                .setOldestSequence(oldest)
+                .setOldestSequence(oldestSequence)
                 .setDetail(detail)
                 .build());
     }

@@ -30,13 +30,13 @@ final class StreamStart {
         return hasMissed ? firstSince(openedNanos, store) : store.last() + 1;
     }
 
-    /** A binary search, since log time never decreases. */
+    /** A binary search, since log time never decreases. A gap counts as being as new as the result after it. */
     private static long firstSince(long timeNanos, ResultStore store) {
         long low = store.oldest();
         long high = store.last();
         while (low < high) {
             long middle = (low + high) >>> 1;
-            if (timestampNanos(store, middle) < timeNanos) {
+            if (timestampNanos(store, store.nextRetained(middle)) < timeNanos) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -48,12 +48,10 @@ final class StreamStart {
     /** Returns 0 for a result that is not retained. */
     private static long timestampNanos(ResultStore store, long sequence) {
         long[] found = {0};
-        if (sequence >= store.oldest()) {
-            store.read(sequence, record -> {
-                found[0] = ResultCodec.timestampNanos(record);
-                return false;
-            });
-        }
+        store.read(sequence, record -> {
+            found[0] = ResultCodec.timestampNanos(record);
+            return false;
+        });
         return found[0];
     }
 }

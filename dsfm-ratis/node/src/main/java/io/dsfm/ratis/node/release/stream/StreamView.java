@@ -77,12 +77,10 @@ record StreamView(ResultFilter filter, boolean readsAudiences, Supplier<List<Dec
             return store.chainDigest(sequence);
         }
         List<byte[]> found = new ArrayList<>();
-        if (sequence >= store.oldest()) {
-            store.read(sequence, record -> {
-                found.add(record);
-                return false;
-            });
-        }
+        store.read(sequence, record -> {
+            found.add(record);
+            return false;
+        });
         return found.isEmpty() ? null : digest(found.get(0));
     }
 }

@@ -119,15 +119,27 @@ final class Subscription {
             reportProgress(nowNanos);
             return Served.IDLE;
         }
-        if (next < store.oldest()) {
-            end(StreamEndReason.STREAM_TOO_OLD, store, "results are no longer retained, or this node missed them");
+        if (!store.isRetained(next)) {
+            endAtGap(store, nowNanos);
             return Served.ENDED;
         }
         if (creditBytes <= 0) {
             return isStalled(store, nowNanos) ? Served.ENDED : Served.IDLE;
         }
         isWaiting = false;
-        return send(store, nowNanos) ? Served.BUSY : Served.IDLE;
+        if (!trySend(store, nowNanos)) {
+            endAtGap(store, nowNanos);
+            return Served.ENDED;
+        }
+        return next <= store.last() ? Served.BUSY : Served.IDLE;
+    }
+
+    private void endAtGap(ResultStore store, long nowNanos) {
+        if (next - 1 > reportedThrough) {
+            deliver(ByteString.EMPTY, nowNanos); // or it would come back for the results that were filtered out
+        }
+        MissingResult missing = MissingResult.at(next, store);
+        end(missing.reason(), next, missing.nextRetained(), missing.detail());
     }
 
     private boolean isStalled(ResultStore store, long nowNanos) {
@@ -183,9 +195,10 @@ final class Subscription {
         return true;
     }
 
-    private boolean send(ResultStore store, long nowNanos) {
+    /** Returns false if the next result cannot be read. */
+    private boolean trySend(ResultStore store, long nowNanos) {
         Batch batch = new Batch();
-        store.read(next, record -> {
+        boolean isRead = store.read(next, record -> {
             byte[] wanted = view.apply(record);
             batch.scannedBytes += record.length;
             chain = view.digest(record);
@@ -201,7 +214,7 @@ final class Subscription {
         } else {
             reportProgress(nowNanos);
         }
-        return next <= store.last();
+        return isRead;
     }
 
     private void reportProgress(long nowNanos) {
