@@ -156,6 +156,7 @@ public final class DsfmNode implements AutoCloseable {
             NodeConfig config, boolean isJoining, VariantCheck.Chosen chosen, Surroundings surroundings)
             throws ConfigException, DamagedDataException, NodeStartException {
         NodeConfig full = config.withInstances(config.fullInstances());
+        chosen.repairIdentity(config);
         int version = chosen.version(config);
         ProcessorCheck.check(config);
         ApiPorts.check(config);

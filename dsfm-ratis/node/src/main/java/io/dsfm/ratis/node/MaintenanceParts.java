@@ -5,6 +5,7 @@ import io.dsfm.ratis.node.monitoring.Housekeeping;
 import io.dsfm.ratis.node.monitoring.NodeMetrics;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.Eraser;
+import io.dsfm.ratis.node.snapshot.LogRepair;
 import io.dsfm.ratis.node.snapshot.NeededRebuild;
 import io.dsfm.ratis.node.snapshot.NodeRebuild;
 import io.dsfm.ratis.node.snapshot.OldestData;
@@ -13,6 +14,7 @@ import io.dsfm.ratis.node.snapshot.ResultReplay;
 import io.dsfm.ratis.node.snapshot.Snapshots;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.support.thread.Fatal;
 import java.util.Optional;
 
 /**
@@ -29,6 +31,7 @@ final class MaintenanceParts {
     private final NodeRebuild rebuild;
     private final NeededRebuild neededRebuild;
     private final ResultReplay resultReplay;
+    private final LogRepair logRepair;
 
     MaintenanceParts(
             PeerNetwork network,
@@ -36,7 +39,8 @@ final class MaintenanceParts {
             Execution execution,
             SnapshotParts snapshotParts,
             GroupParts group,
-            RequestParts requests) {
+            RequestParts requests,
+            Fatal fatal) {
         this.storage = storage;
         SnapshotStore store = storage.store();
         Snapshots snapshots = snapshotParts.snapshots();
@@ -49,6 +53,7 @@ final class MaintenanceParts {
                 peers,
                 group.leadership().rules().arbiter().stall());
         neededRebuild = new NeededRebuild(group.leadership(), network, store, snapshots, rebuild);
+        logRepair = new LogRepair(storage.log(), group.leadership(), store, snapshots, fatal);
         snapshots.borrowFrom(new PeerSnapshots(network, storage.log(), group.members(), execution.feed(), store));
         housekeeping = new Housekeeping(
                 execution, rebuild, snapshots, group.leadership(), group.peers().snapshotPolls::executedIndex);
@@ -70,6 +75,7 @@ final class MaintenanceParts {
         housekeeping.run();
         neededRebuild.tick();
         resultReplay.tick();
+        logRepair.tick();
     }
 
     void stop() throws InterruptedException {

@@ -142,7 +142,7 @@ final class NodeParts {
                 new GroupParts.Callbacks(onRemoved, ports::onMembersChanged, this::onJarRequest, fatal);
         group = new GroupParts(stored, network, storage, executing, snapshots, lifecycle, callbacks);
         requests = new RequestParts(stored, surroundings, storage, execution, group, builds, metrics, fatal);
-        maintenance = new MaintenanceParts(network, storage, execution, snapshotParts, group, requests);
+        maintenance = new MaintenanceParts(network, storage, execution, snapshotParts, group, requests, fatal);
         streamWatch = new StreamWatch(
                 execution.stream(),
                 group.catchUp()::leaderSilentNanos,

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
@@ -184,6 +185,8 @@ final class PeerEvents implements PeerListener {
             tryJoin();
         } catch (IOException | UncheckedIOException e) {
             callbacks.fatal().onFatal("this node cannot join its group: " + e.getMessage(), e);
+        } catch (DamagedDataException e) {
+            callbacks.fatal().onFatal(String.valueOf(e.getMessage()), e);
         }
         peers.joinPolls.tick(isSlowTick);
         long identity = join.identity();
@@ -194,7 +197,7 @@ final class PeerEvents implements PeerListener {
         }
     }
 
-    private void tryJoin() throws IOException {
+    private void tryJoin() throws IOException, DamagedDataException {
         boolean hasJoined = join.tryParticipate(
                 term -> {
                     log.elections().advanceTerm(term);

@@ -13,8 +13,11 @@ import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.raft.storage.DamagedLogException;
 import io.dsfm.ratis.raft.storage.LogRecovery;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.SyncedEntryFile;
+import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.results.NewestResult;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DiskFault;
 import java.io.IOException;
@@ -49,17 +52,17 @@ final class RaftStarter {
         }
     }
 
-    /**
-     * Checks the log and truncates a torn write at its end.
-     *
-     * @param results the result store's directory
-     * @return the last released result, if it is missing from the log
-     */
-    static Watermark prepare(NodeConfig config, RaftDirectory group, Path results) throws NodeStartException {
+    /** Checks the log, and repairs what needs no other node. */
+    static LogRecovery.Outcome prepare(NodeConfig config, Path directory, SyncedEntryFile synced)
+            throws NodeStartException {
+        RaftDirectory group = RaftDirectory.of(directory, config.group());
+        LogRecovery.Snapshots snapshots = snapshot -> SnapshotFile.isIntact(snapshot.file());
         try {
-            NewestResult newest = NewestResult.in(results).orElse(new NewestResult(0, -1));
+            NewestResult newest = NewestResult.in(StoredState.resultsDirectory(directory)).orElse(new NewestResult(0, -1));
             Watermark released = new Watermark(0, newest.index(), newest.sequence());
-            return new LogRecovery(group, released, config.members().size() == 1).run();
+            boolean isAlone = config.members().size() == 1;
+            return new LogRecovery(group, synced, snapshots, released, isAlone, CleanShutdownFile.exists(directory))
+                    .run();
         } catch (DamagedLogException e) {
             throw damaged(config, group, String.valueOf(e.getMessage()), e);
         } catch (IOException e) {

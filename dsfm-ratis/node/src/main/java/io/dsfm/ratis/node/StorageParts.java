@@ -43,7 +43,7 @@ final class StorageParts {
         replicationDelay = ReleaseRules.level(config) == ReleaseLevel.LOCAL
                 ? ReplicationDelay.every(config.timeouts().replicationPause())
                 : ReplicationDelay.NONE;
-        log = new RatisReplica(config, stored.raft(), network, replicationDelay);
+        log = new RatisReplica(config, stored.raft(), stored.logFiles(), network, replicationDelay);
         store = new SnapshotStore(
                 stored.raft(), new SnapshotFile.Identity(config.group(), config.application(), version));
         archives = new ArchiveHolds(stored.raft().segments());

@@ -9,9 +9,7 @@ import io.dsfm.ratis.core.base.member.JoinState;
 import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.node.group.election.VoteBackupFile;
-import io.dsfm.ratis.node.group.election.VoteFileRepair;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
-import io.dsfm.ratis.node.group.join.JoinStateLoader;
 import io.dsfm.ratis.node.group.membership.MemberListFile;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
@@ -20,6 +18,7 @@ import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.upgrade.VersionArchive;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.MemberList;
+import io.dsfm.ratis.raft.log.LogFiles;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
@@ -30,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 record StoredState(
         NodeConfig config,
         Path directory,
-        ResultFormat resultFormat,
+        DataIdentity identity,
         Members members,
         RecoveryState recovery,
         JoinCoordinator join,
@@ -52,38 +52,41 @@ record StoredState(
         EarlierVotes earlierVotes,
         LastCalls lastCalls,
         boolean isNonVoter,
+        LogFiles logFiles,
         Watermark missing) {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredState.class);
 
     /**
-     * Loads the state, repairing a torn write at the end of the log and a vote lost to a full disk.
+     * Loads the state, and repairs what needs no other node.
      *
-     * @param isJoining whether this is a new node for a running group
+     * @param asksToJoin whether this is a new node for a running group
      */
     static StoredState load(
-            NodeConfig configured, Path directory, boolean isJoining, PeerNetwork network, VersionArchive versions)
+            NodeConfig configured, Path directory, boolean asksToJoin, PeerNetwork network, VersionArchive versions)
             throws DamagedDataException, NodeStartException {
         try {
-            Members members = new Members(configured.members(), MemberListFile.read(directory));
+            Members members = new Members(configured.members(), MemberListFile.readOrSetAside(directory, configured.members()));
             String difference = members.difference(configured.node());
             if (difference != null) {
                 LOG.warn("{}: node={}, group={}", difference, configured.node(), configured.group());
             }
             NodeConfig config = withVoters(configured, members.list());
             RaftDirectory raft = RaftDirectory.of(directory, config.group());
-            JoinState stored = JoinStateLoader.open(directory, raft.storage());
             List<String> nodes = config.members().stream().map(Member::node).toList();
-            boolean isVoter = !members.list().isObserver(config.node());
-            JoinState joinState =
-                    VoteFileRepair.restore(directory, raft.segments(), raft.newestSnapshot(), nodes, isVoter, stored);
-            Watermark missing = RaftStarter.prepare(config, raft, resultsDirectory(directory));
+            CheckedData checked = CheckedData.of(config, directory, members.list());
+            JoinState joinState = checked.joinState();
+            // A member that has lost data needs no admission, even if its command line still asks for one.
+            boolean isJoining = asksToJoin && joinState.status() != JoinStatus.JOINING;
+
             // Derived from the clock, so that replies to an earlier run of this node are not mistaken for current ones.
             long firstRequestId = System.nanoTime() & Long.MAX_VALUE >> 1;
             RecoveryState recovery = RecoveryState.open(
                     directory, past(config, joinState), nodes.size(), nodes.indexOf(config.node()), firstRequestId);
             JoinCoordinator join = new JoinCoordinator(
                     config, directory, joinState, isJoining, recovery, network::refusal, firstRequestId);
+            Optional.ofNullable(checked.log().torn()).ifPresent(recovery::onTorn);
+            Optional.ofNullable(checked.damage()).ifPresent(join::onDamage);
             VoteBackupFile votes = VoteBackupFile.start(directory, raft.segments());
             Skips skips = SkipFile.read(raft.path());
             EarlierVotes earlierVotes = EarlierVotes.read(raft.path());
@@ -93,7 +96,7 @@ record StoredState(
             return new StoredState(
                     config,
                     directory,
-                    DataIdentity.read(directory).allowsBlocks() ? ResultFormat.BLOCKS : ResultFormat.RECORDS,
+                    DataIdentity.read(directory),
                     members,
                     recovery,
                     join,
@@ -102,13 +105,18 @@ record StoredState(
                     earlierVotes,
                     lastCalls,
                     isNonVoter,
-                    missing);
+                    checked.logFiles(),
+                    checked.log().missing());
         } catch (IOException e) {
             throw new NodeStartException(
                     NodeStartException.Kind.FAILED,
                     DiskFault.explain("the data directory cannot be used: directory=" + directory, e),
                     e);
         }
+    }
+
+    ResultFormat resultFormat() {
+        return identity.allowsBlocks() ? ResultFormat.BLOCKS : ResultFormat.RECORDS;
     }
 
     RaftDirectory raft() {

@@ -30,6 +30,11 @@ public interface LogReader {
 
     long committedIndex();
 
+    /** The last index of the newest segment that a read has found damaged, or -1. */
+    default long damagedThrough() {
+        return -1;
+    }
+
     /**
      * Rereads the entries from {@code fromIndex} on from their file, up to about {@code bytesMax}. If they are damaged, the
      * node repairs its log by itself, as it does after a failed {@link #read}.

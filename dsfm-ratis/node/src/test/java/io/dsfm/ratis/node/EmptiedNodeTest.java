@@ -178,7 +178,7 @@ final class EmptiedNodeTest {
             for (String node : List.of("n2", "n3")) { // as if nothing told them apart
                 Files.writeString(
                         directory.resolve(node).resolve("membership"),
-                        membership(node).replace(identity(node), identity));
+                        membership(node).replaceFirst("# checksum .*\n", "").replace(identity(node), identity));
             }
             group.start("n2");
             group.start("n3");

@@ -81,7 +81,7 @@ final class LostEndTest {
     }
 
     @Test
-    void aNodeThatHasResultsAndNoLogDoesNotStartAsANewOne() throws Exception {
+    void aNodeThatHasResultsAndNoLogRejoins() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain").start()) {
             submit(group, 10);
             group.awaitCaughtUp();
@@ -89,22 +89,23 @@ final class LostEndTest {
             Path raft = directory.resolve("n2").resolve("raft");
             Files.move(raft, directory.resolve("elsewhere"));
 
-            assertVoteMissing(group);
-            Files.move(directory.resolve("elsewhere"), raft);
+            group.isolate("n1");
             group.start("n2");
+            assertThat(directory.resolve("n2/membership")).content().contains("standing=joining");
+            group.heal();
             assertThat(group.digestsAt(10)).hasSize(2);
         }
     }
 
     @Test
-    void refusesALogWithoutOneOfItsFilesAndNamesThePlace() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain")
+    void aNodeThatIsAloneRefusesALogWithoutOneOfItsFilesAndNamesThePlace() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain")
                 .with(SMALL_SEGMENTS)
                 .with(SMALL_ENTRIES)
                 .start()) {
             submit(group, 300);
-            group.stop("n2");
-            List<Path> segments = segments("n2");
+            group.stop("n1");
+            List<Path> segments = segments("n1");
             assertThat(segments).hasSizeGreaterThan(2);
             byte[] kept = Files.readAllBytes(segments.get(1));
             Files.delete(segments.get(1));
@@ -123,20 +124,20 @@ final class LostEndTest {
             assertVoteMissing(group);
             Files.write(vote, voted);
 
-            group.start("n2");
+            group.start("n1");
             List<Long> digests = group.digestsAt(300);
-            assertThat(digests).hasSize(2).containsOnly(digests.get(0));
+            assertThat(digests).hasSize(1);
         }
     }
 
     private static void assertVoteMissing(TestGroup group) {
-        assertThatThrownBy(() -> group.start("n2"))
+        assertThatThrownBy(() -> group.start("n1"))
                 .isInstanceOf(DamagedDataException.class)
                 .hasMessageContaining("no file raft-meta in it, although the node has voted in its group");
     }
 
     private static void assertRefused(TestGroup group, String named) {
-        assertThatThrownBy(() -> group.start("n2"))
+        assertThatThrownBy(() -> group.start("n1"))
                 .isInstanceOfSatisfying(
                         NodeStartException.class, e -> assertThat(e.kind()).isEqualTo(Kind.DAMAGED))
                 .hasMessageContaining(named);

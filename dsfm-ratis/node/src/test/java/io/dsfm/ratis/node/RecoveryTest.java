@@ -180,20 +180,6 @@ final class RecoveryTest {
     }
 
     @Test
-    void refusesDamagedLogSegmentByName() throws Exception {
-        group.start();
-        String victim = follower();
-        submit(600, 40);
-        group.awaitCaughtUp();
-        group.stop(victim);
-        Path segment = segments(victim).get(0);
-        flipByte(segment);
-        assertThatThrownBy(() -> group.start(victim))
-                .isInstanceOf(NodeStartException.class)
-                .hasMessageContaining(segment.getFileName().toString());
-    }
-
-    @Test
     void survivesTornTailOfTheLog() throws Exception {
         group.start();
         String victim = follower();

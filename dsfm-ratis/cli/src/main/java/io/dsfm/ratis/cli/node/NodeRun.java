@@ -120,6 +120,7 @@ public record NodeRun(
         ProcessorCheck.check(config, Runtime.getRuntime().availableProcessors() / configFiles.size());
         ApiPorts.check(config);
         ListenCheck.check(config);
+        chosen.repairIdentity(config);
         DataDirectory.check(config, chosen.version(config));
         return new HostedNodes.Launch(config, () -> NodeLaunch.launch(config, joins, chosen));
     }

@@ -7,6 +7,7 @@ import io.dsfm.ratis.cli.common.DsfmCommand;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.release.Watermark;
+import io.dsfm.ratis.raft.storage.SyncedEntryFile;
 import io.dsfm.ratis.stored.backup.RecoverableData;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.directory.StoppedDirectory;
@@ -65,7 +66,7 @@ public final class ForceRecoveryCommand extends DsfmCommand {
             print("nothing to do: " + node + " is already marked as shut down gracefully");
             return;
         }
-        if (config.release() == NodeConfig.Release.COMMITTED) {
+        if (config.release() == NodeConfig.Release.COMMITTED && !new SyncedEntryFile(directory).isTorn()) {
             print("nothing to do: at release level 'committed', " + node + " votes without waiting for other nodes");
             return;
         }

@@ -456,7 +456,7 @@ public final class Instance implements Runnable {
                 ? feed.truncationSince(ordinal)
                 : feed.next(ordinal, replica.lastIndex());
         if (next.isPurged()) {
-            fail(QuarantineReason.OVERTAKEN, 0);
+            fail(QuarantineReason.OVERTAKEN, replica.lastIndex() + 1);
             return true;
         }
         if (next.rollbackIndex() != EntryFeed.NOT_TRUNCATED) {

@@ -21,7 +21,7 @@ public final class PermissionCheck {
      * The files that a node modifies in place. Others are only read or deleted, and deletion depends on the directory.
      */
     private static final Pattern WRITTEN =
-            Pattern.compile("log_inprogress_.*|word-given|last-calls|vote-given|.*\\.lock|.*\\.results");
+            Pattern.compile("log_inprogress_.*|word-given|log-synced|last-calls|vote-given|.*\\.lock|.*\\.results");
 
     private PermissionCheck() {}
 

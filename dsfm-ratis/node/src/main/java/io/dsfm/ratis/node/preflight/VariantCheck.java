@@ -10,8 +10,12 @@ import io.dsfm.ratis.config.NearestWord;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.config.SizeText;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.directory.DataDirectory;
 import io.dsfm.ratis.stored.directory.DataIdentity;
+import io.dsfm.ratis.stored.directory.IdentityRepair;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,6 +56,27 @@ public final class VariantCheck {
             boolean isDeployed = config.network().deploy()
                     && Files.isDirectory(config.dataDirectory().resolve("jars"));
             return isInstalled || isDeployed ? stored : own;
+        }
+
+        /** Rebuilds the data directory's identity file if it is damaged. Call it before {@link #version}, which reads it. */
+        public void repairIdentity(NodeConfig config) throws ConfigException, DamagedDataException {
+            if (IdentityRepair.isNeeded(config)) {
+                IdentityRepair.run(config, versionOfNewestSnapshot(config));
+            }
+        }
+
+        private int versionOfNewestSnapshot(NodeConfig config) {
+            try {
+                for (SnapshotName snapshot :
+                        RaftDirectory.of(config.dataDirectory(), config.group()).allSnapshots()) {
+                    if (SnapshotFile.isIntact(snapshot.file())) {
+                        return SnapshotFile.versionOf(snapshot.file());
+                    }
+                }
+            } catch (IOException e) {
+                // The restore reports it.
+            }
+            return full.get(0).specificationVersion();
         }
     }
 

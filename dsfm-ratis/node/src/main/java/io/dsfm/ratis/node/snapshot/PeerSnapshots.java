@@ -120,6 +120,7 @@ public final class PeerSnapshots {
             throw new IOException("it holds revoked results");
         }
         long afterIndex = Math.max(Math.max(0, store.latestIndex()), entry.index() - ENTRIES_SEARCHED_MAX);
+        afterIndex = Math.max(afterIndex, feed.damagedThrough());
         for (long index = entry.index(); index > afterIndex; index--) {
             InputBatch batch = feed.read(index - 1, index);
             Input.Checkpoint found = batch == null ? null : InputBatchCodec.checkpoint(batch.bytes());

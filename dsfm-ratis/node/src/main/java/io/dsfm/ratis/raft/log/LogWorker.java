@@ -1,7 +1,10 @@
 package io.dsfm.ratis.raft.log;
 
 import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.segment.SegmentFile;
+import io.dsfm.ratis.raft.storage.SyncedEntryFile;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
 import io.dsfm.ratis.support.disk.DiskCalls;
 import io.dsfm.ratis.support.thread.Daemons;
@@ -47,6 +50,8 @@ final class LogWorker {
 
     private final RaftServer.Division division;
     private final Path directory;
+    private final SyncedEntryFile synced;
+    private final DamagedFiles damaged;
     private final SegmentWriter writer;
     private final LogMetrics metrics;
     private final Thread thread;
@@ -78,11 +83,14 @@ final class LogWorker {
     LogWorker(
             RaftServer.Division division,
             Path directory,
+            LogFiles files,
             RaftProperties properties,
             FlushIndex flushIndex,
             LogMetrics metrics) {
         this.division = division;
         this.directory = directory;
+        this.synced = files.synced();
+        this.damaged = files.damaged();
         this.writer = new SegmentWriter(
                 RaftServerConfigKeys.Log.segmentSizeMax(properties).getSize());
         this.flushIndex = flushIndex;
@@ -144,11 +152,13 @@ final class LogWorker {
      */
     CompletableFuture<Void> truncate(long keptIndex, List<SegmentPath> emptied, @Nullable Segment last) {
         int keptBytes = last == null ? 0 : last.sizeBytes();
+        EntryId kept = new EntryId(last == null ? 0 : last.term(keptIndex), keptIndex);
         flushIndex.onTruncating(keptIndex);
         return change(() -> {
+            synced.resetTo(kept);
             writer.close();
             for (SegmentPath file : emptied) {
-                file.delete();
+                remove(file);
                 DurableFile.force(directory);
             }
             if (last != null) {
@@ -170,10 +180,21 @@ final class LogWorker {
                     var held = DeferredDeletion.of(
                             files.stream().map(SegmentPath::path).toList())) {
                 for (SegmentPath file : files) {
-                    file.delete();
+                    remove(file);
                 }
             }
         });
+    }
+
+    private void remove(SegmentPath file) throws IOException {
+        if (file.isDamaged()) {
+            try {
+                damaged.setAside(file.path());
+            } catch (IOException e) { // a full disk needs the purge
+                LOG.warn("cannot set a damaged segment aside, deleting it: file={}, {}", file.path(), e.toString());
+            }
+        }
+        file.delete();
     }
 
     /** Stops after the current task, and drops the others. */
@@ -193,6 +214,9 @@ final class LogWorker {
                 writer.abandon();
             } else {
                 writer.close();
+                if (failure == null && background == null) {
+                    synced.onClosed();
+                }
             }
         } finally {
             if (background != null) {
@@ -288,6 +312,7 @@ final class LogWorker {
         writer.flush();
         if (background == null) {
             force(startNanos);
+            synced.onSynced(new EntryId(batch.get(batch.size() - 1).entry.getTerm(), lastIndex));
         } else {
             background.execute(() -> forceQuietly(startNanos));
         }

@@ -4,6 +4,8 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
+import io.dsfm.ratis.raft.storage.StoredVote;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.DiskCalls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,6 +56,9 @@ public final class SegmentLog implements RaftLog {
 
     private final RaftServer.Division division;
     private final Path directory;
+    private final DamagedFiles damagedFiles;
+    private final Object voteLock = new Object();
+    private final long cutIndex;
     private final long segmentBytesMax;
     private final int entryBytesMax;
     private final Segments segments = new Segments();
@@ -76,16 +81,18 @@ public final class SegmentLog implements RaftLog {
     private volatile long storedTerm;
 
     /** Creates the log of a division whose state machine is initialized. */
-    public SegmentLog(RaftServer.Division division, Path directory, RaftProperties properties) {
+    public SegmentLog(RaftServer.Division division, Path directory, LogFiles others, RaftProperties properties) {
         this.division = division;
         this.directory = directory;
+        this.damagedFiles = others.damaged();
+        this.cutIndex = others.cutIndex();
         this.segmentBytesMax =
                 RaftServerConfigKeys.Log.segmentSizeMax(properties).getSize();
         this.entryBytesMax =
                 RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties).getSizeInt();
         this.metrics = new LogMetrics(division.getMemberId());
         this.files = new ReadAhead(metrics.readTime);
-        this.worker = new LogWorker(division, directory, properties, flushIndex, metrics);
+        this.worker = new LogWorker(division, directory, others, properties, flushIndex, metrics);
         adoptLatestSnapshot();
     }
 
@@ -94,7 +101,9 @@ public final class SegmentLog implements RaftLog {
     public synchronized void open(long lastIndexInSnapshot, Consumer<LogEntryProto> configurations) throws IOException {
         try {
             for (SegmentName name : SegmentName.in(directory)) {
-                load(name, configurations);
+                if (name.firstIndex() < cutIndex) {
+                    load(name, configurations);
+                }
             }
             worker.start(openSegment);
             isOpen = true;
@@ -484,10 +493,27 @@ public final class SegmentLog implements RaftLog {
         voteCalls.begin();
         try {
             CodeInjectionForTesting.execute(DISK_HOOK, division.getId(), null);
-            division.getRaftStorage().getMetadataFile().persist(vote);
+            synchronized (voteLock) {
+                division.getRaftStorage().getMetadataFile().persist(vote);
+            }
             storedTerm = vote.getTerm();
         } finally {
             voteCalls.end();
+        }
+    }
+
+    /** Rewrites the vote's file if it differs from what was last written, which Ratis caches. Returns whether it did. */
+    public boolean repairVote() throws IOException {
+        synchronized (voteLock) {
+            RaftStorageMetadata written = loadMetadata();
+            StoredVote vote = new StoredVote(written.getTerm(), written.getVotedFor().toString());
+            if (vote.equals(StoredVote.readIfIntact(directory))) {
+                return false;
+            }
+
+            damagedFiles.keepCopy(directory.resolve(StoredVote.FILE));
+            vote.write(directory);
+            return true;
         }
     }
 

@@ -109,7 +109,9 @@ final class SegmentPath {
     /** Gives the file the name of a closed segment. */
     synchronized void endAt(long lastIndex) throws IOException {
         SegmentName closed = name.endingAt(lastIndex);
-        Files.move(name.path(), closed.path(), StandardCopyOption.ATOMIC_MOVE);
+        if (!isDamaged || Files.exists(name.path())) {
+            Files.move(name.path(), closed.path(), StandardCopyOption.ATOMIC_MOVE);
+        }
         name = closed;
     }
 

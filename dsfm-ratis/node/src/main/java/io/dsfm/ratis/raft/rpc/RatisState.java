@@ -1,5 +1,6 @@
 package io.dsfm.ratis.raft.rpc;
 
+import io.dsfm.ratis.raft.log.LogFiles;
 import io.dsfm.ratis.raft.log.SegmentLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -71,13 +72,13 @@ public final class RatisState {
     private RatisState() {}
 
     /** Makes the division open a {@link SegmentLog} instead of Ratis's own log. Call it before the division starts. */
-    public static void replaceLog(RaftServer.Division division) throws IOException {
+    public static void replaceLog(RaftServer.Division division, LogFiles files) throws IOException {
         Object state = call(STATE, division);
         write(LOG_SUPPLIER, state, MemoizedSupplier.valueOf(() -> {
             Path directory =
                     division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
             SegmentLog log =
-                    new SegmentLog(division, directory, division.getRaftServer().getProperties());
+                    new SegmentLog(division, directory, files, division.getRaftServer().getProperties());
             log.setAfterFlush(() -> updateCommit(division));
             try {
                 log.open(log.getSnapshotIndex(), entry -> callWithoutIo(LOAD_CONFIGURATION, state, entry));

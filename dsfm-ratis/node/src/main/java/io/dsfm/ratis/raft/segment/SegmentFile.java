@@ -109,6 +109,11 @@ public final class SegmentFile implements Closeable {
                         name.path(), records.position(), next, scan.lastIndex(), tail == Tail.OUT_OF_ORDER));
     }
 
+    /** Returns the position of an entry's intact record, which may follow damage; or -1. */
+    public long search(long term, long index) throws IOException {
+        return new TailScan(new FileWindow(channel), RecordReader.HEADER.length(), index).search(term);
+    }
+
     private void requireNext(long next, StoredEntry entry, RecordReader records) throws DamagedSegmentException {
         if (entry.index() != next) {
             throw new DamagedSegmentException(

@@ -14,12 +14,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of reading every segment in a log directory of a stopped node.
  *
- * @param damage a description of each damaged or missing file
+ * @param flaws the damaged segments and the gaps, in the order of the log
  * @param tornWrite the torn write that a crash left at the end, or null
  * @param lastIndex the index of the last complete entry; -1 if there is none
  * @param lastTerm the term of that entry; 0 if there is none
  */
-public record SegmentSurvey(List<String> damage, @Nullable TornWrite tornWrite, long lastIndex, long lastTerm) {
+public record SegmentSurvey(List<Flaw> flaws, @Nullable TornWrite tornWrite, long lastIndex, long lastTerm) {
+
+    /**
+     * Damage in a segment, or a gap before it.
+     *
+     * @param index the first entry that cannot be read; after a gap, {@link Long#MAX_VALUE}
+     */
+    public record Flaw(SegmentName segment, long index, String text) {}
+
+    /** Describes each damaged or missing file. */
+    public List<String> damage() {
+        return flaws.stream().map(Flaw::text).toList();
+    }
 
     /**
      * An incomplete write at the end of a segment.
@@ -53,7 +65,7 @@ public record SegmentSurvey(List<String> damage, @Nullable TornWrite tornWrite, 
     /** Opens one segment at a time, since there may be more than the file descriptor limit. */
     private static final class Surveyor {
         private final long coveredThrough;
-        private final List<String> damage = new ArrayList<>();
+        private final List<Flaw> flaws = new ArrayList<>();
         private @Nullable TornWrite tornWrite;
         private long lastIndex = -1;
         private long lastTerm;
@@ -66,15 +78,15 @@ public record SegmentSurvey(List<String> damage, @Nullable TornWrite tornWrite, 
             long next = 0;
             for (SegmentName name : segments) {
                 if (name.firstIndex() > next && name.firstIndex() - 1 > coveredThrough) {
-                    damage.add("entries " + next + " to " + (name.firstIndex() - 1) + " are missing before "
-                            + name.path());
+                    String text = "entries " + next + " to " + (name.firstIndex() - 1) + " are missing before ";
+                    flaws.add(new Flaw(name, Long.MAX_VALUE, text + name.path()));
                 }
                 try (SegmentFile segment = new SegmentFile(name)) {
                     read(segment);
                 }
                 next = name.isOpen() ? lastIndex + 1 : name.endIndex() + 1;
             }
-            return new SegmentSurvey(List.copyOf(damage), tornWrite, lastIndex, lastTerm);
+            return new SegmentSurvey(List.copyOf(flaws), tornWrite, lastIndex, lastTerm);
         }
 
         private void read(SegmentFile segment) {
@@ -85,10 +97,14 @@ public record SegmentSurvey(List<String> damage, @Nullable TornWrite tornWrite, 
                     segment.read(this::onEntry);
                 }
             } catch (DamagedSegmentException e) {
-                damage.add(e.file() + " (" + e.found() + ")");
+                onDamage(segment.name(), e.found());
             } catch (IOException | DamagedDataException e) {
-                damage.add(segment.name().path() + " (unreadable: " + e.getMessage() + ")");
+                onDamage(segment.name(), "unreadable: " + e.getMessage());
             }
+        }
+
+        private void onDamage(SegmentName name, String found) {
+            flaws.add(new Flaw(name, Math.max(lastIndex + 1, name.firstIndex()), name.path() + " (" + found + ")"));
         }
 
         private boolean onEntry(StoredEntry entry) {

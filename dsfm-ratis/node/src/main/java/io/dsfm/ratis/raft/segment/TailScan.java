@@ -51,13 +51,31 @@ final class TailScan {
         CORRUPT
     }
 
-    Tail classify() throws IOException {
+    /** Returns the position of the first valid record with the expected index and this term, or -1. */
+    long search(long term) throws IOException {
+        findContentEnd();
+        long at = position;
+        while (at < contentEnd) {
+            int recordBytes = validRecordBytes(at, 0);
+            if (recordBytes > 0 && indexAt(at) == nextIndex) {
+                return varint(at + varintBytes(at) + 1) == term ? at : -1;
+            }
+            at += Math.max(1, recordBytes);
+        }
+        return -1;
+    }
+
+    private void findContentEnd() throws IOException {
         contentEnd = position;
         for (long at = position; window.at(at) != FileWindow.EOF; at++) {
             if (window.at(at) != 0) {
                 contentEnd = at + 1;
             }
         }
+    }
+
+    Tail classify() throws IOException {
+        findContentEnd();
         if (contentEnd == position) {
             return Tail.CLEAN;
         }

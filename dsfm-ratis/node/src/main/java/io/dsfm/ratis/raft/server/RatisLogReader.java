@@ -69,6 +69,11 @@ record RatisLogReader(RatisReplica log) implements LogReader {
         return ((SegmentLog) entries()).verify(fromIndex, bytesMax);
     }
 
+    @Override
+    public long damagedThrough() {
+        return ((SegmentLog) entries()).damagedThrough();
+    }
+
     private RaftLog entries() {
         return log.division().getRaftLog();
     }

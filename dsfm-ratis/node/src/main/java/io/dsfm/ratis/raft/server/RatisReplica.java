@@ -11,6 +11,7 @@ import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.raft.RaftListener;
 import io.dsfm.ratis.raft.ReplicationDelay;
+import io.dsfm.ratis.raft.log.LogFiles;
 import io.dsfm.ratis.raft.log.SegmentLog;
 import io.dsfm.ratis.raft.rpc.PeerRpcType;
 import io.dsfm.ratis.raft.rpc.RatisState;
@@ -58,6 +59,7 @@ public final class RatisReplica implements Raft {
 
     private final NodeConfig config;
     private final RaftDirectory directory;
+    private final LogFiles files;
     private final ReplicationDelay delay;
     private final Durability durability = Durability.ofProcess();
     private final RatisElections elections;
@@ -71,9 +73,10 @@ public final class RatisReplica implements Raft {
     private volatile RaftServer.Division division;
 
     /** Creates the replica, which must not be used before {@link #build}. */
-    public RatisReplica(NodeConfig config, RaftDirectory directory, PeerNetwork network, ReplicationDelay delay) {
+    public RatisReplica(NodeConfig config, RaftDirectory directory, LogFiles files, PeerNetwork network, ReplicationDelay delay) {
         this.config = config;
         this.directory = directory;
+        this.files = files;
         this.delay = delay;
         this.elections = new RatisElections(this, network);
     }
@@ -108,7 +111,7 @@ public final class RatisReplica implements Raft {
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         division = built.getDivision(RatisSettings.groupId(config.group()));
-        RatisState.replaceLog(division);
+        RatisState.replaceLog(division, files);
         server = built;
     }
 
@@ -200,6 +203,11 @@ public final class RatisReplica implements Raft {
     @Override
     public void closeSegment() {
         ((SegmentLog) division.getRaftLog()).closeSegment();
+    }
+
+    /** Rewrites the vote's file if it is damaged, and returns whether it was. */
+    public boolean repairVote() throws IOException {
+        return ((SegmentLog) division.getRaftLog()).repairVote();
     }
 
     private RaftClientRequest readRequest() {

@@ -52,7 +52,7 @@ public final class InterruptedPurge {
         List<SegmentName> segments = SegmentName.in(directory);
         for (SegmentName segment : segments) {
             boolean isThere = segment.firstIndex() <= coveredThrough && coveredThrough <= segment.endIndex();
-            if (isThere && termAt(segment, coveredThrough) != covered.term()) {
+            if (isThere && contradicts(segment, covered)) {
                 return segments;
             }
         }
@@ -68,17 +68,18 @@ public final class InterruptedPurge {
         return List.of();
     }
 
-    /** The term of an entry; {@link #NOT_THERE} if the segment ends before it. */
-    private static long termAt(SegmentName segment, long index) throws IOException {
+    /** Whether a segment ends before an entry, or has another there. A damaged segment is left to {@link LogRecovery}. */
+    private static boolean contradicts(SegmentName segment, EntryId covered) throws IOException {
+        long index = covered.index();
         long[] term = {NOT_THERE};
         try (SegmentFile file = new SegmentFile(segment)) {
             file.read(entry -> {
                 term[0] = entry.index() == index ? entry.term() : NOT_THERE;
                 return entry.index() < index;
             });
-            return term[0];
+            return term[0] != covered.term();
         } catch (DamagedDataException | DamagedSegmentException e) {
-            throw new IOException("a log segment became unreadable during startup: file=" + segment.path(), e);
+            return false;
         }
     }
 }

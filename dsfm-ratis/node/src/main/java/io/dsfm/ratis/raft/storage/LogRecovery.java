@@ -1,104 +1,279 @@
 package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.release.Watermark;
+import io.dsfm.ratis.raft.segment.RecordReader;
+import io.dsfm.ratis.raft.segment.SegmentFile;
+import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
+import io.dsfm.ratis.raft.segment.SegmentSurvey.Flaw;
 import io.dsfm.ratis.raft.segment.SegmentSurvey.TornWrite;
+import io.dsfm.ratis.raft.storage.SyncedEntryFile.Found;
+import io.dsfm.ratis.raft.storage.SyncedEntryFile.Kind;
+import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the log before it is opened, names damaged files and missing entries, and truncates a torn write at its end.
+ * Checks the log before it is opened. It makes the log's end durable, removes damage that a snapshot covers, truncates a torn
+ * write, and reports any other damage without changing it.
  *
- * <p>A damaged entry may look like a torn write, so the stored results are consulted to see what was committed. If the
- * log lacks committed entries, the node fetches them from its peers. Until then it neither leads nor votes for a
- * candidate that also lacks them. A single-node group refuses to start.
+ * <p>Damage at the end of the log can look like a torn write. The {@link SyncedEntryFile} and the stored results usually tell
+ * them apart. Where they do not, the node must vote as if it had acknowledged the torn entries.
  *
  * <p>Threading: one thread, before the node starts.
  *
  * @param newest the newest stored result, whose term is unknown; its index is -1 if there is none
  * @param isAlone whether this is the group's only node
+ * @param hasCleanShutdown whether a graceful shutdown, a restore or a forced recovery vouches for the log
  */
-public record LogRecovery(RaftDirectory group, Watermark newest, boolean isAlone) {
-
+public record LogRecovery(
+        RaftDirectory group,
+        SyncedEntryFile synced,
+        Snapshots snapshots,
+        Watermark newest,
+        boolean isAlone,
+        boolean hasCleanShutdown) {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
-
     /** Left by a crash during the node's first start; Ratis deletes it. */
     private static final String UNFINISHED_VOTE = "raft-meta.tmp";
 
+    /** Checks snapshot files. */
+    public interface Snapshots {
+        boolean isIntact(SnapshotName snapshot) throws IOException;
+    }
+
     /**
-     * Checks the log and repairs its end if necessary.
+     * What the log lacks.
      *
-     * @return the last released result if it is missing from the log, otherwise {@link Watermark#NONE}
-     * @throws DamagedLogException if files are damaged or missing, in which case nothing was modified
+     * @param missing the last released result if it may be missing from the log, otherwise {@link Watermark#NONE}
+     * @param torn the last entry of a torn write that the node may have acknowledged, or null
+     * @param damage the damage that only other nodes can repair, or null
      */
-    public Watermark run() throws IOException {
-        Path current = group.segments();
-        long covered = group.newestSnapshot().index();
-        boolean isNew = covered < 0 && newest.index() < 0 && (!Files.isDirectory(current) || isEmpty(current));
-        if (isNew) {
-            return Watermark.NONE; // the node crashed during its first start
-        }
-        StoredVote vote = StoredVote.read(current);
-        SegmentSurvey log = SegmentSurvey.of(current, covered);
-        requireIntact(log, covered);
-        TornWrite tornWrite = log.tornWrite();
-        if (tornWrite != null) {
-            truncate(tornWrite);
-        }
-        fsyncOpenSegment(current);
-        if (tornWrite != null && tornWrite.isOutOfOrder() && newest.index() < 0) {
-            LOG.warn(
-                    "complete entries followed a torn write; this node will not lead, or vote for a node that lacks them,"
-                            + " until it has fetched them from its peers: lastIndex={}, neededIndex={}",
-                    log.lastIndex(),
-                    tornWrite.lastIndex());
-            return new Watermark(vote.term(), tornWrite.lastIndex(), 0);
-        }
-        if (newest.index() <= Math.max(log.lastIndex(), covered)) {
-            return Watermark.NONE;
-        }
-        LOG.warn(
-                "the log lacks released results; this node will not lead, or vote for a node that lacks them, until it"
-                        + " has fetched them from its peers: lastIndex={}, neededIndex={}, neededSequence={}",
-                log.lastIndex(),
-                newest.index(),
-                newest.sequence());
-        return new Watermark(vote.term(), newest.index(), newest.sequence());
-    }
-
-    private void requireIntact(SegmentSurvey log, long covered) throws DamagedLogException {
-        if (!log.damage().isEmpty()) {
-            throw new DamagedLogException(String.join(", ", log.damage()));
-        }
-        long last = Math.max(log.lastIndex(), covered);
-        if (newest.index() > last && (isAlone || last < 0)) {
-            throw new DamagedLogException("entries " + (log.lastIndex() + 1) + " to " + newest.index()
-                    + " are missing at the end of the log, although their results were released");
-        }
-        TornWrite tornWrite = log.tornWrite();
-        if (tornWrite != null
-                && tornWrite.isOutOfOrder()
-                && (newest.index() < 0 ? isAlone : newest.index() >= tornWrite.index())) {
-            throw new DamagedLogException(tornWrite.file() + " (entry " + tornWrite.index() + ", at byte "
-                    + tornWrite.keptBytes() + ", followed by complete entries)");
-        }
-    }
+    public record Outcome(
+            Watermark missing,
+            @Nullable EntryId torn,
+            @Nullable LogDamage damage) {}
 
     /**
-     * Fsyncs the open segment, which a killed process may have left in the page cache. The log assumes that everything it
-     * finds is durable and acknowledges it, so a later power failure could lose committed entries.
+     * Checks the log, and repairs what needs no other node.
+     *
+     * @throws DamagedLogException if the node is alone, and needs files that are damaged or missing
      */
-    private static void fsyncOpenSegment(Path segments) throws IOException {
-        for (Path segment : FileTree.list(segments, "log_inprogress_*")) {
-            DurableFile.force(segment);
+    public Outcome run() throws IOException {
+        Path current = group.segments();
+        EntryId covered = group.newestSnapshot();
+        boolean isNew = covered.index() < 0 && newest.index() < 0 && (!Files.isDirectory(current) || isEmpty(current));
+        if (isNew) {
+            return new Outcome(Watermark.NONE, null, null); // the node crashed during its first start
         }
+
+        StoredVote vote = StoredVote.read(current);
+        Found record = synced.read();
+        if (!hasCleanShutdown || record.kind() != Kind.CLOSED) {
+            rewriteOpenSegment();
+        }
+
+        SegmentSurvey log = SegmentSurvey.of(current, covered.index());
+        if (findDamage(log, covered, record) != null) {
+            covered = newestIntactSnapshot();
+            log = removeCoveredDamage(covered, record);
+        }
+
+        long term = Math.max(log.lastTerm(), covered.term());
+        if (vote.term() < term) { // the file has no checksum, and Ratis does not fsync its directory
+            vote = new StoredVote(term, StoredVote.NO_VOTE);
+            vote.write(current);
+        }
+
+        LogDamage damage = findDamage(log, covered, record);
+        if (damage != null) {
+            return new Outcome(releasedAfter(covered, vote), null, withSnapshots(damage, covered));
+        }
+
+        EntryId last = log.lastIndex() > covered.index() ? new EntryId(log.lastTerm(), log.lastIndex()) : covered;
+        EntryId torn = repairEnd(log, last, record, vote);
+        if (newest.index() > last.index()) {
+            LOG.warn(
+                    "the log lacks released results; this node will not lead, or vote for a node that lacks them, until it"
+                            + " has fetched them from its peers: lastIndex={}, neededIndex={}, neededSequence={}",
+                    last.index(),
+                    newest.index(),
+                    newest.sequence());
+        }
+        return new Outcome(releasedAfter(last, vote), torn, null);
+    }
+
+    /** It precedes the survey, which would otherwise see pages that the kernel may drop at any time. */
+    private void rewriteOpenSegment() throws IOException {
+        for (Path segment : FileTree.list(group.segments(), "log_inprogress_*")) {
+            try {
+                SegmentCopy.rewrite(segment);
+            } catch (IOException e) {
+                boolean isUnreadable = !DiskFault.isEnvironmental(e)
+                        && SegmentSurvey.ofOne(segment).stream()
+                                .anyMatch(survey -> !survey.flaws().isEmpty());
+                if (!isUnreadable) {
+                    throw e;
+                }
+            }
+        }
+        DurableFile.force(group.segments());
+    }
+
+    private EntryId newestIntactSnapshot() throws IOException {
+        for (SnapshotName snapshot : group.allSnapshots()) {
+            if (snapshots.isIntact(snapshot)) {
+                return snapshot.entry();
+            }
+        }
+        return new EntryId(0, -1);
+    }
+
+    /** Sets the damaged snapshots aside, since Ratis would take their name for the end of a log that has been cut. */
+    private LogDamage withSnapshots(LogDamage damage, EntryId intact) throws IOException {
+        List<SnapshotName> damaged = group.allSnapshots().stream()
+                .filter(snapshot -> snapshot.index() > intact.index())
+                .toList();
+        StringBuilder found = new StringBuilder(damage.found());
+        damaged.forEach(snapshot -> found.append(", ").append(snapshot.file()).append(" (checksum mismatch)"));
+        if (isAlone) {
+            throw new DamagedLogException(found.toString());
+        }
+
+        for (SnapshotName snapshot : damaged) {
+            group.damagedFiles().setAside(List.of(snapshot.file(), snapshot.checksumFile()));
+        }
+        return new LogDamage(found.toString(), damage.cutIndex(), damage.lastSynced());
+    }
+
+    /** Sets aside the damaged segments whose damage a snapshot covers, and surveys the rest. */
+    private SegmentSurvey removeCoveredDamage(EntryId covered, Found record) throws IOException {
+        boolean endsInSnapshot = record.isExact() && record.entry().index() <= covered.index();
+        for (Flaw flaw : SegmentSurvey.of(group.segments(), covered.index()).flaws()) {
+            SegmentName segment = flaw.segment();
+            if (segment.endIndex() <= covered.index() || endsInSnapshot && flaw.index() <= covered.index()) {
+                group.damagedFiles().setAside(segment.path());
+            } else if (segment.firstIndex() <= covered.index() && flaw.index() <= covered.index()) {
+                keepEntriesAfter(covered, segment);
+            }
+        }
+        return SegmentSurvey.of(group.segments(), covered.index());
+    }
+
+    /** Replaces a segment with its part from a snapshot's end on, if that can be found. After a crash, this runs again. */
+    private void keepEntriesAfter(EntryId covered, SegmentName segment) throws IOException {
+        for (long index = covered.index(); index <= covered.index() + 1; index++) {
+            long position;
+            try (SegmentFile file = new SegmentFile(segment)) {
+                position = file.search(covered.term(), index);
+            } catch (IOException e) {
+                return; // the survey reports the segment as unreadable
+            }
+
+            if (position >= 0) {
+                SegmentName open = SegmentName.open(group.segments(), index);
+                Path rest = (segment.isOpen() ? open : open.endingAt(segment.endIndex())).path();
+                group.damagedFiles().keepCopy(segment.path());
+                SegmentCopy.copyRecords(segment.path(), position, rest);
+                if (!rest.equals(segment.path())) {
+                    Files.delete(segment.path());
+                    DurableFile.force(group.segments());
+                }
+                return;
+            }
+        }
+    }
+
+    private @Nullable LogDamage findDamage(SegmentSurvey log, EntryId covered, Found record) throws IOException {
+        EntryId lastSynced = null;
+        if (record.isExact()) {
+            EntryId lastRead = new EntryId(log.lastTerm(), log.lastIndex());
+            lastSynced = EntryId.newest(record.entry(), EntryId.newest(lastRead, group.newestSnapshot()));
+        }
+        if (!log.flaws().isEmpty()) {
+            return new LogDamage(
+                    String.join(", ", log.damage()),
+                    log.flaws().get(0).segment().firstIndex(),
+                    lastSynced);
+        }
+
+        String found = findDamagedEnd(log, Math.max(log.lastIndex(), covered.index()), record);
+        if (found == null) {
+            return null;
+        }
+        TornWrite torn = log.tornWrite();
+        if (torn == null) {
+            return new LogDamage(found, LogDamage.NO_CUT, lastSynced);
+        }
+        List<SegmentName> segments = SegmentName.in(group.segments());
+        return new LogDamage(
+                torn.file() + " (" + found + ")",
+                segments.get(segments.size() - 1).firstIndex(),
+                lastSynced);
+    }
+
+    private @Nullable String findDamagedEnd(SegmentSurvey log, long lastIndex, Found record) throws IOException {
+        long syncedIndex = record.kind() == Kind.TORN ? -1 : record.entry().index();
+        syncedIndex = Math.max(syncedIndex, group.newestSnapshot().index());
+        String from = "entries " + (log.lastIndex() + 1) + " to ";
+        if (newest.index() > lastIndex && (isAlone || lastIndex < 0)) {
+            return from + newest.index() + " are missing at the end of the log, although their results were released";
+        }
+        if (syncedIndex > lastIndex) {
+            return from + syncedIndex + " are missing at the end of the log, although they were stored";
+        }
+
+        TornWrite torn = log.tornWrite();
+        boolean mayBeDamage = torn != null && torn.isOutOfOrder() && !record.isExact();
+        if (mayBeDamage && (newest.index() < 0 ? isAlone : newest.index() >= torn.index())) {
+            return "entry " + torn.index() + ", at byte " + torn.keptBytes() + ", followed by complete entries";
+        }
+        return null;
+    }
+
+    /** Truncates a torn write, and returns the last entry that the node may have lost with this or an earlier one. */
+    private @Nullable EntryId repairEnd(SegmentSurvey log, EntryId last, Found record, StoredVote vote)
+            throws IOException {
+        EntryId doubtful = record.kind() == Kind.TORN ? record.entry() : last;
+        TornWrite torn = log.tornWrite();
+        if (torn != null && !record.isExact()) {
+            // All entries of a segment have one term.
+            long term = torn.keptBytes() > RecordReader.HEADER.length() ? log.lastTerm() : vote.term();
+            doubtful = EntryId.newest(doubtful, new EntryId(term, torn.lastIndex()));
+        }
+
+        boolean isInDoubt = doubtful.compareTo(last) > 0 && !isAlone && !hasCleanShutdown;
+        if (isInDoubt) {
+            synced.onTorn(doubtful);
+            LOG.warn(
+                    "this node may have acknowledged the entries of a torn write; until it has heard from a leader or from"
+                            + " all nodes, it will not lead, or vote for a node that lacks them: last={}, torn={}",
+                    last,
+                    doubtful);
+        } else {
+            synced.resetTo(last);
+        }
+
+        if (torn != null) {
+            truncate(torn);
+        }
+        return isInDoubt ? doubtful : null;
+    }
+
+    private Watermark releasedAfter(EntryId last, StoredVote vote) {
+        return newest.index() <= last.index()
+                ? Watermark.NONE
+                : new Watermark(vote.term(), newest.index(), newest.sequence());
     }
 
     private static void truncate(TornWrite tornWrite) throws IOException {

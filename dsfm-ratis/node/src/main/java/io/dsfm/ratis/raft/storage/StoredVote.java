@@ -8,6 +8,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The current term and vote, in Ratis's metadata file. Ratis does not validate this file, and wrong values could let
@@ -41,6 +42,15 @@ public record StoredVote(long term, String candidate) {
                     Long.parseLong(values.getProperty(TERM, "none")), values.getProperty(CANDIDATE, NO_VOTE));
         } catch (CharacterCodingException | IllegalArgumentException e) {
             throw new DamagedLogException(file + " (the node's term and vote) is damaged: found=" + values);
+        }
+    }
+
+    /** Like {@link #read}, but returns null if the file is missing or malformed. */
+    public static @Nullable StoredVote readIfIntact(Path directory) throws IOException {
+        try {
+            return read(directory);
+        } catch (DamagedLogException e) {
+            return null;
         }
     }
 

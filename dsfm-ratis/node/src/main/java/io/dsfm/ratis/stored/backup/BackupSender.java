@@ -1,10 +1,13 @@
 package io.dsfm.ratis.stored.backup;
 
+import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
+import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.stored.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -116,24 +119,45 @@ public final class BackupSender implements AutoCloseable {
         }
         long id = ++lastId;
         BackupTransfer started = new BackupTransfer(id, timeout, out -> {
-            if (request.hasArchive()) {
-                source.write(request, origin.get(), out);
-            } else {
-                long throughIndex = awaitSettled(request.getThroughIndex());
-                awaitDecided(throughIndex);
-                StoredBackup.write(
-                        source.group(),
-                        SnapshotAndLog.Extent.of(request),
-                        source.isRefused(),
-                        request.getWithJars(),
-                        origin.get(),
-                        throughIndex,
-                        out);
+            try {
+                write(request, out);
+            } catch (DamagedDataException | IOException e) {
+                if (e instanceof DamagedDataException || e.getCause() instanceof DamagedSegmentException) {
+                    verifyLog();
+                }
+                throw e;
             }
         });
         transfers.put(id, started);
         started.start(() -> remove(id));
         return started;
+    }
+
+    private void write(BackupRequest request, OutputStream out) throws IOException, DamagedDataException {
+        if (request.hasArchive()) {
+            source.write(request, origin.get(), out);
+            return;
+        }
+
+        long throughIndex = awaitSettled(request.getThroughIndex());
+        awaitDecided(throughIndex);
+        StoredBackup.write(
+                source.group(),
+                SnapshotAndLog.Extent.of(request),
+                source.isRefused(),
+                request.getWithJars(),
+                origin.get(),
+                throughIndex,
+                out);
+    }
+
+    /** A backup reads the files directly. The node repairs damage once its log has come across it too. */
+    private void verifyLog() throws IOException {
+        long lastIndex = source.log().lastIndex();
+        long index = 0;
+        while (index >= 0 && index <= lastIndex) {
+            index = source.log().verify(index, ArchiveSource.CHUNK_BYTES);
+        }
     }
 
     /** Waits until {@code wantedIndex} is committed and fsynced, and returns the highest such index. */

@@ -139,7 +139,7 @@ public final class DataDirectory implements AutoCloseable {
                 DataIdentity.members(voters(config)));
     }
 
-    private static List<String> voters(NodeConfig config) {
+    static List<String> voters(NodeConfig config) {
         return config.members().stream()
                 .filter(member -> member.role() == NodeConfig.Role.VOTER)
                 .map(NodeConfig.Member::node)
@@ -219,6 +219,10 @@ public final class DataDirectory implements AutoCloseable {
             own.write(path);
             return;
         }
+        if (!CommentChecksum.matches(CommentChecksum.readText(path.resolve(DataIdentity.FILE)))) {
+            stored.write(path); // an earlier version wrote it without a checksum
+        }
+
         boolean mayHaveWrongMembers = !stored.hasChangedMembers() && hasNeverParticipated(path);
         if (stored.members().isEmpty() || mayHaveWrongMembers) {
             stored.correctMembers(path, own.members());
@@ -314,7 +318,7 @@ public final class DataDirectory implements AutoCloseable {
             throw new DamagedDataException(
                     config.dataDirectory().resolve(DataIdentity.FILE),
                     "the file is missing, but other node data exists: " + String.join(", ", foreign),
-                    "copy the file from another node and change its 'node' line");
+                    DataIdentity.REMEDY);
         }
         if (!foreign.isEmpty()) {
             throw refused(

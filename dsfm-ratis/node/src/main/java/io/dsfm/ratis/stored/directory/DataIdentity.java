@@ -1,9 +1,8 @@
 package io.dsfm.ratis.stored.directory;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the owner of a data directory. Written when the directory is first used.
@@ -50,6 +50,10 @@ public record DataIdentity(
 
     static final String TEMP_FILE = FILE + DurableFile.TEMP_SUFFIX;
 
+    /** For a file that the node cannot rebuild from its configuration. */
+    public static final String REMEDY =
+            "copy the file from another node or a backup, change its 'node' line, and delete its checksum line";
+
     private static final int MAX_FILE_BYTES = 64 << 10;
 
     /**
@@ -63,7 +67,14 @@ public record DataIdentity(
             throw damaged(file, "more than " + MAX_FILE_BYTES + " bytes");
         }
         Map<String, String> values = new LinkedHashMap<>();
-        for (String line : new String(Files.readAllBytes(file), UTF_8).lines().toList()) {
+        String text = CommentChecksum.readText(file);
+        try {
+            CommentChecksum.check(text);
+        } catch (IllegalArgumentException e) {
+            throw damaged(file, String.valueOf(e.getMessage()));
+        }
+
+        for (String line : text.lines().toList()) {
             int equals = line.indexOf('=');
             if (equals > 0 && !line.startsWith("#")) {
                 values.put(
@@ -103,13 +114,22 @@ public record DataIdentity(
     public static synchronized void onMembersChanged(Path directory, List<String> voters)
             throws IOException, DamagedDataException {
         DataIdentity stored = read(directory);
-        int format = stored.allowsBlocks() ? CHANGED_MEMBERS_FORMAT : RECORDS_CHANGED_MEMBERS_FORMAT;
+        int format = stored.changedMembersFormat();
         stored.update(directory, format, stored.specificationVersion, members(voters));
     }
 
     /** Stores other members without a membership change, so the format stays. */
     void correctMembers(Path directory, String voters) throws IOException {
         update(directory, formatVersion, specificationVersion, voters);
+    }
+
+    public boolean hasVoters(List<String> voters) {
+        return members.equals(members(voters));
+    }
+
+    /** Returns this identity in the format that claims the least about the directory's history. */
+    DataIdentity inNewestFormat() {
+        return new DataIdentity(CHANGED_MEMBERS_FORMAT, group, node, application, specificationVersion, members);
     }
 
     static String members(List<String> nodes) {
@@ -123,6 +143,30 @@ public record DataIdentity(
             throws IOException, DamagedDataException {
         DataIdentity stored = read(directory);
         stored.update(directory, stored.formatVersion, version, stored.members);
+    }
+
+    /**
+     * Rewrites a running node's file if it is damaged, and returns whether it was.
+     *
+     * @param atStart the identity with which the node has started
+     * @param changedVoters the current voters if the members have ever changed, or else null
+     */
+    public static synchronized boolean repair(
+            Path directory, DataIdentity atStart, int version, @Nullable List<String> changedVoters)
+            throws IOException {
+        if (CommentChecksum.isIntact(directory.resolve(FILE))) {
+            return false;
+        }
+
+        int format = changedVoters == null ? atStart.formatVersion : atStart.changedMembersFormat();
+        String voters = changedVoters == null ? atStart.members : members(changedVoters);
+        new DamagedFiles(directory).keepCopy(directory.resolve(FILE));
+        new DataIdentity(format, atStart.group, atStart.node, atStart.application, version, voters).write(directory);
+        return true;
+    }
+
+    private int changedMembersFormat() {
+        return allowsBlocks() ? CHANGED_MEMBERS_FORMAT : RECORDS_CHANGED_MEMBERS_FORMAT;
     }
 
     private void update(Path directory, int format, int version, String voters) throws IOException {
@@ -141,7 +185,7 @@ public record DataIdentity(
                 + "application=" + application + "\n"
                 + "specification-version=" + specificationVersion + "\n"
                 + "members=" + members + "\n";
-        DurableFile.write(directory, FILE, text.getBytes(UTF_8));
+        DurableFile.write(directory, FILE, CommentChecksum.prepend(text));
     }
 
     private static String value(Path file, Map<String, String> values, String key) throws DamagedDataException {
@@ -162,6 +206,6 @@ public record DataIdentity(
     }
 
     private static DamagedDataException damaged(Path file, String found) {
-        return new DamagedDataException(file, found, "copy the file from another node and change its 'node' line");
+        return new DamagedDataException(file, found, REMEDY);
     }
 }

@@ -1,7 +1,5 @@
 package io.dsfm.ratis.stored.directory;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.member.JoinState;
@@ -46,10 +44,21 @@ public final class JoinStateFile {
         return Files.exists(directory.resolve(NAME)) ? Optional.of(read(directory)) : Optional.empty();
     }
 
+    /** Whether the file is as this version has written it. */
+    public static boolean isIntact(Path directory) {
+        return CommentChecksum.isIntact(directory.resolve(NAME));
+    }
+
     /** Reads the file, and throws {@link IllegalArgumentException} if it is corrupt. */
     static JoinState read(Path directory) throws IOException {
-        String[] lines = Files.readString(directory.resolve(NAME), UTF_8)
-                .lines()
+        String text = CommentChecksum.readText(directory.resolve(NAME));
+        JoinState state = parse(text);
+        CommentChecksum.check(text);
+        return state;
+    }
+
+    private static JoinState parse(String text) {
+        String[] lines = text.lines()
                 .filter(line -> !line.startsWith("#"))
                 .toArray(String[]::new);
         if (lines.length != LINES && lines.length != LINES + 1) {
@@ -97,6 +106,6 @@ public final class JoinStateFile {
                 + new TreeSet<>(state.founders()).stream().map(hex::toHexDigits).collect(Collectors.joining(","))
                 + "\n"
                 + (admittedAt == null ? "" : LET_IN + "=" + admittedAt.term() + "/" + admittedAt.index() + "\n");
-        DurableFile.write(directory, NAME, text.getBytes(UTF_8));
+        DurableFile.write(directory, NAME, CommentChecksum.prepend(text));
     }
 }

@@ -143,6 +143,18 @@ public final class SnapshotFile {
         }
     }
 
+    /** Like {@link #verify}, but throws only if the file cannot be opened, which does not show damage. */
+    public static boolean isIntact(Path file) throws IOException {
+        try {
+            verify(file);
+            return true;
+        } catch (FileSystemException | ClosedByInterruptException e) {
+            throw e;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Whether the header names this group and application, and the trailer has the file's length. Reads only these. */
     static boolean looksIntact(Path file, Identity identity) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {

@@ -58,6 +58,9 @@ final class SegmentLogTest {
     private static final int PLENTY = 1 << 20;
 
     @TempDir
+    private Path dataDirectory;
+
+    @TempDir
     private Path root;
 
     private final Random random = new Random(SEED);
@@ -421,7 +424,7 @@ final class SegmentLogTest {
                         "getMemberId", args -> member,
                         "getInfo", args -> info,
                         "getStateMachine", args -> disk));
-        log = new SegmentLog(division, directory, properties);
+        log = new SegmentLog(division, directory, LogFiles.in(dataDirectory), properties);
         log.updateSnapshotIndex(snapshotIndex);
         log.open(snapshotIndex, entry -> {});
     }

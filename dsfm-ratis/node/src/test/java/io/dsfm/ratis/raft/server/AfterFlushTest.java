@@ -10,6 +10,7 @@ import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.PeerListener;
 import io.dsfm.ratis.raft.ReplicationDelay;
+import io.dsfm.ratis.raft.log.LogFiles;
 import io.dsfm.ratis.raft.rpc.PeerRpcType;
 import io.dsfm.ratis.raft.rpc.RatisState;
 import io.dsfm.ratis.raft.rpc.Stub;
@@ -124,7 +125,7 @@ final class AfterFlushTest {
                 .setStateMachine(new SlowDisk(disk))
                 .setOption(RaftStorage.StartupOption.FORMAT)
                 .build();
-        RatisState.replaceLog(server.getDivision(group.getGroupId()));
+        RatisState.replaceLog(server.getDivision(group.getGroupId()), LogFiles.in(directory));
         server.start();
         return server;
     }

@@ -118,12 +118,16 @@ final class DataDirectoryTest {
     void keepsTheMembersFromNowOnWhereTheyWereNotKept() throws Exception {
         openAsMemberOf("n1", "n2", "n3").close();
         Path identity = path.resolve("dsfm.properties");
-        Files.writeString(identity, Files.readString(identity).replaceFirst("members=.*\n", ""));
+        Files.writeString(identity, withoutChecksum(identity).replaceFirst("members=.*\n", ""));
 
         openAsMemberOf("n1", "n2", "n3").close();
 
         assertThat(identity).content().contains("members=n1,n2,n3");
         assertRefused(() -> openAsMemberOf("n1", "n2"), "data of members n1,n2,n3", "data of members n1,n2");
+    }
+
+    private static String withoutChecksum(Path file) throws IOException {
+        return Files.readString(file).replaceFirst("# checksum .*\n", "");
     }
 
     private DataDirectory openAsMemberOf(String... nodes) throws ConfigException, DamagedDataException {
@@ -134,7 +138,7 @@ final class DataDirectoryTest {
     void refusesAnotherFormat() throws Exception {
         open("g", "n1", "counter", 1).close();
         Path identity = path.resolve("dsfm.properties");
-        Files.writeString(identity, Files.readString(identity).replace("format-version=3", "format-version=5"));
+        Files.writeString(identity, withoutChecksum(identity).replace("format-version=3", "format-version=5"));
 
         assertRefused(() -> open("g", "n1", "counter", 1), "format version 5", "format version 1 to 4");
     }

@@ -107,7 +107,7 @@ public final class DirectoryCheck {
             throw new DamagedDataException(
                     directory.resolve(DataIdentity.FILE),
                     "the file is missing, but the node's other data exists",
-                    "copy the file from another node and change its 'node' line");
+                    DataIdentity.REMEDY);
         }
         throw new ConfigException(new Problem(
                 directory.toString(),

@@ -4,8 +4,8 @@ package io.dsfm.ratis.core.base.member;
 public enum JoinStatus {
     /** The node is empty and does not know whether it ever had data. It neither votes nor accepts entries. */
     NEW("has no data"),
-    /** The node rejoined an existing group after losing its data. It participates but has not caught up yet. */
-    JOINING("is catching up"),
+    /** The node has lost some or all of its data, and has not caught up with its group yet. */
+    JOINING("has incomplete data"),
     /** The node has all the persistent state that Raft requires. */
     FULL("has its data");
 

@@ -40,6 +40,8 @@ final class Disk implements SimulatedDisk {
 
     private boolean isStopping;
     private boolean isLost;
+    private boolean isTearing;
+    private boolean hasTorn;
     private volatile boolean hasErred;
 
     /** Decides what a power cut has left of the unsynced data; null if there was none. */
@@ -131,6 +133,13 @@ final class Disk implements SimulatedDisk {
     /** The next start finds what was fsynced, and none or some of the other sectors. */
     synchronized void onPowerCut(Random random) {
         powerCut = random;
+        isTearing = !random.nextBoolean();
+        hasTorn |= isTearing;
+    }
+
+    /** Whether a power cut has left, or will leave, a part of the unsynced data. */
+    synchronized boolean hasTorn() {
+        return hasTorn;
     }
 
     /** The next start finds no files. */
@@ -170,7 +179,7 @@ final class Disk implements SimulatedDisk {
         byInode.forEach((inode, synced) -> lines.add(inode + " " + synced.position() + " " + synced.size()));
         Files.write(files.journal(), lines);
         unmount(); // the faults in force are not meant for these writes
-        String lost = random.nextBoolean() ? files.dropUnsynced() : files.tear(random);
+        String lost = isTearing ? files.tear(random) : files.dropUnsynced();
         SyncJournal.mount(directory, this);
         coverage.note("power cut: dropped " + lost + " in " + directory.getFileName());
     }

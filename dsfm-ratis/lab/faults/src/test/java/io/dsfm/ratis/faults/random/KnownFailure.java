@@ -13,8 +13,6 @@ import java.util.stream.Stream;
 enum KnownFailure {
     /** A leader whose disk hangs stays the leader, and holds up the followers, the subscribers and finally the results. */
     HUNG_LEADER_DISK,
-    /** A follower cannot catch up past a damaged entry in the leader's log. */
-    DAMAGED_LEADER_LOG,
     /** The leader is ready, although a faulty disk keeps the group from serving. */
     STUCK_BUT_READY;
 
@@ -38,8 +36,6 @@ enum KnownFailure {
 
         return switch (this) {
             case HUNG_LEADER_DISK -> isLate && violation.mentions(hasHungLeader ? "hung-disk" : "hung-disk.*]: LEADER");
-            case DAMAGED_LEADER_LOG ->
-                isLate && violation.mentions("flipped-bit.*]: LEADER") && outcome.hasLogged("cannot read a log entry");
             case STUCK_BUT_READY -> check == Check.FALSE_READY && violation.mentions("hung-disk|flipped-bit");
         };
     }

@@ -111,10 +111,10 @@ final class Nemesis {
         heal(fault -> !kept.contains(fault.node));
     }
 
-    /** Once all other nodes are up, one that has lost its disk can rejoin, so it counts as healthy again. */
+    /** Once all other nodes are up, a damaged one repairs itself, so it counts as healthy again. */
     void expectRejoin() {
-        damage.remove(Action.LOST_DISK);
-        damaged = damage.isEmpty() ? null : damaged;
+        damage.clear();
+        damaged = null;
     }
 
     /** The nodes on which the group cannot rely. */

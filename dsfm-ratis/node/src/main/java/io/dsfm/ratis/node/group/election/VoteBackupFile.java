@@ -9,6 +9,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +29,7 @@ public final class VoteBackupFile implements AutoCloseable {
     private static final int SLOT_BYTES = 5 * Long.BYTES;
 
     /** Stands for a candidate that is no longer a member. The vote still blocks other votes in its term. */
-    private static final String FORMER_MEMBER = "?";
+    static final String FORMER_MEMBER = "?";
 
     private static final long NO_CANDIDATE = 0;
 
@@ -84,6 +86,13 @@ public final class VoteBackupFile implements AutoCloseable {
         return slot != null && slot.intact() == 1;
     }
 
+    /** Whether both slots are intact. Otherwise the damaged one may have held the latest vote. */
+    static boolean isIntact(Path directory) throws IOException {
+        try (FileChannel file = FileChannel.open(directory.resolve(FILE), StandardOpenOption.READ)) {
+            return intactSlots(file).size() == 2;
+        }
+    }
+
     private static @Nullable Slot newestSlot(Path directory) throws IOException {
         Path path = directory.resolve(FILE);
         if (!Files.exists(path)) {
@@ -125,7 +134,13 @@ public final class VoteBackupFile implements AutoCloseable {
     }
 
     private static @Nullable Slot newestSlot(FileChannel file) throws IOException {
-        Slot newest = null;
+        return intactSlots(file).stream()
+                .max(Comparator.comparingLong(Slot::version))
+                .orElse(null);
+    }
+
+    private static List<Slot> intactSlots(FileChannel file) throws IOException {
+        List<Slot> slots = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES);
             while (bytes.hasRemaining() && file.read(bytes, (long) i * SLOT_BYTES + bytes.position()) > 0) {}
@@ -135,11 +150,11 @@ public final class VoteBackupFile implements AutoCloseable {
             bytes.flip();
             Slot slot = new Slot(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong());
             boolean isIntact = slot.version() > 0 && bytes.getLong() == checksum(slot);
-            if (isIntact && (newest == null || slot.version() > newest.version())) {
-                newest = slot;
+            if (isIntact) {
+                slots.add(slot);
             }
         }
-        return newest;
+        return slots;
     }
 
     private static long checksum(Slot slot) {

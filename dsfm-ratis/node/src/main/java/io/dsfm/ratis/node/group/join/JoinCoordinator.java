@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.group.join;
 
 import static io.dsfm.ratis.config.Bootstrap.AUTO;
 
+import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.member.JoinRule;
@@ -14,6 +15,7 @@ import io.dsfm.ratis.core.base.member.JoinState;
 import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,6 +58,8 @@ public final class JoinCoordinator {
     /** An empty node that has not polled for this long has joined or is down. */
     private static final long POLLER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final String SILENT = "does not answer";
+
     private final Path directory;
     private final String node;
     private final String group;
@@ -85,6 +89,12 @@ public final class JoinCoordinator {
 
     private volatile JoinState state;
     private volatile boolean isParticipating;
+    /** What must be set aside before this node participates, or null. Until then, the state on disk may still be FULL. */
+    private @Nullable Damage damage;
+
+    /** When it was last possible that the other nodes elect a leader. */
+    private long hopefulNanos = System.nanoTime();
+
     /** The time of the first poll, or 0. */
     private long startNanos;
     /** The empty nodes that are polling this node. */
@@ -133,6 +143,15 @@ public final class JoinCoordinator {
         // By then, any election in which this node voted before losing its disk is over.
         long electionNanos = 2 * config.timeouts().electionMax().toNanos();
         this.settledNanos = Math.max(SETTLED_MIN.toNanos(), electionNanos);
+    }
+
+    /** Reports damage, before the node starts. Its state must be {@link JoinStatus#JOINING}. */
+    public synchronized void onDamage(Damage found) {
+        damage = found;
+        if (found.logEnd() != null) {
+            rule.onDamagedLog(found.logEnd());
+        }
+        LOG.warn("stored data is damaged, asking the other nodes for a good copy: node={}, {}", node, found.found());
     }
 
     /** Whether this node votes and accepts entries. */
@@ -265,8 +284,9 @@ public final class JoinCoordinator {
      * Processes a reply from a node with newer members. Quorums computed from this node's configuration would be wrong,
      * so the reply is not counted.
      */
-    public synchronized void onOtherMembers(String from) {
+    public synchronized void onOtherMembers(String from, Reply reply) {
         otherMembers = from;
+        rule.onCopy(reply);
         rule.onOtherMembers();
     }
 
@@ -310,8 +330,10 @@ public final class JoinCoordinator {
      * @param terms moves Raft to the given term and prevents another vote in it
      * @param hasHeardCallers whether running nodes that this node's configuration omits have had their say
      * @return whether the node has started to participate in this call
+     * @throws DamagedDataException if the group cannot repair this node
      */
-    public synchronized boolean tryParticipate(TermAdvancer terms, boolean hasHeardCallers) throws IOException {
+    public synchronized boolean tryParticipate(TermAdvancer terms, boolean hasHeardCallers)
+            throws IOException, DamagedDataException {
         if (isParticipating) {
             return false;
         }
@@ -346,7 +368,11 @@ public final class JoinCoordinator {
                 throw new IOException(
                         "it is already a member and has lost its data; restart it without '--join' to recover the data");
             }
-            persist(state.withStatus(JoinStatus.JOINING).withIdentity(join.identity()));
+            write(state.withStatus(JoinStatus.JOINING).withIdentity(join.identity()));
+            if (damage != null) { // only now, so that a crash cannot hide the loss
+                damage.removal().run();
+                damage = null;
+            }
             if (!isObserver) { // it has never voted
                 terms.advanceTo(join.term());
             }
@@ -360,11 +386,25 @@ public final class JoinCoordinator {
                     join.term(),
                     join.floor());
         } else {
+            requireRepairable(now);
             warnIfWaiting(now);
             return false;
         }
         isParticipating = true;
         return true;
+    }
+
+    /** The wait allows for an election among nodes that are being repaired themselves. */
+    private void requireRepairable(long now) throws DamagedDataException {
+        if (damage == null || now == startNanos || !rule.lacksIntactMajority()) {
+            hopefulNanos = now;
+        } else if (now - hopefulNanos >= 2 * settledNanos) {
+            throw new DamagedDataException(
+                    directory,
+                    damage.found(),
+                    "too few other nodes are intact to repair it (" + String.join(", ", describeOthers())
+                            + "): replace the damaged files with good copies, or see 'dsfm recover'");
+        }
     }
 
     private Founders requiredFounders(long now) {
@@ -420,10 +460,28 @@ public final class JoinCoordinator {
         }
     }
 
-    private void persist(JoinState next) {
-        if (next.equals(state)) {
-            return;
+    /** Rewrites the join state's file if it is damaged, and returns whether it was. */
+    public boolean repairFile() throws IOException {
+        if (JoinStateFile.isIntact(directory)) {
+            return false;
         }
+
+        synchronized (this) {
+            if (damage == null) { // otherwise it is written once the node rejoins
+                new DamagedFiles(directory).keepCopy(directory.resolve(JoinStateFile.NAME));
+                JoinStateFile.write(directory, state);
+            }
+        }
+        return true;
+    }
+
+    private void persist(JoinState next) {
+        if (!next.equals(state)) {
+            write(next);
+        }
+    }
+
+    private void write(JoinState next) {
         try {
             JoinStateFile.write(directory, next);
         } catch (IOException e) {
@@ -465,6 +523,10 @@ public final class JoinCoordinator {
         if (isParticipating) {
             return null;
         }
+        if (damage != null && otherMembers == null) {
+            return "node " + node + " has damaged data, and does not vote until it knows that group " + group
+                    + " has a good copy: " + String.join(", ", describeOthers()) + "; " + damage.found();
+        }
         if (otherMembers != null) {
             return "node " + node + " has no data, and its configuration does not list the voters of group " + group
                     + " (reported by " + otherMembers + "): list them as 'dsfm member list' shows them, and restart it";
@@ -481,18 +543,8 @@ public final class JoinCoordinator {
                                     + " has data of that group: list the voters as 'dsfm member list' shows them")
                     + "; if its disk was not mounted, restart it with its data";
         }
-        List<String> others = new ArrayList<>();
-        boolean isAnySilent = false;
-        for (int index = 0; index < members.size(); index++) {
-            if (!members.get(index).equals(node)) {
-                Reply reported = rule.lastReply(index);
-                isAnySilent |= reported == null;
-                others.add(members.get(index) + " "
-                        + (reported == null
-                                ? "does not answer"
-                                : reported.status().description()));
-            }
-        }
+        List<String> others = describeOthers();
+        boolean isAnySilent = others.stream().anyMatch(other -> other.endsWith(SILENT));
         return "node " + node + " has no data and does not vote until it knows the state of the other nodes of group "
                 + group + ": " + String.join(", ", others)
                 + (isAnySilent ? "; start the nodes that do not answer" : "")
@@ -503,6 +555,18 @@ public final class JoinCoordinator {
                         : "; its configuration does not list " + unlistedNode
                                 + ", which has data of the group: list the"
                                 + " voters as 'dsfm member list' shows them");
+    }
+
+    private List<String> describeOthers() {
+        List<String> others = new ArrayList<>();
+        for (int index = 0; index < members.size(); index++) {
+            if (!members.get(index).equals(node)) {
+                Reply reported = rule.lastReply(index);
+                others.add(members.get(index) + " "
+                        + (reported == null ? SILENT : reported.status().description()));
+            }
+        }
+        return others;
     }
 
     /** Describes each member that rejects this node. Commands up to version 1.1 match the text. */

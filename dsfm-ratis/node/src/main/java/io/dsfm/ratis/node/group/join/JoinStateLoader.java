@@ -6,40 +6,50 @@ import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.raft.storage.StorageContents;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
+import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the {@link JoinState} at startup. Rejects a data directory from which Raft's log and vote are missing, because
- * the node would then act as if it had never voted.
+ * Loads the {@link JoinState} at startup. Rejects a single node's data directory if Raft's log and vote are missing from it,
+ * because the node would then act as if it had never had them.
  */
 public final class JoinStateLoader {
 
     private JoinStateLoader() {}
 
     /**
-     * Loads the state, and creates the file first if there is none.
+     * Loads the state, and creates the file first if there is none. Call {@link #findDamage} first.
      *
      * @param directory the node's data directory
      * @param storage Ratis's storage directory inside it
+     * @param isAlone whether there is no other node from which to recover a lost log
      */
-    public static JoinState open(Path directory, Path storage) throws IOException, DamagedDataException {
+    public static JoinState open(Path directory, Path storage, boolean isAlone)
+            throws IOException, DamagedDataException {
+        JoinState stored = JoinStateFile.find(directory).orElse(null);
+        JoinState state = stored != null ? stored : ofFirstFormat(directory, storage);
+        if (isAlone && state.status() != JoinStatus.NEW && !StorageContents.hasVote(storage)) {
+            throw missing(directory, storage, "the node has voted in its group");
+        }
+
+        JoinStateFile.write(directory, state);
+        return state;
+    }
+
+    /** Describes what is wrong with the file, or returns null. Only the first format had directories without it. */
+    public static @Nullable String findDamage(Path directory, Path storage) throws IOException, DamagedDataException {
         try {
-            JoinState stored = JoinStateFile.find(directory).orElse(null);
-            JoinState state = stored != null ? stored : ofFirstFormat(directory, storage);
-            if (state.status() != JoinStatus.NEW && !StorageContents.hasVote(storage)) {
-                throw missing(directory, storage, "the node has voted in its group");
-            }
-            JoinStateFile.write(directory, state);
-            return state;
+            boolean isMissing = JoinStateFile.find(directory).isEmpty()
+                    && DataIdentity.read(directory).allowsBlocks()
+                    && StorageContents.hasVote(storage);
+            return isMissing ? "the file is missing" : null;
         } catch (IllegalArgumentException e) {
-            throw new DamagedDataException(
-                    directory.resolve(JoinStateFile.NAME),
-                    String.valueOf(e.getMessage()),
-                    "it records how this node joined its group: restore a good copy");
+            return String.valueOf(e.getMessage());
         }
     }
 

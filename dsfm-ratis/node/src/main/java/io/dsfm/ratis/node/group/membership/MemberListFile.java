@@ -1,15 +1,15 @@
 package io.dsfm.ratis.node.group.membership;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Role;
 import io.dsfm.ratis.raft.MemberList;
+import io.dsfm.ratis.stored.directory.CommentChecksum;
 import io.dsfm.ratis.stored.directory.DataDirectory;
 import io.dsfm.ratis.stored.directory.DataIdentity;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,12 +41,32 @@ public final class MemberListFile {
             return null;
         }
         try {
-            return parse(Files.readString(file, UTF_8).lines().toList());
+            String text = CommentChecksum.readText(file);
+            MemberList members = parse(text.lines().toList());
+            CommentChecksum.check(text);
+            return members;
         } catch (IllegalArgumentException e) {
             throw new DamagedDataException(
                     file,
                     String.valueOf(e.getMessage()),
-                    "it lists the group's members: restore a good copy, for example from another node");
+                    "it lists the group's members: list them in the configuration as 'dsfm member list' shows them,"
+                            + " or copy the file from another node");
+        }
+    }
+
+    /** Like {@link #read}, but sets a damaged file aside if the configuration lists the voters that the data has. */
+    public static @Nullable MemberList readOrSetAside(Path directory, List<Member> configured)
+            throws IOException, DamagedDataException {
+        try {
+            return read(directory);
+        } catch (DamagedDataException e) {
+            List<String> voters = MemberList.ofConfiguration(configured).voterIds();
+            if (!DataIdentity.read(directory).hasVoters(voters)) {
+                throw e;
+            }
+
+            new DamagedFiles(directory).setAside(e.file());
+            return null;
         }
     }
 
@@ -102,7 +122,7 @@ public final class MemberListFile {
         members.voters().forEach(member -> append(text, VOTER, member));
         members.observers()
                 .forEach(member -> append(text, member.role() == Role.OBSERVER ? OBSERVER : JOINING, member));
-        DurableFile.write(directory, DataDirectory.MEMBERS_FILE, text.toString().getBytes(UTF_8));
+        DurableFile.write(directory, DataDirectory.MEMBERS_FILE, CommentChecksum.prepend(text.toString()));
     }
 
     private static void append(StringBuilder text, String kind, Member member) {

@@ -10,6 +10,7 @@ import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.Membership;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.raft.RaftStatus;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -237,6 +238,25 @@ public final class MembershipTracker {
     /** Whether coverage is suspended for a change of voters, so that only committed results are released. */
     synchronized boolean areVotersChanging() {
         return !isCounting;
+    }
+
+    /** Rewrites the members' file if it is damaged, and returns whether it was. */
+    public boolean repairFile() throws IOException {
+        try {
+            MemberListFile.read(directory);
+            return false;
+        } catch (DamagedDataException e) {
+            new DamagedFiles(directory).keepCopy(e.file());
+        }
+
+        synchronized (this) {
+            MemberList list = stored;
+            stored = null;
+            if (list != null) {
+                persist(list);
+            }
+        }
+        return true;
     }
 
     private void persist(MemberList list) {

@@ -45,7 +45,7 @@ public final class EntryFeed {
      * @param epoch incremented by each truncation and each snapshot installation
      * @param rollbackIndex the index to roll back to if the reader is past it, or {@link #NOT_TRUNCATED}
      * @param batch the entry to execute, or null
-     * @param isPurged whether the next entry has been purged, so that the reader needs a snapshot
+     * @param isPurged whether the next entry has been purged or is damaged, so that the reader needs a snapshot
      */
     public record Next(
             long epoch, long rollbackIndex, @Nullable InputBatch batch, boolean isPurged) {}
@@ -187,6 +187,11 @@ public final class EntryFeed {
         return log.termAt(index);
     }
 
+    /** The last index that may be unreadable, or -1. */
+    public long damagedThrough() {
+        return log.damagedThrough();
+    }
+
     /** Whether no entry after {@code index} has been purged. */
     public boolean continuesFrom(long index) {
         return log.startIndex() >= 0 && log.startIndex() <= index + 1;
@@ -326,7 +331,15 @@ public final class EntryFeed {
             // Not a purge if a snapshot was installed in the meantime.
             return hasChangedSince(seen) ? NOTHING : PURGED;
         }
-        InputBatch read = firstBatch(executedIndex, through);
+        InputBatch read;
+        try {
+            read = firstBatch(executedIndex, through);
+        } catch (IOException e) {
+            if (log.damagedThrough() <= executedIndex && executedIndex + 1 >= log.startIndex()) {
+                throw e;
+            }
+            return hasChangedSince(seen) ? NOTHING : PURGED;
+        }
         // The read is valid only if the log was not truncated in the meantime.
         return hasChangedSince(seen) || read == null ? NOTHING : new Next(seen, NOT_TRUNCATED, read, false);
     }

@@ -3,7 +3,6 @@ package io.dsfm.ratis.node.group.election;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.member.JoinState;
 import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.raft.storage.StoredVote;
@@ -62,12 +61,12 @@ final class VoteBackupFileTest {
         vote(given);
         new StoredVote(7, StoredVote.NO_VOTE).write(segments);
 
-        VoteFileRepair.restore(directory, segments, new EntryId(0, -1), members, true, JoinState.empty(1));
+        VoteFileRepair.restore(directory, segments, members, true, JoinState.empty(1));
         assertThat(StoredVote.read(segments)).isEqualTo(given);
 
         StoredVote later = new StoredVote(8, StoredVote.NO_VOTE); // not told to anybody, and so not noted
         later.write(segments);
-        VoteFileRepair.restore(directory, segments, new EntryId(0, -1), members, true, JoinState.empty(1));
+        VoteFileRepair.restore(directory, segments, members, true, JoinState.empty(1));
         assertThat(StoredVote.read(segments)).isEqualTo(later);
     }
 
@@ -80,7 +79,7 @@ final class VoteBackupFileTest {
             Files.write(segments.resolve(StoredVote.FILE), new byte[0]);
 
             JoinState repaired =
-                    VoteFileRepair.restore(directory, segments, new EntryId(0, -1), List.of("n1", "n2"), isVoter, full);
+                    VoteFileRepair.restore(directory, segments, List.of("n1", "n2"), isVoter, full);
 
             assertThat(repaired.status()).isEqualTo(isVoter ? JoinStatus.JOINING : JoinStatus.FULL);
         }

@@ -49,6 +49,6 @@ final class JoinStateLoaderTest {
     }
 
     private JoinState part() throws Exception {
-        return JoinStateLoader.open(directory, directory.resolve("raft"));
+        return JoinStateLoader.open(directory, directory.resolve("raft"), true);
     }
 }

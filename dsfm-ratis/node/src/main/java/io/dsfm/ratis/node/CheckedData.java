@@ -1,0 +1,101 @@
+package io.dsfm.ratis.node;
+
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.NodeConfig.Member;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.core.base.member.JoinState;
+import io.dsfm.ratis.core.base.member.JoinStatus;
+import io.dsfm.ratis.node.group.election.VoteFileRepair;
+import io.dsfm.ratis.node.group.join.Damage;
+import io.dsfm.ratis.node.group.join.JoinStateLoader;
+import io.dsfm.ratis.raft.MemberList;
+import io.dsfm.ratis.raft.log.LogFiles;
+import io.dsfm.ratis.raft.storage.ConfigurationFile;
+import io.dsfm.ratis.raft.storage.LogDamage;
+import io.dsfm.ratis.raft.storage.LogRecovery;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.SyncedEntryFile;
+import io.dsfm.ratis.stored.directory.CleanShutdownFile;
+import io.dsfm.ratis.stored.directory.JoinStateFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A starting node's join state, vote and log, after the repairs that need no other node.
+ *
+ * @param joinState {@link JoinStatus#JOINING} if there is damage, whatever the file says
+ * @param damage what the node must rejoin for, or null
+ */
+record CheckedData(
+        JoinState joinState,
+        LogRecovery.Outcome log,
+        LogFiles logFiles,
+        @Nullable Damage damage) {
+
+    /** {@code config} lists the stored voters and this node. */
+    static CheckedData of(NodeConfig config, Path directory, MemberList members)
+            throws IOException, DamagedDataException, NodeStartException {
+        RaftDirectory raft = RaftDirectory.of(directory, config.group());
+        List<String> nodes = config.members().stream().map(Member::node).toList();
+        boolean isAlone = nodes.size() == 1;
+
+        Path joinFile = directory.resolve(JoinStateFile.NAME);
+        String joinDamage = JoinStateLoader.findDamage(directory, raft.storage());
+        if (joinDamage != null && isAlone) {
+            throw new DamagedDataException(
+                    joinFile, joinDamage, "it records how this node joined its group: restore a good copy");
+        }
+        JoinState stored = joinDamage == null
+                ? JoinStateLoader.open(directory, raft.storage(), isAlone)
+                : JoinState.empty(JoinStateFile.newDirectoryId()).withStatus(JoinStatus.JOINING);
+        boolean isVoter = !members.isObserver(config.node());
+        stored = VoteFileRepair.restore(directory, raft.segments(), nodes, isVoter, stored);
+
+        SyncedEntryFile synced = new SyncedEntryFile(directory);
+        LogRecovery.Outcome log = RaftStarter.prepare(config, directory, synced);
+        LogDamage logDamage = log.damage();
+        if (logDamage == null) {
+            new ConfigurationFile(raft, members.index(), names(members)).setAsideIfDamaged();
+        }
+
+        long cutIndex = logDamage == null ? LogDamage.NO_CUT : logDamage.cutIndex();
+        LogFiles logFiles = new LogFiles(synced, raft.damagedFiles(), cutIndex);
+        if (joinDamage == null && logDamage == null) {
+            return new CheckedData(stored, log, logFiles, null);
+        }
+
+        List<String> found = new ArrayList<>();
+        EntryId logEnd = null;
+        if (joinDamage != null) {
+            found.add(joinFile + " (" + joinDamage + ")");
+            raft.damagedFiles().keepCopy(joinFile);
+        }
+        if (logDamage != null) {
+            found.add(logDamage.found());
+            boolean hasSyncedAll =
+                    config.release() == NodeConfig.Release.COMMITTED || CleanShutdownFile.exists(directory);
+            logEnd = hasSyncedAll && stored.status() == JoinStatus.FULL ? logDamage.lastSynced() : null;
+        }
+
+        Damage damage = new Damage(String.join(", ", found), logEnd, () -> {
+            if (logDamage != null) {
+                logDamage.setAside(raft);
+            }
+        });
+        return new CheckedData(stored.withStatus(JoinStatus.JOINING), log, logFiles, damage);
+    }
+
+    private static Set<String> names(MemberList members) {
+        return members.all()
+                .flatMap(member -> Stream.of(member.node(), member.raftAddress(), member.clientAddress()))
+                .map(Object::toString)
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,29 @@
+package io.dsfm.ratis.node;
+
+import io.dsfm.ratis.node.group.membership.MembershipTracker;
+import io.dsfm.ratis.node.snapshot.DataVersion;
+import io.dsfm.ratis.raft.MemberList;
+import io.dsfm.ratis.raft.server.RatisReplica;
+import io.dsfm.ratis.stored.directory.DataIdentity;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The small files that a start needs. A running node has their content in memory, so it repairs them without other nodes.
+ *
+ * <p>Threading: any thread that may block.
+ */
+record SmallFiles(StoredState stored, RatisReplica log, DataVersion version, MembershipTracker membership) {
+
+    /** Rewrites the damaged files, and returns their number. */
+    int repair() throws IOException {
+        MemberList members = stored.members().list();
+        List<String> changedVoters = members.isChanged() ? members.voterIds() : null;
+        List<Boolean> repaired = List.of(
+                DataIdentity.repair(stored.directory(), stored.identity(), version.recordedVersion(), changedVoters),
+                stored.join().repairFile(),
+                membership.repairFile(),
+                log.repairVote());
+        return (int) repaired.stream().filter(wasDamaged -> wasDamaged).count();
+    }
+}

@@ -1,0 +1,19 @@
+package io.dsfm.ratis.raft.log;
+
+import io.dsfm.ratis.raft.storage.LogDamage;
+import io.dsfm.ratis.raft.storage.SyncedEntryFile;
+import io.dsfm.ratis.support.disk.DamagedFiles;
+import java.nio.file.Path;
+
+/**
+ * What a log uses besides its segments.
+ *
+ * @param cutIndex the log opens without the segments that start at or after this index; see {@link LogDamage}
+ */
+public record LogFiles(SyncedEntryFile synced, DamagedFiles damaged, long cutIndex) {
+
+    /** For a log in which no damage is known. */
+    public static LogFiles in(Path dataDirectory) {
+        return new LogFiles(new SyncedEntryFile(dataDirectory), new DamagedFiles(dataDirectory), LogDamage.NO_CUT);
+    }
+}
