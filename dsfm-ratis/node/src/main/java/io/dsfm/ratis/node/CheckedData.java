@@ -18,6 +18,7 @@ import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SyncedEntryFile;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
+import io.dsfm.ratis.stored.directory.SkipFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,13 +53,22 @@ record CheckedData(
             throw new DamagedDataException(
                     joinFile, joinDamage, "it records how this node joined its group: restore a good copy");
         }
+
+        SyncedEntryFile synced = new SyncedEntryFile(directory);
+        if (joinDamage == null && !JoinStateFile.isIntact(directory)) {
+            synced.discard(); // an earlier version has run since, which writes neither a checksum nor this record
+        }
+
         JoinState stored = joinDamage == null
                 ? JoinStateLoader.open(directory, raft.storage(), isAlone)
                 : JoinState.empty(JoinStateFile.newDirectoryId()).withStatus(JoinStatus.JOINING);
         boolean isVoter = !members.isObserver(config.node());
         stored = VoteFileRepair.restore(directory, raft.segments(), nodes, isVoter, stored);
 
-        SyncedEntryFile synced = new SyncedEntryFile(directory);
+        if (!isAlone) {
+            SkipFile.setAsideIfDamaged(raft);
+        }
+
         LogRecovery.Outcome log = RaftStarter.prepare(config, directory, synced);
         LogDamage logDamage = log.damage();
         if (logDamage == null) {

@@ -54,6 +54,7 @@ final class SegmentCopy {
                 }
                 to.force(true);
             }
+            Files.setLastModifiedTime(temporary, Files.getLastModifiedTime(source)); // for erasure
             Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(temporary);

@@ -83,6 +83,11 @@ public final class SyncedEntryFile {
         return new Found(entry, stamp == bootStamp && stamp != NO_BOOT_ID ? Kind.EXACT : Kind.AT_LEAST);
     }
 
+    /** Deletes a record that may be outdated. */
+    public void discard() throws IOException {
+        Files.deleteIfExists(path);
+    }
+
     /** Whether the node has dropped a torn write, and has not caught up since. */
     public boolean isTorn() {
         return read().kind() == Kind.TORN;

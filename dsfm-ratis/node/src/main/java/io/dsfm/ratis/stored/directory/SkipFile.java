@@ -2,6 +2,7 @@ package io.dsfm.ratis.stored.directory;
 
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.log.Skips;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
@@ -18,6 +19,15 @@ public final class SkipFile {
     /** Reads the file, which exists only after a skip. */
     public static Skips read(Path group) throws IOException, DamagedDataException {
         return Skips.parse(lines(group).filter(line -> !line.startsWith(HOLD)).collect(Collectors.joining("\n")));
+    }
+
+    /** Sets a damaged file aside. The node then learns the skips from its peers, like one that was away when they were decided. */
+    public static void setAsideIfDamaged(RaftDirectory group) throws IOException {
+        try {
+            read(group.path());
+        } catch (DamagedDataException e) {
+            group.damagedFiles().setAside(e.file());
+        }
     }
 
     /** Reads the inputs that 1.0 was about to skip. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -54,7 +55,7 @@ public record DamagedFiles(Path dataDirectory) {
     public void keepCopy(Path damaged) throws IOException {
         Path finding = newFinding();
         try {
-            Files.copy(damaged, finding.resolve(damaged.getFileName()));
+            Files.copy(damaged, finding.resolve(damaged.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
         } catch (IOException e) {
             LOG.debug("cannot copy a damaged file, which may be missing or unreadable: {}", e.toString());
         }
