@@ -176,7 +176,8 @@ final class NodeParts {
                 metrics, new ApplicationMetrics(execution), readiness, new StopNotices(), callReport);
 
         upgrade = new UpgradeParts(config, network, storage, execution, snapshots, group, versions);
-        scrub = new ScrubParts(storage, execution, snapshots, upgrade.deployment());
+        SmallFiles small = new SmallFiles(stored, storage.log(), snapshotParts.dataVersion(), group.peers().membership);
+        scrub = new ScrubParts(storage, execution, snapshots, upgrade.deployment(), small);
     }
 
     private CompletableFuture<DeployRequest> onJarRequest(Peer.JarRead request) {

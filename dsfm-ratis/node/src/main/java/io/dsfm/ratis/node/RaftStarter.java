@@ -58,7 +58,8 @@ final class RaftStarter {
         RaftDirectory group = RaftDirectory.of(directory, config.group());
         LogRecovery.Snapshots snapshots = snapshot -> SnapshotFile.isIntact(snapshot.file());
         try {
-            NewestResult newest = NewestResult.in(StoredState.resultsDirectory(directory)).orElse(new NewestResult(0, -1));
+            NewestResult newest =
+                    NewestResult.in(StoredState.resultsDirectory(directory)).orElse(new NewestResult(0, -1));
             Watermark released = new Watermark(0, newest.index(), newest.sequence());
             boolean isAlone = config.members().size() == 1;
             return new LogRecovery(group, synced, snapshots, released, isAlone, CleanShutdownFile.exists(directory))

@@ -24,11 +24,16 @@ final class ScrubParts {
     private final SnapshotProblems problems;
     private long seenFailures;
 
-    ScrubParts(StorageParts storage, Execution execution, Snapshots snapshots, Deployment deployment) {
+    ScrubParts(
+            StorageParts storage, Execution execution, Snapshots snapshots, Deployment deployment, SmallFiles small) {
         log = storage.log().reader();
         problems = storage.snapshotProblems();
-        scrubber =
-                new Scrubber(List.of(snapshots::scrub, deployment::scrub, this::scrubLog, execution.stream()::scrub));
+        scrubber = new Scrubber(List.of(
+                onRead -> small.repair(),
+                snapshots::scrub,
+                deployment::scrub,
+                this::scrubLog,
+                execution.stream()::scrub));
     }
 
     Scrubber scrubber() {

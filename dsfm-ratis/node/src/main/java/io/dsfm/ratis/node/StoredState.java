@@ -66,7 +66,8 @@ record StoredState(
             NodeConfig configured, Path directory, boolean asksToJoin, PeerNetwork network, VersionArchive versions)
             throws DamagedDataException, NodeStartException {
         try {
-            Members members = new Members(configured.members(), MemberListFile.readOrSetAside(directory, configured.members()));
+            Members members =
+                    new Members(configured.members(), MemberListFile.readOrSetAside(directory, configured.members()));
             String difference = members.difference(configured.node());
             if (difference != null) {
                 LOG.warn("{}: node={}, group={}", difference, configured.node(), configured.group());

@@ -206,8 +206,9 @@ final class DamagedLogTest {
         group.awaitCaughtUp();
         String leader = group.awaitLeader();
         List<String> followers = group.othersThan(leader);
-        TestGroup.eventually("the logs are equal", () -> followers.stream()
-                .allMatch(node -> lastEntry(group, node).equals(lastEntry(group, leader))));
+        TestGroup.eventually(
+                "the logs are equal",
+                () -> followers.stream().allMatch(node -> lastEntry(group, node).equals(lastEntry(group, leader))));
         followers.forEach(group::stop);
         group.stop(leader);
     }

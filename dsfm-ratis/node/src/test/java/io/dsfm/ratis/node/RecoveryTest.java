@@ -2,7 +2,6 @@ package io.dsfm.ratis.node;
 
 import static io.dsfm.ratis.node.LedgerMachine.input;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;

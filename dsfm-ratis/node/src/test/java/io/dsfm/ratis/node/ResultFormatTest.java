@@ -30,7 +30,10 @@ final class ResultFormatTest {
             DataDirectory.open(group.config("n1"), 1).close();
             Path identity = data.resolve(DataIdentity.FILE);
             Files.writeString(
-                    identity, Files.readString(identity).replaceFirst("# checksum .*\n", "").replace("format-version=3", "format-version=" + format));
+                    identity,
+                    Files.readString(identity)
+                            .replaceFirst("# checksum .*\n", "")
+                            .replace("format-version=3", "format-version=" + format));
             group.start();
             try (GroupClient client = group.client()) {
                 client.submit(input("first")).join();

@@ -104,7 +104,9 @@ public final class LogRepair {
     /** Lets another node serve the followers. A single node without a state has no good copy. */
     private void stepAside() {
         boolean isAlone = leadership.members().others(log.self()).isEmpty();
-        if (isAlone && !leadership.execution().isFit() && !leadership.execution().isLoading()) {
+        if (isAlone
+                && !leadership.execution().isFit()
+                && !leadership.execution().isLoading()) {
             var damage = new DamagedDataException(
                     store.directory().segments(),
                     String.join(", ", log.findDamage()),

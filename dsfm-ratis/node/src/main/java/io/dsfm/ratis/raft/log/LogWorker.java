@@ -312,7 +312,8 @@ final class LogWorker {
         writer.flush();
         if (background == null) {
             force(startNanos);
-            synced.onSynced(new EntryId(batch.get(batch.size() - 1).entry.getTerm(), lastIndex));
+            LogEntryProto last = batch.get(batch.size() - 1).entry;
+            synced.onSynced(new EntryId(last.getTerm(), last.getIndex()));
         } else {
             background.execute(() -> forceQuietly(startNanos));
         }

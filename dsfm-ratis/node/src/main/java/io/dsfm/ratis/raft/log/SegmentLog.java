@@ -506,7 +506,8 @@ public final class SegmentLog implements RaftLog {
     public boolean repairVote() throws IOException {
         synchronized (voteLock) {
             RaftStorageMetadata written = loadMetadata();
-            StoredVote vote = new StoredVote(written.getTerm(), written.getVotedFor().toString());
+            StoredVote vote =
+                    new StoredVote(written.getTerm(), written.getVotedFor().toString());
             if (vote.equals(StoredVote.readIfIntact(directory))) {
                 return false;
             }

@@ -77,8 +77,8 @@ public final class RatisState {
         write(LOG_SUPPLIER, state, MemoizedSupplier.valueOf(() -> {
             Path directory =
                     division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
-            SegmentLog log =
-                    new SegmentLog(division, directory, files, division.getRaftServer().getProperties());
+            SegmentLog log = new SegmentLog(
+                    division, directory, files, division.getRaftServer().getProperties());
             log.setAfterFlush(() -> updateCommit(division));
             try {
                 log.open(log.getSnapshotIndex(), entry -> callWithoutIo(LOAD_CONFIGURATION, state, entry));

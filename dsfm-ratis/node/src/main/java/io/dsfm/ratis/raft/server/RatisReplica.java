@@ -73,7 +73,8 @@ public final class RatisReplica implements Raft {
     private volatile RaftServer.Division division;
 
     /** Creates the replica, which must not be used before {@link #build}. */
-    public RatisReplica(NodeConfig config, RaftDirectory directory, LogFiles files, PeerNetwork network, ReplicationDelay delay) {
+    public RatisReplica(
+            NodeConfig config, RaftDirectory directory, LogFiles files, PeerNetwork network, ReplicationDelay delay) {
         this.config = config;
         this.directory = directory;
         this.files = files;

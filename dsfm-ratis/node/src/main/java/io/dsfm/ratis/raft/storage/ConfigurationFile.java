@@ -75,7 +75,8 @@ public record ConfigurationFile(RaftDirectory group, long membersIndex, Set<Stri
     /** Only a membership change writes client addresses. The stored members may lag behind a later change. */
     private boolean matchesMembers(long index, RaftConfigurationProto configuration) {
         Set<RaftPeerProto> peers = peers(configuration);
-        boolean isChanged = peers.stream().anyMatch(peer -> !peer.getClientAddress().isEmpty());
+        boolean isChanged =
+                peers.stream().anyMatch(peer -> !peer.getClientAddress().isEmpty());
         if (isChanged ? index != membersIndex : membersIndex != 0) {
             return true;
         }

@@ -58,9 +58,7 @@ public final class JoinStateFile {
     }
 
     private static JoinState parse(String text) {
-        String[] lines = text.lines()
-                .filter(line -> !line.startsWith("#"))
-                .toArray(String[]::new);
+        String[] lines = text.lines().filter(line -> !line.startsWith("#")).toArray(String[]::new);
         if (lines.length != LINES && lines.length != LINES + 1) {
             throw new IllegalArgumentException(
                     "found " + lines.length + " values, accepted: " + LINES + " or " + (LINES + 1));

@@ -143,16 +143,8 @@ public final class SnapshotFile {
         }
     }
 
-    /** Like {@link #verify}, but throws only if the file cannot be opened, which does not show damage. */
     public static boolean isIntact(Path file) throws IOException {
-        try {
-            verify(file);
-            return true;
-        } catch (FileSystemException | ClosedByInterruptException e) {
-            throw e;
-        } catch (IOException e) {
-            return false;
-        }
+        return !isDamaged(file, bytes -> {});
     }
 
     /** Whether the header names this group and application, and the trailer has the file's length. Reads only these. */

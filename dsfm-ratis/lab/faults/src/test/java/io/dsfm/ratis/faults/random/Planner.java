@@ -225,7 +225,8 @@ final class Planner {
         if (promise.remedy() == Remedy.DECISION && chance(30)) {
             enabled.add(Action.SETTLE);
         }
-        // A repair needs the other nodes, so the group must be able to spare that node, also after a crash of the others.
+        // A repair needs the other nodes, so the group must be able to spare that node, also after a crash of the
+        // others.
         if (release != Release.COMMITTED || !promise.sparesNodes()) {
             enabled.removeIf(Action::isDamage);
         }

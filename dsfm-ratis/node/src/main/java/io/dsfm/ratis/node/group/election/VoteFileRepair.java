@@ -35,8 +35,7 @@ public final class VoteFileRepair {
      * @return the node's join state after the repair
      */
     public static JoinState restore(
-            Path directory, Path segments, List<String> members, boolean isVoter, JoinState state)
-            throws IOException {
+            Path directory, Path segments, List<String> members, boolean isVoter, JoinState state) throws IOException {
         StoredVote recorded = VoteBackupFile.read(directory, members);
         StoredVote stored = StoredVote.readIfIntact(segments);
         if (stored != null) {

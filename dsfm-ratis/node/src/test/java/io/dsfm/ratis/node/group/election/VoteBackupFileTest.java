@@ -78,8 +78,7 @@ final class VoteBackupFileTest {
         for (boolean isVoter : List.of(false, true)) {
             Files.write(segments.resolve(StoredVote.FILE), new byte[0]);
 
-            JoinState repaired =
-                    VoteFileRepair.restore(directory, segments, List.of("n1", "n2"), isVoter, full);
+            JoinState repaired = VoteFileRepair.restore(directory, segments, List.of("n1", "n2"), isVoter, full);
 
             assertThat(repaired.status()).isEqualTo(isVoter ? JoinStatus.JOINING : JoinStatus.FULL);
         }
