@@ -63,7 +63,7 @@ final class MaintenanceParts {
     }
 
     void registerMetrics(NodeMetrics metrics) {
-        oldest.register(metrics, storage.archives()::oldestNanos);
+        oldest.register(metrics, storage.disk(), storage.archives()::oldestNanos);
     }
 
     /** Starts the eraser, if erasure is configured. */

@@ -285,7 +285,7 @@ final class NodeParts {
         metrics.ofExecution(execution, digests);
         metrics.ofShadows(upgrade.shadows(), execution);
         metrics.ofInputPath(requests.inputPath());
-        metrics.ofStorage(stored.directory(), storage.store(), storage.snapshotProblems());
+        metrics.ofStorage(stored.directory(), storage.disk(), storage.store(), storage.snapshotProblems());
         metrics.ofScrubber(scrub.scrubber());
         metrics.ofGroup(group.members(), storage.log(), group.catchUp());
         metrics.ofPriority(config.network().priorities().of(config.node()));

@@ -26,6 +26,7 @@ import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DamagedFiles;
+import io.dsfm.ratis.support.disk.DiskWatch;
 import io.dsfm.ratis.support.disk.Scrubber;
 import io.dsfm.ratis.tls.NodeTls;
 import java.io.File;
@@ -37,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -187,17 +189,23 @@ public final class NodeMetrics extends MetricRegistry {
         add("stream.newest", stream::newest);
     }
 
-    public void ofStorage(Path directory, SnapshotStore store, SnapshotProblems problems) {
+    public void ofStorage(Path directory, DiskWatch disk, SnapshotStore store, SnapshotProblems problems) {
         File file = directory.toFile(); // File reports 0 instead of throwing
-        add("disk.freeBytes", file::getUsableSpace);
-        add("disk.bytes", file::getTotalSpace);
-        add("disk.damagedFiles", new DamagedFiles(directory)::count);
+        addRead("disk.freeBytes", disk, file::getUsableSpace);
+        addRead("disk.bytes", disk, file::getTotalSpace);
+        addRead("disk.damagedFiles", disk, new DamagedFiles(directory)::count);
         add("snapshots.failures", problems::failures);
         add("snapshots.failing", () -> problems.isOwnFailing() ? 1 : 0);
         add("snapshots.index", store::latestIndex);
-        add("snapshots.bytes", () -> newest(store).map(File::length).orElse(0L));
-        register("snapshots.writtenMillis", (Gauge<@Nullable Long>)
+        addRead("snapshots.bytes", disk, () -> newest(store).map(File::length).orElse(0L));
+        addRead(
+                "snapshots.writtenMillis",
+                disk,
                 () -> newest(store).map(File::lastModified).orElse(null));
+    }
+
+    private void addRead(String name, DiskWatch disk, Callable<@Nullable Long> reading) {
+        register(name, (Gauge<@Nullable Long>) () -> disk.tryRead(reading));
     }
 
     public void ofScrubber(Scrubber scrubber) {

@@ -10,6 +10,7 @@ import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.stored.directory.RestoredCalls;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.support.disk.DiskWatch;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ public record OldestData(SnapshotStore store, Execution execution, LongSupplier 
 
     static final long NONE = Long.MAX_VALUE;
 
-    public void register(MetricRegistry metrics, Callable<Long> archiveNanos) {
+    public void register(MetricRegistry metrics, DiskWatch disk, Callable<Long> archiveNanos) {
         Map<String, Callable<Long>> kinds = Map.of(
                 "snapshots",
                 this::snapshotNanos,
@@ -49,16 +50,12 @@ public record OldestData(SnapshotStore store, Execution execution, LongSupplier 
                                         new EvidenceStore(store).oldestNanos(),
                                         restoredCalls().oldestNanos()),
                                 Math::min));
-        kinds.forEach((kind, oldest) ->
-                metrics.register("data.oldestMillis." + kind, (Gauge<@Nullable Long>) () -> ageMillis(oldest)));
+        kinds.forEach((kind, oldest) -> metrics.register(
+                "data.oldestMillis." + kind, (Gauge<@Nullable Long>) () -> disk.tryRead(() -> ageMillis(oldest))));
     }
 
-    private @Nullable Long ageMillis(Callable<Long> oldest) {
-        try {
-            return Math.max(0, logTime.getAsLong() - oldest.call()) / 1_000_000;
-        } catch (Exception e) {
-            return null; // unknown, since the file is damaged or was just deleted
-        }
+    private long ageMillis(Callable<Long> oldest) throws Exception {
+        return Math.max(0, logTime.getAsLong() - oldest.call()) / 1_000_000;
     }
 
     private long snapshotNanos() throws IOException {

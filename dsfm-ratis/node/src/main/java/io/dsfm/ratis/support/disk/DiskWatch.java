@@ -5,9 +5,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +31,9 @@ public final class DiskWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
     private static final long CHECK_MILLIS = 100;
 
+    /** Messages get a thread of their own, because the log file may be on the same disk. */
+    private static final String LOGGER = "disk-report";
+
     /** Why the disk does not work. */
     public record Fault(boolean hasFailed, String text) {}
 
@@ -34,6 +43,9 @@ public final class DiskWatch {
     private final long holdChecks;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("disk-watch"));
+
+    private final ExecutorService reader = Executors.newSingleThreadExecutor(Daemons.named("disk-reader"));
+    private final DiskCalls reads = new DiskCalls();
 
     private long faultChecksLeft;
     private long slowChecksLeft;
@@ -61,7 +73,48 @@ public final class DiskWatch {
 
     public void stop() throws InterruptedException {
         timer.shutdown();
+        reader.shutdown();
         probe.stop();
+    }
+
+    /**
+     * Reads a figure for the status or the metrics, which must be served even if the disk hangs.
+     *
+     * @return null if the reading fails, or the disk {@link #isBlocked}
+     */
+    public <T> @Nullable T tryRead(Callable<@Nullable T> reading) {
+        if (isBlocked) {
+            return null;
+        }
+        try {
+            return await(reader.submit(() -> watch(reading)));
+        } catch (ExecutionException | RejectedExecutionException e) {
+            return null; // the file is damaged or was just deleted, or the node is stopping
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+    }
+
+    private <T> @Nullable T watch(Callable<@Nullable T> reading) throws Exception {
+        reads.begin();
+        try {
+            return reading.call();
+        } finally {
+            reads.end();
+        }
+    }
+
+    private <T> @Nullable T await(Future<@Nullable T> value) throws ExecutionException, InterruptedException {
+        while (true) {
+            try {
+                return value.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                if (isBlocked || timer.isShutdown()) {
+                    return null;
+                }
+            }
+        }
     }
 
     /** Whether a call has exceeded the limit, and has still not succeeded. */
@@ -80,7 +133,7 @@ public final class DiskWatch {
     }
 
     private void check(List<DiskCalls> watched) {
-        int waitedChecks = probe.calls.check();
+        int waitedChecks = Math.max(probe.calls.check(), reads.check());
         for (DiskCalls calls : watched) {
             waitedChecks = Math.max(waitedChecks, calls.check());
         }
@@ -92,7 +145,7 @@ public final class DiskWatch {
             report(describe(probe.failure()));
         } else if (faultChecksLeft == 0 && fault != null) {
             fault = null;
-            LOG.info("the disk works again: directory={}", directory);
+            Daemons.start(LOGGER, () -> LOG.info("the disk works again: directory={}", directory));
         }
         isBlocked = waitedChecks >= limitChecks;
     }
@@ -108,7 +161,7 @@ public final class DiskWatch {
     private void report(Fault found) {
         if (!found.equals(fault)) {
             fault = found;
-            LOG.warn("{}", found.text());
+            Daemons.start(LOGGER, () -> LOG.warn("{}", found.text()));
         }
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,6 +34,22 @@ final class DiskWatchTest {
             }
             assertThat(directory).isEmptyDirectory();
         } finally {
+            watch.stop();
+        }
+    }
+
+    @Test
+    void aReadingThatHangsIsLeftOutAndCountsAsAStall(@TempDir Path directory) throws Exception {
+        DiskWatch watch = new DiskWatch(directory, Duration.ofMillis(400));
+        CompletableFuture<Long> disk = new CompletableFuture<>();
+        watch.start(List.of(), () -> {});
+        try {
+            Long value = watch.tryRead(disk::get);
+
+            assertThat(value).isNull();
+            assertThat(watch.fault()).matches(fault -> !fault.hasFailed());
+        } finally {
+            disk.complete(1L);
             watch.stop();
         }
     }

@@ -7,6 +7,7 @@ import io.dsfm.ratis.support.thread.Daemons;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,9 @@ public final class StepAside implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(StepAside.class);
     private static final long TRANSFER_MILLIS = 750;
     private static final long NO_TERM = -1;
+
+    /** For the steps that may block, which even logging can. */
+    private static final Executor NEW_THREAD = task -> Daemons.start("step-aside", task);
 
     private final DiskWatch disk;
     private final Leadership leadership;
@@ -69,19 +73,22 @@ public final class StepAside implements Runnable {
 
     private void transfer(String node, long term) {
         endingTerm = term;
-        LOG.warn("this node's disk does not work, transferring leadership: to={}", node);
-        CompletableFuture<Void> unused = CompletableFuture.supplyAsync(
-                        () -> leadership.transfer(node, TRANSFER_MILLIS), task -> Daemons.start("step-aside", task))
+        CompletableFuture<Void> unused = CompletableFuture.supplyAsync(() -> startTransfer(node), NEW_THREAD)
                 .thenCompose(transferred -> transferred)
                 .orTimeout(TRANSFER_MILLIS, TimeUnit.MILLISECONDS)
-                .whenComplete((done, failure) -> afterTransfer(term));
+                .whenCompleteAsync((done, failure) -> afterTransfer(term), NEW_THREAD);
+    }
+
+    private CompletableFuture<Void> startTransfer(String node) {
+        LOG.warn("this node's disk does not work, transferring leadership: to={}", node);
+        return leadership.transfer(node, TRANSFER_MILLIS);
     }
 
     /** The transfer's outcome says little, because a node that cannot store the next term never learns its leader. */
     private void afterTransfer(long term) {
         if (log.term() == term && successor().isPresent()) {
-            LOG.warn("leadership was not transferred, leaving it to an election: term={}", term);
             log.elections().fallSilent(term);
+            LOG.warn("leadership was not transferred, leaving it to an election: term={}", term);
         } else {
             endingTerm = NO_TERM;
         }
