@@ -20,6 +20,7 @@ import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.Scrubber;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -53,7 +54,7 @@ final class DamagedNodeTest extends VersionedGroup {
     private long sequence;
 
     @ParameterizedTest
-    @EnumSource(names = {"NEWEST_SNAPSHOT", "ALL_SNAPSHOTS", "SNAPSHOT_HEADERS", "RESULTS", "JAR"})
+    @EnumSource
     void isRepairedOnALeaderAndAFollowerWhetherRunningOrStopped(Kind kind) throws Exception {
         Path first = LedgerRelease.make(directory.resolve("1.jar"), 1, "any");
         group = new TestGroup(directory, "plain", "plain", "plain")
@@ -143,18 +144,22 @@ final class DamagedNodeTest extends VersionedGroup {
         };
         assertThat(files).isNotEmpty();
         for (Path file : files) {
-            flip(file, kind == Kind.SNAPSHOT_HEADERS);
+            flip(file, kind);
         }
     }
 
-    /** Flips a bit in the header, or else in the middle of what precedes the preallocated zeros. */
-    private static void flip(Path file, boolean isInHeader) throws IOException {
+    /** Flips a bit, by default in the middle of what precedes the preallocated zeros. A vote has only a comment there. */
+    private static void flip(Path file, Kind kind) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int end = bytes.length;
         while (bytes[end - 1] == 0) {
             end--;
         }
-        int at = isInHeader ? 0 : end / 2;
+        int at = switch (kind) {
+            case SNAPSHOT_HEADERS -> 0;
+            case VOTE -> new String(bytes, StandardCharsets.US_ASCII).indexOf("term=");
+            default -> end / 2;
+        };
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
             out.seek(at);
             out.write(bytes[at] ^ 4);

@@ -271,7 +271,7 @@ public enum NodeMetric {
     SCRUB_DAMAGE(
             "scrub.damagedFiles",
             "dsfm_scrub_damaged_files",
-            "Damaged snapshots, result files and jars that the last pass found."),
+            "Damaged files that the last pass found, apart from log segments."),
     DISK_FREE("disk.freeBytes", "dsfm_disk_free_bytes", "Free space on the data directory's file system."),
     DISK_SIZE("disk.bytes", "dsfm_disk_bytes", "Size of the data directory's file system."),
     HEAP_LIVE(
