@@ -3,7 +3,6 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
-import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.member.JoinState;
 import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.node.group.election.VoteFileRepair;
@@ -16,7 +15,6 @@ import io.dsfm.ratis.raft.storage.LogDamage;
 import io.dsfm.ratis.raft.storage.LogRecovery;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SyncedEntryFile;
-import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.stored.directory.SkipFile;
 import java.io.IOException;
@@ -82,20 +80,17 @@ record CheckedData(
         }
 
         List<String> found = new ArrayList<>();
-        EntryId logEnd = null;
         if (joinDamage != null) {
             found.add(joinFile + " (" + joinDamage + ")");
             raft.damagedFiles().keepCopy(joinFile);
         }
         if (logDamage != null) {
             found.add(logDamage.found());
-            boolean hasSyncedAll =
-                    config.release() == NodeConfig.Release.COMMITTED || CleanShutdownFile.exists(directory);
-            logEnd = hasSyncedAll && stored.status() == JoinStatus.FULL ? logDamage.lastSynced() : null;
         }
 
-        Damage damage = new Damage(String.join(", ", found), logEnd, () -> {
+        Damage damage = new Damage(String.join(", ", found), () -> {
             if (logDamage != null) {
+                synced.discard(); // it describes the log that is being cut
                 logDamage.setAside(raft);
             }
         });

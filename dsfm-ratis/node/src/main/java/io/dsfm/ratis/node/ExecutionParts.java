@@ -60,7 +60,7 @@ record ExecutionParts(Execution execution, ReleaseRules rules, LeaderLease lease
                 StoredState.resultsDirectory(stored.directory()),
                 stored.resultFormat(),
                 System::nanoTime);
-        stream.setAsideWith(stored.raft().damagedFiles()::setAside);
+        stream.setAsideWith(stored.raft().damagedFiles()::keepCopy);
         ResultPublisher publisher = new ResultPublisher(stream, settings(config));
         publisher.register(metrics);
         ReleaseAgent release = new ReleaseAgent(

@@ -176,7 +176,12 @@ final class NodeParts {
                 metrics, new ApplicationMetrics(execution), readiness, new StopNotices(), callReport);
 
         upgrade = new UpgradeParts(config, network, storage, execution, snapshots, group, versions);
-        SmallFiles small = new SmallFiles(stored, storage.log(), snapshotParts.dataVersion(), group.peers().membership);
+        SmallFiles small = new SmallFiles(
+                stored,
+                storage.log(),
+                snapshotParts.dataVersion(),
+                group.peers().membership,
+                group.calls().skips());
         scrub = new ScrubParts(storage, execution, snapshots, upgrade.deployment(), small);
     }
 

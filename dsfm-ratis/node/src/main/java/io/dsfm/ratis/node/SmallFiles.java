@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.node.group.membership.MembershipTracker;
+import io.dsfm.ratis.node.release.SkipStore;
 import io.dsfm.ratis.node.snapshot.DataVersion;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.server.RatisReplica;
@@ -13,16 +14,19 @@ import java.util.List;
  *
  * <p>Threading: any thread that may block.
  */
-record SmallFiles(StoredState stored, RatisReplica log, DataVersion version, MembershipTracker membership) {
+record SmallFiles(
+        StoredState stored, RatisReplica log, DataVersion version, MembershipTracker membership, SkipStore skips) {
 
     /** Rewrites the damaged files, and returns their number. */
     int repair() throws IOException {
+        stored.raft().damagedFiles().prune();
         MemberList members = stored.members().list();
         List<String> changedVoters = members.isChanged() ? members.voterIds() : null;
         List<Boolean> repaired = List.of(
                 DataIdentity.repair(stored.directory(), stored.identity(), version.recordedVersion(), changedVoters),
                 stored.join().repairFile(),
                 membership.repairFile(),
+                skips.repairFile(stored.raft().damagedFiles()),
                 log.repairVote());
         return (int) repaired.stream().filter(wasDamaged -> wasDamaged).count();
     }

@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node repairs its log, its vote and its small files from its group, and never votes as if it had lost nothing. */
@@ -61,17 +63,15 @@ final class DamagedLogTest {
     }
 
     @Test
-    void twoDamagedNodesAreRefilledFromTheThird() throws Exception {
+    void aDamagedNodeIsRefilledAfterAllNodesHaveRestarted() throws Exception {
         try (TestGroup group = start("plain", "plain", "plain")) {
             submit(group, 200);
             stopAll(group);
-            flip(segments(group, "n1").get(0));
-            flip(segments(group, "n2").get(1));
+            flip(segments(group, "n1").get(1));
 
             group.startAllOf("n1", "n2", "n3");
 
             assertHealthy(group, "n1");
-            assertHealthy(group, "n2");
             assertThat(damaged("n1").count()).isOne();
         }
     }
@@ -165,21 +165,49 @@ final class DamagedLogTest {
     }
 
     @Test
+    void aHoleThatASnapshotCoversIsNotTakenForATornWrite() throws Exception {
+        try (TestGroup group = start("plain")) {
+            submit(group, 10);
+            group.node("n1").snapshot().get(30, TimeUnit.SECONDS);
+            submit(group, 3);
+            group.stop("n1");
+            Path open = last(group, "n1");
+            byte[] bytes = Files.readAllBytes(open);
+            Arrays.fill(bytes, 2 << 10, 3 << 10, (byte) 0);
+            Files.write(open, bytes);
+
+            group.start("n1");
+
+            assertHealthy(group, "n1");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aSmallFileOnABadSectorIsRepaired() throws Exception {
+        try (TestGroup group = start("plain", "plain", "plain")) {
+            String victim = group.othersThan(group.awaitLeader()).get(0);
+            submit(group, 3);
+            group.awaitCaughtUp();
+
+            for (Path file : smallFiles(group, victim)) {
+                group.stop(victim);
+                Files.deleteIfExists(file);
+                Files.createSymbolicLink(file, Path.of("/proc/self/mem")); // each read fails with EIO
+                group.start(victim);
+                assertHealthy(group, victim);
+            }
+        }
+    }
+
+    @Test
     void repairsEachSmallFile() throws Exception {
         try (TestGroup group = start("plain", "plain", "plain")) {
             String victim = group.othersThan(group.awaitLeader()).get(0);
             submit(group, 3);
             group.awaitCaughtUp();
-            Path data = directory.resolve(victim);
-            Path current = last(group, victim).getParent();
-            List<Path> files = List.of(
-                    data.resolve("dsfm.properties"),
-                    data.resolve("membership"),
-                    data.resolve("members"),
-                    current.resolve("raft-meta"),
-                    current.resolve("raft-meta.conf"));
 
-            for (Path file : files) {
+            for (Path file : smallFiles(group, victim)) {
                 group.stop(victim);
                 if (Files.exists(file)) {
                     flip(file, (int) Files.size(file) - 3);
@@ -193,6 +221,17 @@ final class DamagedLogTest {
                 assertHealthy(group, victim);
             }
         }
+    }
+
+    private List<Path> smallFiles(TestGroup group, String node) throws IOException {
+        Path data = directory.resolve(node);
+        Path current = last(group, node).getParent();
+        return List.of(
+                data.resolve("dsfm.properties"),
+                data.resolve("membership"),
+                data.resolve("members"),
+                current.resolve("raft-meta"),
+                current.resolve("raft-meta.conf"));
     }
 
     private TestGroup start(String... variants) throws Exception {

@@ -12,10 +12,13 @@ import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
 import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -92,6 +95,59 @@ final class ResultGapTest {
                         assertThat(end.oldestSequence()).isEqualTo(21);
                     });
         }
+    }
+
+    @Test
+    void aReplayThatHangsDoesNotHoldTheLogForGood() throws Exception {
+        CompletableFuture<Void> unblocked = new CompletableFuture<>();
+        try (TestGroup group = startWithHangingReplays(unblocked, Duration.ofSeconds(1))) {
+            findDamage(group);
+
+            eventually("the gap is given up", () -> stream(group, "n1").gaps() == 1);
+            assertThat(stream(group, "n1").needsLog()).isFalse();
+        } finally {
+            unblocked.complete(null);
+        }
+    }
+
+    @Test
+    void aRestartDoesNotForgetAGap() throws Exception {
+        CompletableFuture<Void> unblocked = new CompletableFuture<>();
+        try (TestGroup group = startWithHangingReplays(unblocked, Duration.ofMinutes(10))) {
+            findDamage(group);
+
+            group.stop("n1");
+            group.start("n1");
+
+            assertThat(stream(group, "n1").needsLog()).isTrue();
+        } finally {
+            unblocked.complete(null);
+        }
+    }
+
+    private TestGroup startWithHangingReplays(CompletableFuture<Void> unblocked, Duration stall) throws Exception {
+        ForwardingProvider hanging = new ForwardingProvider(LedgerMachine.provider("plain")) {
+            @Override
+            public StateMachine create() {
+                if (Thread.currentThread().getName().startsWith("result-replay")) {
+                    unblocked.join();
+                }
+                return super.create();
+            }
+        };
+        return new TestGroup(directory, "plain")
+                .with(SMALL)
+                .with(new StateMachineCatalog(List.of(hanging)))
+                .with(new NodeConfig.Arbitration("earliest", NodeConfig.Dispute.HALT, stall))
+                .start();
+    }
+
+    /** Leaves a gap before the snapshot, which the instances' own replay does not pass. */
+    private void findDamage(TestGroup group) throws Exception {
+        submit(group, 40);
+        group.node("n1").snapshot().join();
+        flip(file("n1", 11));
+        assertThat(stream(group, "n1").scrub(bytes -> {})).isOne();
     }
 
     private static void submit(TestGroup group, int count) {

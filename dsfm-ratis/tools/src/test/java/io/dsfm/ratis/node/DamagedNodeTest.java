@@ -42,6 +42,7 @@ final class DamagedNodeTest extends VersionedGroup {
         VOTE,
         IDENTITY,
         MEMBERSHIP,
+        MEMBERS,
         NEWEST_SNAPSHOT,
         ALL_SNAPSHOTS,
         SNAPSHOT_HEADERS,
@@ -133,6 +134,7 @@ final class DamagedNodeTest extends VersionedGroup {
             case VOTE -> List.of(raft.segments().resolve("raft-meta"));
             case IDENTITY -> List.of(data.resolve("dsfm.properties"));
             case MEMBERSHIP -> List.of(data.resolve("membership"));
+            case MEMBERS -> List.of(data.resolve("members"));
             case NEWEST_SNAPSHOT -> snapshots.subList(0, 1);
             case ALL_SNAPSHOTS, SNAPSHOT_HEADERS -> snapshots;
             case RESULTS -> List.of(Collections.min(FileTree.list(data.resolve("stream"), "*.results")));

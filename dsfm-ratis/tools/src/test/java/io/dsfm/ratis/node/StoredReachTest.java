@@ -111,7 +111,11 @@ final class StoredReachTest extends BackedUpGroup {
         submit(100, 20);
         stopAll();
         Path membership = directory.resolve("n1/membership");
-        Files.writeString(membership, Files.readString(membership).replace("standing=full", "standing=joining"));
+        Files.writeString(
+                membership,
+                Files.readString(membership)
+                        .replaceFirst("# checksum .*\n", "")
+                        .replace("standing=full", "standing=joining"));
 
         assertThat(RecoverableData.of(directory.resolve("n1")).isIntact()).isFalse();
         assertThat(RecoverableData.of(directory.resolve("n2")).isIntact()).isTrue();

@@ -87,7 +87,7 @@ final class VerifyTest extends ReplayedGroup {
 
         assertThat(damage(leader)).singleElement().satisfies(finding -> {
             assertThat(finding.what()).contains(segment.toString()).contains("at byte ");
-            assertThat(finding.remedy()).contains("move its data directory aside");
+            assertThat(finding.remedy()).contains("it repairs this");
         });
         assertThat(damage(follower)).singleElement().satisfies(finding -> {
             assertThat(finding.what()).contains(snapshot.toString()).contains("checksum mismatch");

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         name = "force-recovery",
         description = {
             "Lets a crashed node vote without waiting for a lost node.",
-            "At release levels 'covered' and 'local', a group whose majority crashed may wait for all nodes, because any of them may hold the only copy of a released result. This command gives up such results.",
+            "At release levels 'covered' and 'local', a group whose majority crashed may wait for all nodes, because any of them may hold the only copy of a released result. A torn write can cause the same wait at 'committed'. This command gives up such results.",
             "Stop the surviving nodes first, and run it on enough of them to form a majority. Without --accept-loss, it only explains the risk."
         })
 public final class ForceRecoveryCommand extends DsfmCommand {

@@ -195,7 +195,9 @@ public final class Readiness implements Runnable {
         return switch (lifecycle.state()) {
             case STARTING -> new Wait(WaitReason.STARTING, "starting");
             case JOINING ->
-                new Wait(WaitReason.JOINING, "this node has no data, so its vote does not count; see its log");
+                new Wait(
+                        WaitReason.JOINING,
+                        "this node has no data, or damaged data, so its vote does not count; see its log");
             case RESTORING -> new Wait(WaitReason.RESTORING, "restoring its state from a snapshot");
             case RECOVERING ->
                 execution.isFit() && !execution.isStalled()

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.release;
 
+import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.core.base.log.Skips.Skip;
@@ -8,6 +9,7 @@ import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.proto.SkippedInput;
 import io.dsfm.ratis.raft.LogReader;
 import io.dsfm.ratis.stored.directory.SkipFile;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -96,6 +98,26 @@ public final class SkipStore {
                 skip.term(),
                 skip.index(),
                 skip.position());
+    }
+
+    /** Rewrites the file if it is damaged or lacks a skip, and returns whether it did. */
+    public boolean repairFile(DamagedFiles damaged) throws IOException {
+        Skips expected = stored; // read first, because the file changes before it
+        try {
+            if (expected.all().stream().allMatch(SkipFile.read(group)::covers)) {
+                return false;
+            }
+        } catch (DamagedDataException e) {
+            LOG.debug("the skipped inputs are damaged: {}", e.getMessage());
+        }
+
+        synchronized (this) {
+            if (!isClosed) {
+                damaged.keepCopy(SkipFile.in(group));
+                SkipFile.write(group, stored);
+            }
+        }
+        return true;
     }
 
     public Skips stored() {

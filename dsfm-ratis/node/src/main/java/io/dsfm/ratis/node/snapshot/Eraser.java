@@ -72,6 +72,7 @@ public final class Eraser {
                 appendedNanos = nowNanos;
             }
             new EvidenceStore(data.store()).deleteOlderThan(nowNanos - schedule.evidenceNanos());
+            deleteDamagedResults();
             if (snapshots.isIdle() && !snapshots.isRestoring()) {
                 renewSnapshots(nowNanos, schedule);
             }
@@ -82,6 +83,15 @@ public final class Eraser {
         } catch (IOException | RuntimeException e) {
             warning.log(
                     LoggerFactory.getLogger(Eraser.class), Level.WARN, "", "cannot erase old data, will retry: " + e);
+        }
+    }
+
+    /** Nothing shows the age of such a file's results, because a repair may have written it. */
+    private void deleteDamagedResults() throws IOException {
+        for (Path file : data.setAside()) {
+            if (file.toString().endsWith(".results")) {
+                Files.deleteIfExists(file);
+            }
         }
     }
 

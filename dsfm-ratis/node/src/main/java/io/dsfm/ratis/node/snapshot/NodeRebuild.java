@@ -293,7 +293,9 @@ public final class NodeRebuild {
             loader.reload(() -> isStopped, restore -> {
                 if (!isPointless() && copy.stored().index() >= store.latestIndex()) {
                     boolean hasLost = execution.release().dissents().hasLostAll();
+                    execution.stream().onInstalling();
                     restore.reload(copy.file(), store.identity(), 0, () -> snapshots.adopt(copy, sealed));
+                    execution.stream().onInstalled();
                     if (hasLost) {
                         snapshots.deleteSuspect(copy.stored().index());
                     }
@@ -315,7 +317,9 @@ public final class NodeRebuild {
         try {
             loader.reload(() -> isStopped, restore -> {
                 if (needsPeer && (!execution.isFit() || execution.isStalled() || checkpoints.needsReplay())) {
+                    execution.stream().onInstalling();
                     restore.reload(state.name().file(), store.identity(), state.choiceIndex(), () -> store.keep(state));
+                    execution.stream().onInstalled();
                     needsPeer = false;
                     LOG.info(
                             "rebuilt this node from another member: source={}, sequence={}",

@@ -1,7 +1,5 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.core.base.log.InputBatch;
-import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
@@ -10,14 +8,15 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.stream.StreamAgent;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.results.Gap;
-import io.dsfm.ratis.stored.results.OutcomeCodec;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +34,6 @@ public final class ResultReplay {
 
     private static final int ATTEMPTS = 3;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** The replay works and rests in turns of this length, because a gap may be due to overload. */
-    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-    private static final int BATCH_BYTES = 256 << 10;
     private static final long STOP_MILLIS = 2_000;
     private static final long INITIAL_STATE = -1;
     private static final long NO_STATE = Long.MIN_VALUE;
@@ -50,10 +44,9 @@ public final class ResultReplay {
     private final SnapshotStore store;
     private final Snapshots snapshots;
 
-    /** The results that the stream has not been offered yet. */
-    private final List<byte[]> batch = new ArrayList<>();
+    /** The replays that were left behind in a call. While one lasts, its variant gets no other. */
+    private final Map<Instance, SpareReplay> abandoned = new HashMap<>();
 
-    private long batchBytes;
     private volatile @Nullable Thread thread;
     private volatile boolean isStopped;
 
@@ -119,8 +112,8 @@ public final class ResultReplay {
                 }
                 replay(gap, index, pin, attempt);
                 problem = "a replay does not lead to the stored results";
-            } catch (IOException | RuntimeException | Error e) { // the replay runs application code
-                problem = "the replay has failed: " + e;
+            } catch (IOException | RuntimeException e) {
+                problem = "the replay has failed: " + e.getMessage();
                 rest(RETRY_NANOS);
             }
         }
@@ -143,61 +136,46 @@ public final class ResultReplay {
     }
 
     private void replay(Gap gap, long index, LogPins.Pin pin, int attempt) throws IOException {
-        List<Instance> instances = execution.instances(); // they take turns, since one may have a bug
-        ReplicaStore spare = snapshots.trials.allowsSpare()
-                ? instances.get(attempt % instances.size()).store().spare()
-                : null;
+        Instance instance = chooseVariant(attempt);
+        ReplicaStore spare = snapshots.trials.allowsSpare() ? instance.store().spare() : null;
         if (spare == null) {
             throw new IOException("the node has no room for a spare state machine");
         }
+
         LOG.info("replaying the log to refill missing results: sequences={}, afterIndex={}", gap, Math.max(0, index));
-        batch.clear();
-        batchBytes = 0;
+        SpareReplay replay = new SpareReplay(execution, spare, gap, pin);
+        snapshots.trials.spares.incrementAndGet();
+        CompletableFuture<?> ended =
+                replay.start(index).whenComplete((done, failure) -> snapshots.trials.spares.decrementAndGet());
+        long hangNanos = Snapshots.HANG_STALLS * execution.release().stallNanos();
         try {
-            Replica replica = spare.restore(index);
-            long restedNanos = System.nanoTime();
-            // The result after the gap, if there is one, confirms the others.
-            while (replica.sequence() < gap.last() + (stream.newest() > gap.last() ? 1 : 0)) {
-                pin.moveTo(replica.lastIndex());
-                execute(replica, gap);
-                if (System.nanoTime() - restedNanos > TURN_NANOS) {
-                    rest(TURN_NANOS);
-                    restedNanos = System.nanoTime();
-                }
-            }
-            offerBatch();
-        } finally {
-            spare.dispose();
+            JobSteps.await(ended, () -> isPointless() || replay.idleNanos() > hangNanos);
+        } catch (JobSteps.ObsoleteException e) {
+            replay.abandon();
+            abandoned.put(instance, replay);
+            throw new IOException("it makes no progress: instance=" + instance, e);
         }
     }
 
-    private void execute(Replica replica, Gap gap) throws IOException {
-        InputBatch entry = feed.read(replica.lastIndex(), feed.committed().index());
-        if (entry == null) {
-            rest(POLL_NANOS); // a node that has just started does not know yet what is committed
-            return;
+    /** The variants take turns, since one may have a bug. */
+    private Instance chooseVariant(int attempt) throws IOException {
+        abandoned.values().removeIf(SpareReplay::hasEnded);
+        List<Instance> able = execution.instances().stream()
+                .filter(each -> !abandoned.containsKey(each))
+                .toList();
+        if (able.isEmpty()) {
+            throw new IOException("every variant hangs in it");
         }
-        replica.execute(entry, gap.last() + 1, outcome -> {
-            if (outcome.isNewResult() && outcome.response().sequence() >= gap.first()) {
-                byte[] record = OutcomeCodec.encode(outcome);
-                batch.add(record);
-                batchBytes += record.length;
-            }
-        });
-        if (batchBytes >= BATCH_BYTES) {
-            offerBatch();
-        }
+        return able.get(attempt % able.size());
     }
 
-    private void offerBatch() throws IOException {
-        JobSteps.await(stream.refill(List.copyOf(batch)), () -> isStopped);
-        batch.clear();
-        batchBytes = 0;
+    private boolean isPointless() {
+        return isStopped || !stream.hasOpenGaps();
     }
 
     /** Throws if the replay has become pointless. */
     private void rest(long nanos) {
-        if (isStopped || !stream.hasOpenGaps()) {
+        if (isPointless()) {
             throw new CancellationException("no gap can be refilled now");
         }
         LockSupport.parkNanos(this, nanos);

@@ -8,6 +8,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.CommandProgress;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import io.dsfm.ratis.stored.snapshot.SnapshotSource;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
@@ -365,10 +366,10 @@ public final class Snapshots {
         return store.latestEntry();
     }
 
-    /** Like {@link #newest}, but {@link EntryId#NONE} if that snapshot does not restore. */
+    /** Like {@link #newest}, but {@link EntryId#NONE} if that snapshot is damaged or does not restore. */
     EntryId newestUnrefused() {
         EntryId newest = newest();
-        return store.isRefused(newest) ? EntryId.NONE : newest;
+        return store.isRefused(newest) || store.isLatestDamaged() ? EntryId.NONE : newest;
     }
 
     public Path fileOf(EntryId entry) {
@@ -613,8 +614,13 @@ public final class Snapshots {
                 }
             }
             List<SnapshotName> all = store.list();
-            if (all.size() >= policy.kept() && !isLogHeldForResults()) {
-                deleteBefore(all.get(policy.kept() - 1).index());
+            long neededFrom = isLogHeldForResults() ? execution.stream().neededFrom() : Long.MAX_VALUE;
+            for (SnapshotName each : all.subList(Math.min(policy.kept() - 1, all.size()), all.size())) {
+                if (neededFrom == Long.MAX_VALUE
+                        || SnapshotFile.sequenceOf(each.file(), store.identity()) < neededFrom) {
+                    deleteBefore(each.index());
+                    break;
+                }
             }
         } catch (IOException e) {
             warning.log(LOG, Level.WARN, "not removed", "could not delete old snapshots: " + e);

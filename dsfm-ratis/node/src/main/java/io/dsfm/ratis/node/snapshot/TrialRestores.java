@@ -80,7 +80,7 @@ final class TrialRestores {
     /** Whether the last trial of this node's snapshot has failed here, so that its refusal of another's would prove nothing. */
     private volatile boolean refusesOwn;
 
-    private final AtomicInteger spares = new AtomicInteger();
+    final AtomicInteger spares = new AtomicInteger();
     private volatile @Nullable PeerTrials peers;
 
     TrialRestores(Execution execution, SnapshotStore store, SnapshotWriters writers, IntToLongFunction buildOfVersion) {

@@ -77,7 +77,7 @@ public final class SegmentLog implements RaftLog {
     private volatile long snapshotIndex = INVALID_LOG_INDEX;
     private volatile boolean isOpen;
 
-    /** The term in the vote file, or {@link #STORING}. Ratis writes that file under the division's monitor. */
+    /** The term last written to the vote file, or {@link #STORING}. Ratis writes that file under the division's monitor. */
     private volatile long storedTerm;
 
     /** Creates the log of a division whose state machine is initialized. */
@@ -496,8 +496,8 @@ public final class SegmentLog implements RaftLog {
             synchronized (voteLock) {
                 division.getRaftStorage().getMetadataFile().persist(vote);
             }
-            storedTerm = vote.getTerm();
         } finally {
+            storedTerm = vote.getTerm(); // even after a failure, since no append waits for the disk any more
             voteCalls.end();
         }
     }
@@ -505,7 +505,8 @@ public final class SegmentLog implements RaftLog {
     /** Rewrites the vote's file if it differs from what was last written, which Ratis caches. Returns whether it did. */
     public boolean repairVote() throws IOException {
         synchronized (voteLock) {
-            RaftStorageMetadata written = loadMetadata();
+            RaftStorageMetadata written =
+                    division.getRaftStorage().getMetadataFile().getMetadata();
             StoredVote vote =
                     new StoredVote(written.getTerm(), written.getVotedFor().toString());
             if (vote.equals(StoredVote.readIfIntact(directory))) {

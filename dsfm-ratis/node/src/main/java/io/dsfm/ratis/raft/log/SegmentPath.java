@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.dsfm.ratis.raft.segment.RecordReader;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import java.io.EOFException;
+import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.ClosedByInterruptException;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -26,9 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 final class SegmentPath {
 
-    /** The JDK keeps a direct buffer of a read's size for each thread. */
-    private static final int READ_BYTES_MAX = 128 << 10;
-
     private static final Logger LOG = LoggerFactory.getLogger(SegmentPath.class);
 
     private volatile SegmentName name;
@@ -42,24 +39,15 @@ final class SegmentPath {
         return name.path();
     }
 
-    /** Defers an interrupt, which would look like a failure of the disk. */
+    /** It uses no channel, because interrupting a channel's reader blocks while the disk hangs. Ratis does so when it steps down. */
     byte[] read(int position, int length) throws IOException {
-        try (FileChannel file = open()) {
-            ByteBuffer bytes = ByteBuffer.allocate(length);
-            while (bytes.position() < length) {
-                bytes.limit(Math.min(length, bytes.position() + READ_BYTES_MAX));
-                if (file.read(bytes, position + bytes.position()) < 0) {
-                    throw new EOFException("the segment is too short: file=" + path());
-                }
-            }
-            return bytes.array();
-        } catch (ClosedByInterruptException e) {
-            Thread.interrupted();
-            try {
-                return read(position, length);
-            } finally {
-                Thread.currentThread().interrupt();
-            }
+        try (RandomAccessFile file = open()) {
+            byte[] bytes = new byte[length];
+            file.seek(position);
+            file.readFully(bytes);
+            return bytes;
+        } catch (EOFException e) {
+            throw new IOException("the segment is too short: file=" + path(), e);
         }
     }
 
@@ -96,13 +84,23 @@ final class SegmentPath {
         return isDamaged;
     }
 
-    private FileChannel open() throws IOException {
+    private RandomAccessFile open() throws IOException {
         try {
-            return FileChannel.open(path(), StandardOpenOption.READ);
-        } catch (NoSuchFileException e) {
-            synchronized (this) { // waits for a concurrent rename
-                return FileChannel.open(path(), StandardOpenOption.READ);
-            }
+            return new RandomAccessFile(path().toFile(), "r");
+        } catch (FileNotFoundException e) {
+            return openAfterRename();
+        }
+    }
+
+    /** Waits for a concurrent rename. The exception's type says whether the file is missing. */
+    private synchronized RandomAccessFile openAfterRename() throws IOException {
+        Path file = path();
+        try {
+            return new RandomAccessFile(file.toFile(), "r");
+        } catch (FileNotFoundException e) {
+            throw Files.notExists(file)
+                    ? new NoSuchFileException(file.toString())
+                    : new FileSystemException(file.toString(), null, e.getMessage());
         }
     }
 

@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ public record ConfigurationFile(RaftDirectory group, long membersIndex, Set<Stri
     /** The log must be intact. */
     public void setAsideIfDamaged() throws IOException {
         Path file = group.segments().resolve(FILE);
-        if (Files.exists(file) && !isPlausible(Files.readAllBytes(file))) {
+        if (Files.exists(file) && !isPlausible(DamagedFiles.readOrEmpty(file))) {
             group.damagedFiles().setAside(file);
         }
     }
@@ -49,7 +50,8 @@ public record ConfigurationFile(RaftDirectory group, long membersIndex, Set<Stri
         if (original != null && original.getTerm() == entry.getTerm()) {
             return peers(original.getConfigurationEntry()).equals(peers(entry.getConfigurationEntry()));
         }
-        return entry.getIndex() <= group.newestSnapshot().index()
+        boolean isOfTransfer = entry.getTerm() == 0; // it arrives with a snapshot's first chunk
+        return (isOfTransfer || entry.getIndex() <= group.newestSnapshot().index())
                 && matchesMembers(entry.getIndex(), entry.getConfigurationEntry());
     }
 
@@ -75,6 +77,11 @@ public record ConfigurationFile(RaftDirectory group, long membersIndex, Set<Stri
     /** Only a membership change writes client addresses. The stored members may lag behind a later change. */
     private boolean matchesMembers(long index, RaftConfigurationProto configuration) {
         Set<RaftPeerProto> peers = peers(configuration);
+        if (peers.stream().map(RaftPeerProto::getId).distinct().count()
+                != configuration.getPeersCount() + configuration.getListenersCount()) {
+            return false;
+        }
+
         boolean isChanged =
                 peers.stream().anyMatch(peer -> !peer.getClientAddress().isEmpty());
         if (isChanged ? index != membersIndex : membersIndex != 0) {

@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
+import io.dsfm.ratis.support.disk.DiskFault;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ public final class InterruptedPurge {
     private InterruptedPurge() {}
 
     /**
-     * Deletes the segments before the last gap if a snapshot covers them. Deletes all segments if the log ends before
+     * Deletes the segments before the last gap that a snapshot covers. Deletes all segments if the log ends before
      * the snapshot, or has an entry of another term at the snapshot's index.
      *
      * @param directory the segment directory
@@ -61,8 +62,8 @@ public final class InterruptedPurge {
         }
         for (int i = segments.size() - 1; i > 0; i--) {
             long next = segments.get(i).firstIndex();
-            if (segments.get(i - 1).endIndex() < next - 1) {
-                return next - 1 <= coveredThrough ? segments.subList(0, i) : List.of();
+            if (segments.get(i - 1).endIndex() < next - 1 && next - 1 <= coveredThrough) {
+                return segments.subList(0, i);
             }
         }
         return List.of();
@@ -79,6 +80,11 @@ public final class InterruptedPurge {
             });
             return term[0] != covered.term();
         } catch (DamagedDataException | DamagedSegmentException e) {
+            return false;
+        } catch (IOException e) {
+            if (DiskFault.isEnvironmental(e)) {
+                throw e;
+            }
             return false;
         }
     }

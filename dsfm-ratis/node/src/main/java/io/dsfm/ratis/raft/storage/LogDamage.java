@@ -1,12 +1,10 @@
 package io.dsfm.ratis.raft.storage;
 
-import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Damage in the part of the log that a starting node needs. The log opens without the segments from the damage on, but they stay
@@ -14,10 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param found describes the damage
  * @param cutIndex the first index of the first unusable segment, or {@link #NO_CUT} if entries are only missing at the end
- * @param lastSynced the last entry that the node had fsynced; null if that is not known
  */
-public record LogDamage(
-        String found, long cutIndex, @Nullable EntryId lastSynced) {
+public record LogDamage(String found, long cutIndex) {
     public static final long NO_CUT = Long.MAX_VALUE;
 
     /** Moves the unusable segments aside. The damaged one goes last, so that a restart in between finds it again. */

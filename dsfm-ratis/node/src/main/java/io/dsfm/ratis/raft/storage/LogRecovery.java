@@ -79,6 +79,9 @@ public record LogRecovery(
 
         StoredVote vote = StoredVote.read(current);
         Found record = synced.read();
+        if (record.equals(Found.NOTHING)) {
+            synced.discard(); // it may be on a bad sector
+        }
         if (!hasCleanShutdown || record.kind() != Kind.CLOSED) {
             rewriteOpenSegment();
         }
@@ -102,6 +105,9 @@ public record LogRecovery(
 
         EntryId last = log.lastIndex() > covered.index() ? new EntryId(log.lastTerm(), log.lastIndex()) : covered;
         EntryId torn = repairEnd(log, last, record, vote);
+        if (torn == null && InterruptedPurge.isPending(current, covered)) {
+            synced.discard(); // the start deletes entries that the record may name
+        }
         if (newest.index() > last.index()) {
             LOG.warn(
                     "the log lacks released results; this node will not lead, or vote for a node that lacks them, until it"
@@ -153,12 +159,13 @@ public record LogRecovery(
         for (SnapshotName snapshot : damaged) {
             group.damagedFiles().setAside(List.of(snapshot.file(), snapshot.checksumFile()));
         }
-        return new LogDamage(found.toString(), damage.cutIndex(), damage.lastSynced());
+        return new LogDamage(found.toString(), damage.cutIndex());
     }
 
     /** Sets aside the damaged segments whose damage a snapshot covers, and surveys the rest. */
     private SegmentSurvey removeCoveredDamage(EntryId covered, Found record) throws IOException {
-        boolean endsInSnapshot = record.isExact() && record.entry().index() <= covered.index();
+        // Only a closed log's record is certain. A failed disk may have lost an update of any other.
+        boolean endsInSnapshot = record.kind() == Kind.CLOSED && record.entry().index() <= covered.index();
         for (Flaw flaw : SegmentSurvey.of(group.segments(), covered.index()).flaws()) {
             SegmentName segment = flaw.segment();
             if (segment.endIndex() <= covered.index() || endsInSnapshot && flaw.index() <= covered.index()) {
@@ -166,6 +173,13 @@ public record LogRecovery(
             } else if (segment.firstIndex() <= covered.index() && flaw.index() <= covered.index()) {
                 keepEntriesAfter(covered, segment);
             }
+        }
+
+        // A hole near the end of the log looks like a torn write.
+        TornWrite torn = SegmentSurvey.of(group.segments(), covered.index()).tornWrite();
+        if (torn != null && torn.isOutOfOrder() && torn.index() <= covered.index()) {
+            List<SegmentName> segments = SegmentName.in(group.segments());
+            keepEntriesAfter(covered, segments.get(segments.size() - 1));
         }
         return SegmentSurvey.of(group.segments(), covered.index());
     }
@@ -195,16 +209,10 @@ public record LogRecovery(
     }
 
     private @Nullable LogDamage findDamage(SegmentSurvey log, EntryId covered, Found record) throws IOException {
-        EntryId lastSynced = null;
-        if (record.isExact()) {
-            EntryId lastRead = new EntryId(log.lastTerm(), log.lastIndex());
-            lastSynced = EntryId.newest(record.entry(), EntryId.newest(lastRead, group.newestSnapshot()));
-        }
         if (!log.flaws().isEmpty()) {
             return new LogDamage(
                     String.join(", ", log.damage()),
-                    log.flaws().get(0).segment().firstIndex(),
-                    lastSynced);
+                    log.flaws().get(0).segment().firstIndex());
         }
 
         String found = findDamagedEnd(log, Math.max(log.lastIndex(), covered.index()), record);
@@ -213,18 +221,16 @@ public record LogRecovery(
         }
         TornWrite torn = log.tornWrite();
         if (torn == null) {
-            return new LogDamage(found, LogDamage.NO_CUT, lastSynced);
+            return new LogDamage(found, LogDamage.NO_CUT);
         }
         List<SegmentName> segments = SegmentName.in(group.segments());
         return new LogDamage(
                 torn.file() + " (" + found + ")",
-                segments.get(segments.size() - 1).firstIndex(),
-                lastSynced);
+                segments.get(segments.size() - 1).firstIndex());
     }
 
     private @Nullable String findDamagedEnd(SegmentSurvey log, long lastIndex, Found record) throws IOException {
-        long syncedIndex = record.kind() == Kind.TORN ? -1 : record.entry().index();
-        syncedIndex = Math.max(syncedIndex, group.newestSnapshot().index());
+        long syncedIndex = Math.max(record.syncedIndex(), group.newestSnapshot().index());
         String from = "entries " + (log.lastIndex() + 1) + " to ";
         if (newest.index() > lastIndex && (isAlone || lastIndex < 0)) {
             return from + newest.index() + " are missing at the end of the log, although their results were released";

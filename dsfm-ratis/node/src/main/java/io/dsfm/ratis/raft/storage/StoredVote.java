@@ -1,9 +1,13 @@
 package io.dsfm.ratis.raft.storage;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,8 +40,9 @@ public record StoredVote(long term, String candidate) {
             throw new DamagedLogException(file + " (the node's term and vote) is missing");
         }
         Properties values = new Properties();
-        try (Reader in = Files.newBufferedReader(file)) {
-            values.load(in);
+        try {
+            ByteBuffer bytes = ByteBuffer.wrap(DamagedFiles.readOrEmpty(file));
+            values.load(new StringReader(UTF_8.newDecoder().decode(bytes).toString()));
             return new StoredVote(
                     Long.parseLong(values.getProperty(TERM, "none")), values.getProperty(CANDIDATE, NO_VOTE));
         } catch (CharacterCodingException | IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.raft.storage;
 
+import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.support.disk.BootId;
 import io.dsfm.ratis.support.disk.MappedFiles;
@@ -9,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The file is memory-mapped, because a second fsync for each write would double the latency. After a power failure it may
  * therefore name an earlier entry, but never one that was not durable.
  *
- * <p>Threading: the starting thread, and then the log worker.
+ * <p>Threading: the starting thread, and then the log worker. A rejoining node discards the record in between.
  */
 public final class SyncedEntryFile {
     private static final String FILE = "log-synced";
@@ -54,6 +56,10 @@ public final class SyncedEntryFile {
     record Found(EntryId entry, Kind kind) {
         static final Found NOTHING = new Found(new EntryId(0, -1), Kind.AT_LEAST);
 
+        long syncedIndex() {
+            return kind == Kind.TORN ? -1 : entry.index();
+        }
+
         boolean isExact() {
             return kind == Kind.CLOSED || kind == Kind.EXACT;
         }
@@ -83,9 +89,18 @@ public final class SyncedEntryFile {
         return new Found(entry, stamp == bootStamp && stamp != NO_BOOT_ID ? Kind.EXACT : Kind.AT_LEAST);
     }
 
-    /** Deletes a record that may be outdated. */
+    /** Durably deletes a record that may be outdated. Call it only while the log takes no entries. */
     public void discard() throws IOException {
-        Files.deleteIfExists(path);
+        file = null;
+        synced = null;
+        if (Files.deleteIfExists(path)) {
+            DurableFile.force(Objects.requireNonNull(path.toAbsolutePath().getParent()));
+        }
+    }
+
+    /** Returns an index through which the log was durable in the previous run, or -1. */
+    public long syncedIndex() {
+        return read().syncedIndex();
     }
 
     /** Whether the node has dropped a torn write, and has not caught up since. */
@@ -129,7 +144,7 @@ public final class SyncedEntryFile {
         }
 
         record.clear().putLong(entry.term()).putLong(entry.index()).putLong(stamp);
-        file.put(0, record.putLong(checksumOf(record)).array());
+        file.put(0, record.putLong(checksumOf(record)), 0, FILE_BYTES);
     }
 
     private void force() throws IOException {
@@ -144,7 +159,7 @@ public final class SyncedEntryFile {
 
     private long checksumOf(ByteBuffer bytes) {
         checksum.reset();
-        checksum.update(bytes.array(), 0, RECORD_BYTES);
+        checksum.update(bytes.slice(0, RECORD_BYTES));
         return checksum.getValue();
     }
 

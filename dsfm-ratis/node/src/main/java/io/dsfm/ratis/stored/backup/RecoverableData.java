@@ -11,6 +11,7 @@ import io.dsfm.ratis.core.base.replica.SnapshotHeader;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.StoredEntry;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.SyncedEntryFile;
 import io.dsfm.ratis.stored.backup.SnapshotAndLog.Extent;
 import io.dsfm.ratis.stored.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.stored.directory.DataIdentity;
@@ -72,6 +73,12 @@ public record RecoverableData(
             if (damage.isEmpty() && streamed.index() > reading.last.index()) {
                 damage = "entries " + (reading.last.index() + 1) + " to " + streamed.index()
                         + " are missing at the end of the log, although their results were released";
+            }
+            // An earlier version writes neither the join state's checksum nor this record.
+            long syncedIndex = JoinStateFile.isIntact(directory) ? new SyncedEntryFile(directory).syncedIndex() : -1;
+            if (damage.isEmpty() && syncedIndex > reading.last.index()) {
+                damage = "entries " + (reading.last.index() + 1) + " to " + syncedIndex
+                        + " are missing at the end of the log, although they were stored";
             }
             return new RecoverableData(
                     directory,

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
@@ -25,7 +25,7 @@ final class CheckedText {
     static String read(Path file, String remedy) throws IOException, DamagedDataException {
         String text;
         try {
-            text = Files.readString(file, ISO_8859_1);
+            text = new String(DamagedFiles.readOrEmpty(file), ISO_8859_1);
         } catch (NoSuchFileException e) {
             return "";
         }

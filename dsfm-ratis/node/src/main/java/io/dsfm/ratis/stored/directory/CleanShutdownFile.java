@@ -2,7 +2,9 @@ package io.dsfm.ratis.stored.directory;
 
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.release.Watermark;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.statemachine.Digest64;
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -32,7 +34,7 @@ public final class CleanShutdownFile {
             return null;
         }
         Watermark known;
-        try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(DamagedFiles.readOrEmpty(file)))) {
             known = new Watermark(in.readLong(), in.readLong(), in.readLong());
             // Older versions wrote no checksum. A corrupt watermark could make the node wait forever for an entry that
             // never existed.

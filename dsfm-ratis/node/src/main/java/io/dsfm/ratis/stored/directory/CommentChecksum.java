@@ -2,9 +2,9 @@ package io.dsfm.ratis.stored.directory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
@@ -21,7 +21,7 @@ public final class CommentChecksum {
 
     /** Reads a file whose bytes may not be valid text. */
     public static String readText(Path file) throws IOException {
-        return new String(Files.readAllBytes(file), UTF_8);
+        return new String(DamagedFiles.readOrEmpty(file), UTF_8);
     }
 
     /** Throws {@link IllegalArgumentException} if the text has a checksum that does not match. */

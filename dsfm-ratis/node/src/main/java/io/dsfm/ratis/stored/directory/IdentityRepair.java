@@ -73,6 +73,7 @@ public final class IdentityRepair {
         }
 
         if (state != null && state.status() == JoinStatus.FULL) {
+            new DamagedFiles(directory).keepCopy(directory.resolve(JoinStateFile.NAME)); // in case no majority is left
             JoinStateFile.write(directory, state.withStatus(JoinStatus.JOINING));
         }
     }

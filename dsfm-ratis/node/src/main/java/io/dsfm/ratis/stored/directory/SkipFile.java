@@ -16,6 +16,10 @@ public final class SkipFile {
 
     private SkipFile() {}
 
+    public static Path in(Path group) {
+        return group.resolve(NAME);
+    }
+
     /** Reads the file, which exists only after a skip. */
     public static Skips read(Path group) throws IOException, DamagedDataException {
         return Skips.parse(lines(group).filter(line -> !line.startsWith(HOLD)).collect(Collectors.joining("\n")));
@@ -39,7 +43,7 @@ public final class SkipFile {
     }
 
     private static Stream<String> lines(Path group) throws IOException, DamagedDataException {
-        return CheckedText.read(group.resolve(NAME), "copy this file from another node of the group")
+        return CheckedText.read(in(group), "copy this file from another node of the group")
                 .lines();
     }
 

@@ -400,7 +400,10 @@ final class DiskLog {
             // The first file needs the damaged one's name. It goes last, so that an interruption loses nothing.
             moveIn(intact, first + 1);
             if (exists) {
-                setAside.move(damaged.file());
+                setAside.keepCopy(damaged.file());
+            }
+            if (intact.isEmpty()) {
+                Files.deleteIfExists(damaged.file());
             }
             if (damaged == segments.getFirst()) {
                 expectFrom(first);

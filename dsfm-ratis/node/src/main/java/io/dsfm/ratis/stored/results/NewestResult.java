@@ -1,6 +1,7 @@
 package io.dsfm.ratis.stored.results;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -17,11 +18,21 @@ public record NewestResult(long sequence, long index) {
     public static Optional<NewestResult> in(Path directory) throws IOException {
         List<Path> files = DiskLog.files(directory);
         for (int i = files.size() - 1; i >= 0; i--) {
-            Optional<NewestResult> newest = ResultsEnd.of(files.get(i)).newest();
+            Optional<NewestResult> newest = newestIn(files.get(i));
             if (newest.isPresent()) {
                 return newest;
             }
         }
         return Optional.empty();
+    }
+
+    private static Optional<NewestResult> newestIn(Path file) throws IOException {
+        try {
+            return ResultsEnd.of(file).newest();
+        } catch (FileSystemException e) {
+            throw e; // a file that cannot be opened is not necessarily damaged
+        } catch (IOException e) {
+            return Optional.empty(); // the store repairs it
+        }
     }
 }

@@ -11,11 +11,20 @@ import java.io.IOException;
  */
 final class Refill {
 
+    /** Where results come from. Only one source's own next result can confirm its earlier ones. */
+    enum Source {
+        MEMORY,
+        INSTANCES,
+        SPARE_MACHINE
+    }
+
+    private final Source source;
     private final Gap gap;
     private final DiskLog staged;
     private long nextSequence;
 
-    Refill(Gap gap, long firstSequence, DiskLog staged) {
+    Refill(Source source, Gap gap, long firstSequence, DiskLog staged) {
+        this.source = source;
         this.gap = gap;
         this.nextSequence = firstSequence;
         this.staged = staged;
@@ -29,8 +38,8 @@ final class Refill {
         return staged;
     }
 
-    boolean expects(long sequence) {
-        return sequence == nextSequence;
+    boolean expects(Source from, long sequence) {
+        return from == source && sequence == nextSequence;
     }
 
     /** Takes the expected record. The one after the gap is not stored. */

@@ -2,6 +2,7 @@ package io.dsfm.ratis.stored.results;
 
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.outcome.ResultRun;
+import io.dsfm.ratis.stored.results.Refill.Source;
 import io.dsfm.ratis.stream.ResultCodec;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public final class ResultStore {
     /** The gaps that will not be refilled. */
     private final List<Gap> lost = new ArrayList<>();
 
-    private SetAside setAside = SetAside.BY_RENAMING;
+    private SetAside setAside = SetAside.NEXT_TO_IT;
     /** Null if the store does not use the disk. */
     private @Nullable Path directory;
 
@@ -96,8 +97,8 @@ public final class ResultStore {
     }
 
     /** Says where damaged files go. Call it before {@link #open}. */
-    public void setAsideWith(SetAside mover) {
-        setAside = mover;
+    public void setAsideWith(SetAside keeper) {
+        setAside = keeper;
     }
 
     /** Loads the results in a directory and stores new ones there, unless the disk limit is 0. Call this first. */
@@ -219,7 +220,7 @@ public final class ResultStore {
         long sequence = ResultCodec.sequence(record);
         long chain = ResultCodec.chainDigest(record);
         if (sequence < last || sequence == last && (!hasLastChain || chain == lastChain)) {
-            refill(record, length);
+            refill(Source.INSTANCES, record, length);
             return Appended.KNOWN;
         }
         if (sequence == last) {
@@ -247,23 +248,27 @@ public final class ResultStore {
     }
 
     /**
-     * Offers a result that has been computed again. Consecutive ones fill a gap from the first of them on, once the result after the
+     * Offers a result that a spare machine has computed again. Consecutive ones fill a gap from the first of them on, once the result after the
      * gap has confirmed them. All others are ignored.
      */
     public void refill(byte[] record, int length) {
+        refill(Source.SPARE_MACHINE, record, length);
+    }
+
+    private void refill(Source source, byte[] record, int length) {
         long sequence = ResultCodec.sequence(record);
         DiskLog open = disk;
         if (open == null || isFailed) {
             return;
         }
         try {
-            if (refill == null || !refill.expects(sequence)) {
+            if (refill == null || !refill.expects(source, sequence)) {
                 Gap gap = gapAt(sequence);
                 if (gap == null) {
                     return;
                 }
                 endRefill();
-                refill = new Refill(gap, sequence, open.stageRefill());
+                refill = new Refill(source, gap, sequence, open.stageRefill());
             }
             refill.add(record, length);
             if (sequence >= Math.min(refill.gap().last() + 1, last)) {
@@ -276,9 +281,9 @@ public final class ResultStore {
 
     private void completeRefill(DiskLog open, long sequence, long chainDigest) throws IOException {
         boolean isConfirmed = Objects.equals(chainDigest(sequence), chainDigest);
-        findGaps(); // retention may have passed the gap
-        Refill complete = refill; // null if that read has failed
-        if (isConfirmed && complete != null && gapAt(complete.gap().last()) != null) {
+        findGaps();
+        Refill complete = refill; // null if that read has failed, or the gap is gone
+        if (isConfirmed && complete != null) {
             Gap filled = new Gap(complete.staged().first(), complete.gap().last());
             open.adopt(complete.staged());
             LOG.info("refilled missing results: sequences={}", filled);
@@ -305,6 +310,9 @@ public final class ResultStore {
 
     private void findGaps() {
         gaps = disk == null ? List.of() : disk.gaps(last);
+        if (refill != null && gapAt(refill.gap().last()) == null) {
+            endRefill(); // retention or erasure has passed the gap
+        }
     }
 
     /** Lists the gaps that wait for a replay. There are none while the disk cannot take the results. */
@@ -335,6 +343,11 @@ public final class ResultStore {
         return sequence < oldest() || !isRetained(sequence) && isLost(new Gap(sequence, sequence));
     }
 
+    /** Whether the files could not be opened, so that they may still have results that are no longer valid. */
+    public boolean hasUnopenedFiles() {
+        return directory != null && disk == null;
+    }
+
     /** Whether the last write has failed, so that the newest results are only in memory. */
     public boolean isFailed() {
         return isFailed;
@@ -351,7 +364,7 @@ public final class ResultStore {
             long through = Math.min(gap.last() + 1, last);
             for (long next = Math.max(gap.first(), memory.first()); next <= through && !isFailed; next++) {
                 byte[] record = Objects.requireNonNull(memory.find(next));
-                refill(record, record.length);
+                refill(Source.MEMORY, record, record.length);
             }
         }
         if (wasFailed && !isFailed) {
@@ -457,7 +470,9 @@ public final class ResultStore {
 
     /** Whether {@link #append} needs the record with this sequence. If not, the caller can skip encoding it. */
     public boolean isWanted(long sequence) {
-        return sequence >= last || gapAt(sequence) != null || refill != null && refill.expects(sequence);
+        return sequence >= last
+                || gapAt(sequence) != null
+                || refill != null && refill.expects(Source.INSTANCES, sequence);
     }
 
     /** Returns the lowest sequence that is retained or may be refilled, or {@code last() + 1} if the store is empty. */

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.dsfm.ratis.support.disk.DiskFault;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -166,6 +167,12 @@ final class Segment {
             open.force(true);
         } catch (NoSuchFileException e) {
             // The check below finds it.
+        } catch (IOException e) {
+            if (DiskFault.isEnvironmental(e)) {
+                throw e;
+            }
+            isDamaged = true; // its blocks may be bad, so its results move to a new file
+            return;
         }
         check();
         isSuspect = false;

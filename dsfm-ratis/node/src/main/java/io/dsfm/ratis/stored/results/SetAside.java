@@ -5,12 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** Moves a damaged file out of the way. */
+/** Keeps a copy of a damaged file that is about to be replaced. */
 public interface SetAside {
 
     /** For results that belong to no running node. */
-    SetAside BY_RENAMING = file ->
-            Files.move(file, file.resolveSibling(file.getFileName() + ".damaged"), StandardCopyOption.REPLACE_EXISTING);
+    SetAside NEXT_TO_IT = file ->
+            Files.copy(file, file.resolveSibling(file.getFileName() + ".damaged"), StandardCopyOption.REPLACE_EXISTING);
 
-    void move(Path file) throws IOException;
+    void keepCopy(Path file) throws IOException;
 }

@@ -2,6 +2,8 @@ package io.dsfm.ratis.support.disk;
 
 import io.dsfm.ratis.config.DurableFile;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -30,6 +32,18 @@ public record DamagedFiles(Path dataDirectory) {
     private static final long BYTES_MAX = 1L << 30;
 
     private static final Duration AGE_MIN = Duration.ofDays(1);
+
+    /** Reads a small file. One on a bad sector counts as empty, and thus as damaged. */
+    public static byte[] readOrEmpty(Path file) throws IOException {
+        try {
+            return Files.readAllBytes(file);
+        } catch (FileSystemException | ClosedByInterruptException e) {
+            throw e; // a file that cannot be opened is not necessarily damaged
+        } catch (IOException e) {
+            LOG.warn("cannot read a file, which counts as damaged: file={}, {}", file, e.toString());
+            return new byte[0];
+        }
+    }
 
     /** Durably moves a file or directory aside, and returns its new path. A missing file is only counted. */
     public Path setAside(Path damaged) throws IOException {
@@ -88,6 +102,13 @@ public record DamagedFiles(Path dataDirectory) {
         }
     }
 
+    /** Deletes what exceeds the limits. */
+    public void prune() throws IOException {
+        synchronized (DamagedFiles.class) {
+            deleteOldest();
+        }
+    }
+
     private void deleteOldest() throws IOException {
         List<Path> findings = findings();
         long oldMillis = System.currentTimeMillis() - AGE_MIN.toMillis();
@@ -99,8 +120,12 @@ public record DamagedFiles(Path dataDirectory) {
             }
 
             boolean isOld = Files.getLastModifiedTime(finding).toMillis() < oldMillis;
-            if (i + 1 >= FINDINGS_MAX || i > 0 && isOld && bytes > BYTES_MAX) {
+            if (i + 1 >= FINDINGS_MAX) {
                 FileTree.delete(finding);
+            } else if (isOld && bytes > BYTES_MAX) {
+                for (Path file : FileTree.files(finding)) {
+                    Files.deleteIfExists(file); // the directory stays, because it keeps the count
+                }
             }
         }
     }

@@ -27,6 +27,10 @@ public final class DiskCalls {
         ended.incrementAndGet();
     }
 
+    long ended() {
+        return ended.get();
+    }
+
     /** Returns for how many checks calls have been pending without any of them ending. */
     int check() {
         long endedNow = ended.get();

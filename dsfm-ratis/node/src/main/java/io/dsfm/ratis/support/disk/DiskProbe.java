@@ -1,7 +1,6 @@
 package io.dsfm.ratis.support.disk;
 
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.dsfm.ratis.support.thread.Daemons;
@@ -17,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps overwriting, fsyncing and reading one block, so that an idle node also knows whether its disk works. The file is
+ * Keeps overwriting and fsyncing one block while the log is idle, so that the node always knows whether its disk works. The file is
  * deleted as soon as it is open, and never grows.
  *
  * <p>Threading: its own thread, which is never interrupted, because that would block the caller on a hung disk.
@@ -42,12 +41,16 @@ final class DiskProbe {
     private volatile @Nullable IOException failure;
     private volatile boolean isStopped;
 
+    /** Set before the thread starts. */
+    private DiskCalls logWrites = new DiskCalls();
+
     DiskProbe(Path directory) {
         path = directory.resolve(FILE);
     }
 
     /** Creates the file first, so that nothing finds it in the directory of a running node. */
-    void start() {
+    void start(DiskCalls writes) {
+        logWrites = writes;
         try {
             open();
         } catch (IOException e) {
@@ -69,25 +72,35 @@ final class DiskProbe {
     }
 
     private void run() {
+        long seenWrites = -1;
         while (!isStopped) {
-            if (failure == null) {
-                calls.begin();
+            long writes = logWrites.ended();
+            if (writes == seenWrites || failure != null) { // otherwise its fsync would only delay those of the log
+                tryProbe();
             }
-            try {
-                probe(open());
-                failure = null;
-                calls.end();
-            } catch (IOException e) {
-                failure = e;
-            }
+            seenWrites = writes;
             wake.await(PAUSE_NANOS);
         }
         close();
     }
 
+    private void tryProbe() {
+        if (failure == null) {
+            calls.begin();
+        }
+        try {
+            probe(open());
+            failure = null;
+            calls.end();
+        } catch (IOException e) {
+            failure = e;
+            close(); // a new file may work
+        }
+    }
+
     private FileChannel open() throws IOException {
         if (file == null) {
-            file = FileChannel.open(path, CREATE, READ, WRITE);
+            file = FileChannel.open(path, CREATE, WRITE);
             Files.deleteIfExists(path);
         }
         return file;
@@ -99,7 +112,6 @@ final class DiskProbe {
             open.write(block, block.position());
         }
         open.force(false);
-        open.read(block.clear(), 0);
     }
 
     private void close() {
@@ -110,5 +122,6 @@ final class DiskProbe {
         } catch (IOException e) {
             LOG.debug("cannot close the disk probe", e);
         }
+        file = null;
     }
 }

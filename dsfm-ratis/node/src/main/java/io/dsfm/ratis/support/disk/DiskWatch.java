@@ -61,9 +61,14 @@ public final class DiskWatch {
         this.holdChecks = limitChecks * 3 / 2;
     }
 
-    /** Starts watching. {@code afterCheck} must neither block nor throw. */
+    /**
+     * Starts watching.
+     *
+     * @param watched the log's writes, and then any other calls
+     * @param afterCheck must neither block nor throw
+     */
     public void start(List<DiskCalls> watched, Runnable afterCheck) {
-        probe.start();
+        probe.start(watched.get(0));
         Runnable check = () -> {
             check(watched);
             afterCheck.run();

@@ -95,7 +95,7 @@ final class ResultStoreTest {
         ThreadPoolExecutor forcing = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
         CountDownLatch isOver = new CountDownLatch(1);
         forcing.execute(() -> await(isOver));
-        DiskLog log = DiskLog.open(directory, ResultFormat.BLOCKS, SMALL, new Sealer(forcing), SetAside.BY_RENAMING);
+        DiskLog log = DiskLog.open(directory, ResultFormat.BLOCKS, SMALL, new Sealer(forcing), SetAside.NEXT_TO_IT);
 
         for (int i = 1; i <= 35; i++) {
             append(log, Records.record(i, 10, HISTORY));
@@ -122,7 +122,7 @@ final class ResultStoreTest {
                 ResultFormat.BLOCKS,
                 new StoreLimits(16, 1 << 20, 160, 1 << 30),
                 new Sealer(forcing),
-                SetAside.BY_RENAMING);
+                SetAside.NEXT_TO_IT);
         append(log, Records.record(1, Sealer.STEP_BYTES / 2, HISTORY));
         log.flush();
         assertThat(forcing.getQueue()).isEmpty();
@@ -348,6 +348,22 @@ final class ResultStoreTest {
         assertThat(store.oldest()).isEqualTo(1);
         fill(store, last + 1, 100);
         reopened(store, SMALL);
+    }
+
+    @Test
+    void theStoredResultAfterAGapDoesNotConfirmAReplay() {
+        ResultStore store = open(SMALL);
+        fill(store, 1, 100);
+        store.append(Records.record(103, 10, HISTORY));
+        store.flush();
+
+        for (long sequence = 101; sequence <= 102; sequence++) {
+            byte[] wrong = Records.record(sequence, 10, HISTORY + 1);
+            store.refill(wrong, wrong.length);
+        }
+        store.maintain(0);
+
+        assertThat(store.openGaps()).containsExactly(new Gap(101, 102));
     }
 
     private static void replay(ResultStore store, long from, long to, long history) {

@@ -20,7 +20,7 @@ final class DiskWatchTest {
         Path directory = parent.resolve("missing");
         DiskWatch watch = new DiskWatch(directory, Duration.ofMillis(400));
         Semaphore checks = new Semaphore(0);
-        watch.start(List.of(), checks::release);
+        watch.start(List.of(new DiskCalls()), checks::release);
         try {
             while (!watch.isBlocked()) {
                 checks.acquire();
@@ -42,7 +42,7 @@ final class DiskWatchTest {
     void aReadingThatHangsIsLeftOutAndCountsAsAStall(@TempDir Path directory) throws Exception {
         DiskWatch watch = new DiskWatch(directory, Duration.ofMillis(400));
         CompletableFuture<Long> disk = new CompletableFuture<>();
-        watch.start(List.of(), () -> {});
+        watch.start(List.of(new DiskCalls()), () -> {});
         try {
             Long value = watch.tryRead(disk::get);
 

@@ -232,7 +232,7 @@ public final class DirectoryCheck {
     private String resyncRemedy() {
         return isSingleNode()
                 ? "no other node has this data: restore an intact copy"
-                : DamagedDataException.FROM_THE_OTHERS;
+                : "start the node: it repairs this from the other nodes, if a majority is intact";
     }
 
     /** Returns the size and modification time of each log and snapshot file, to detect concurrent changes. */

@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Rejoin.</b> The leader has replied, and the replies intersect every quorum that this node can have been
  *       part of; or there is no leader and all other nodes have replied twice. The node adopts the highest term as if
  *       it had voted in it, and votes only for logs at least as up to date as the replies ({@code VoteRule}).
- *   <li><b>Repair.</b> Only the log is damaged, the node knows where it ended, and another node's log is at least as up to
- *       date. The node rejoins with that end as its floor, and so votes as it would have without the damage.
  * </ul>
  *
  * <p>Threading: one thread at a time.
@@ -95,12 +93,6 @@ public class JoinRule {
     /** Whether the group has had members other than those polled, which proves that it already exists. */
     private boolean hasChangedMembers;
 
-    /** The last entry of a damaged log whose node has lost nothing else, or null. */
-    private @Nullable EntryId damagedEnd;
-
-    /** The decision for that node, once another has reported a good copy. */
-    private @Nullable Rejoin repair;
-
     private long pollId;
 
     /**
@@ -129,7 +121,6 @@ public class JoinRule {
         emptyIds[node] = hasData[node] ? 0 : reply.directoryId;
         if (repliedPollId == pollId && node != self) {
             current[node] = reply;
-            onCopy(reply);
         }
     }
 
@@ -141,11 +132,6 @@ public class JoinRule {
     /** Records that the group has or had other members. The polled nodes must then never bootstrap it. */
     public void onOtherMembers() {
         hasChangedMembers = true;
-    }
-
-    /** Records that this node still has its votes, and has acknowledged no entry after this one. */
-    public void onDamagedLog(EntryId end) {
-        damagedEnd = end;
     }
 
     /**
@@ -160,9 +146,6 @@ public class JoinRule {
             if (isFounded && own.status() == JoinStatus.NEW) {
                 return new Bootstrap(reply.identity, Set.of());
             }
-        }
-        if (repair != null) {
-            return repair;
         }
         int replies = count(current, null);
         boolean isComplete = replies == current.length - 1;
@@ -186,16 +169,6 @@ public class JoinRule {
             pollId++;
         }
         return decision;
-    }
-
-    /** Checks whether a node has a good copy of a damaged log. That needs no quorum, so the node may have other members. */
-    public void onCopy(Reply reply) {
-        if (damagedEnd != null
-                && reply.status == JoinStatus.FULL
-                && JoinState.isSameGroup(reply.identity, own.identity())
-                && reply.last.compareTo(damagedEnd) >= 0) {
-            repair = new Rejoin(own.identity(), reply.term, damagedEnd);
-        }
     }
 
     /** Whether all nodes have replied, and so many others have lost data too that the rest cannot elect a leader. */

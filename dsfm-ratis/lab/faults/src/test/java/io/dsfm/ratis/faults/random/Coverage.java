@@ -44,7 +44,7 @@ final class Coverage {
             Map.entry("fetched the jar", "fetched a missed deploy"),
             Map.entry("removing revoked results", "removed revoked results"),
             Map.entry("refilled missing results", "refilled missing results"),
-            Map.entry("disk error, keeping results in memory", "stopped storing results"));
+            Map.entry("disk error, keeping new results in memory", "stopped storing results"));
 
     private static final int LINES_MAX = 5_000;
     /** Several runs share the JVM. A node's threads inherit their run from the thread that has started it. */

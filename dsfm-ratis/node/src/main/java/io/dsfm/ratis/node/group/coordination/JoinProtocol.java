@@ -51,7 +51,7 @@ public record JoinProtocol(
         }
         MembershipVersion version = reply.hasMembership() ? MembershipVersion.decode(reply.getMembership()) : null;
         if (!reply.getCountedRequester() && members.isOutdated(version)) {
-            join.onOtherMembers(from, decode(reply));
+            join.onOtherMembers(from);
         } else {
             join.onReply(from, reply.getPollId(), decode(reply), from.equals(log.leaderId()));
         }

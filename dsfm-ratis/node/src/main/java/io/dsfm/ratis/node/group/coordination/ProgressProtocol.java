@@ -60,7 +60,7 @@ public final class ProgressProtocol {
      * promoted, it would count towards the quorum without voting, and could block elections.
      */
     public void reportExecuted(int period) {
-        String leader = sender.isLeader() ? null : log.leaderId();
+        String leader = sender.isLeader() ? null : currentOrLastLeader();
         if (leader == null || leader.equals(sender.self()) || !log.isStarted()) {
             return;
         }
@@ -74,6 +74,13 @@ public final class ProgressProtocol {
             recovery.acknowledge(executed);
         }
         sender.sendExecuted(leader, executed);
+    }
+
+    /** A leader may be silent because its disk hangs. It steps aside only if it hears that other disks work. */
+    private @Nullable String currentOrLastLeader() {
+        String leader = log.leaderId();
+        Report last = reported;
+        return leader == null && last != null ? last.leader() : leader;
     }
 
     public void onExecuted(String follower, Peer.Executed report) {

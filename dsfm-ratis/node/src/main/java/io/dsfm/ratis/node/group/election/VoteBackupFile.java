@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.group.election;
 
 import io.dsfm.ratis.node.group.membership.MembershipVersion;
 import io.dsfm.ratis.raft.storage.StoredVote;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.statemachine.Digest64;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -77,6 +78,14 @@ public final class VoteBackupFile implements AutoCloseable {
         } catch (IOException e) {
             file.close();
             throw e;
+        }
+    }
+
+    /** Sets the file aside if it is on a bad sector, which would fail each later read and write. */
+    static void setAsideIfUnreadable(Path directory) throws IOException {
+        Path path = directory.resolve(FILE);
+        if (Files.exists(path) && DamagedFiles.readOrEmpty(path).length < Files.size(path)) {
+            new DamagedFiles(directory).setAside(path);
         }
     }
 

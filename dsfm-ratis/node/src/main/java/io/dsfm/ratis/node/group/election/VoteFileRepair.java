@@ -36,6 +36,7 @@ public final class VoteFileRepair {
      */
     public static JoinState restore(
             Path directory, Path segments, List<String> members, boolean isVoter, JoinState state) throws IOException {
+        VoteBackupFile.setAsideIfUnreadable(directory);
         StoredVote recorded = VoteBackupFile.read(directory, members);
         StoredVote stored = StoredVote.readIfIntact(segments);
         if (stored != null) {

@@ -148,9 +148,6 @@ public final class JoinCoordinator {
     /** Reports damage, before the node starts. Its state must be {@link JoinStatus#JOINING}. */
     public synchronized void onDamage(Damage found) {
         damage = found;
-        if (found.logEnd() != null) {
-            rule.onDamagedLog(found.logEnd());
-        }
         LOG.warn("stored data is damaged, asking the other nodes for a good copy: node={}, {}", node, found.found());
     }
 
@@ -284,9 +281,8 @@ public final class JoinCoordinator {
      * Processes a reply from a node with newer members. Quorums computed from this node's configuration would be wrong,
      * so the reply is not counted.
      */
-    public synchronized void onOtherMembers(String from, Reply reply) {
+    public synchronized void onOtherMembers(String from) {
         otherMembers = from;
-        rule.onCopy(reply);
         rule.onOtherMembers();
     }
 
@@ -526,6 +522,11 @@ public final class JoinCoordinator {
         if (damage != null && otherMembers == null) {
             return "node " + node + " has damaged data, and does not vote until it knows that group " + group
                     + " has a good copy: " + String.join(", ", describeOthers()) + "; " + damage.found();
+        }
+        if (otherMembers != null && state.status() == JoinStatus.JOINING) {
+            return "node " + node + " has incomplete data, and the voters of group " + group
+                    + " have changed (reported by " + otherMembers + "): list them in its configuration as"
+                    + " 'dsfm member list' shows them, move its data directory aside, and restart it";
         }
         if (otherMembers != null) {
             return "node " + node + " has no data, and its configuration does not list the voters of group " + group

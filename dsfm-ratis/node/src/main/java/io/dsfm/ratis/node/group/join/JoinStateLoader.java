@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.raft.storage.StorageContents;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
+import io.dsfm.ratis.stored.directory.DataDirectory;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.support.disk.FileTree;
@@ -45,7 +46,8 @@ public final class JoinStateLoader {
     public static @Nullable String findDamage(Path directory, Path storage) throws IOException, DamagedDataException {
         try {
             boolean isMissing = JoinStateFile.find(directory).isEmpty()
-                    && DataIdentity.read(directory).allowsBlocks()
+                    && (DataIdentity.read(directory).allowsBlocks()
+                            || Files.exists(directory.resolve(DataDirectory.MEMBERS_FILE)))
                     && StorageContents.hasVote(storage);
             return isMissing ? "the file is missing" : null;
         } catch (IllegalArgumentException e) {

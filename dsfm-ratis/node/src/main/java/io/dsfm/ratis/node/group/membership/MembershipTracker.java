@@ -10,6 +10,7 @@ import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.Membership;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.raft.RaftStatus;
+import io.dsfm.ratis.stored.directory.DataDirectory;
 import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
@@ -240,23 +241,32 @@ public final class MembershipTracker {
         return !isCounting;
     }
 
-    /** Rewrites the members' file if it is damaged, and returns whether it was. */
+    /** Rewrites the members' file if it is damaged or missing, and returns whether it was. */
     public boolean repairFile() throws IOException {
-        try {
-            MemberListFile.read(directory);
-            return false;
-        } catch (DamagedDataException e) {
-            new DamagedFiles(directory).keepCopy(e.file());
+        if (isFileIntact()) {
+            return false; // without the lock, which the tick thread needs even while the disk hangs
         }
 
         synchronized (this) {
-            MemberList list = stored;
-            stored = null;
-            if (list != null) {
-                persist(list);
+            if (stored == null || isFileIntact()) {
+                return false;
+            }
+            new DamagedFiles(directory).keepCopy(directory.resolve(DataDirectory.MEMBERS_FILE));
+            try {
+                MemberListFile.write(directory, stored);
+            } catch (DamagedDataException e) {
+                throw new IOException(e.getMessage(), e);
             }
         }
         return true;
+    }
+
+    private boolean isFileIntact() throws IOException {
+        try {
+            return MemberListFile.read(directory) != null;
+        } catch (DamagedDataException e) {
+            return false;
+        }
     }
 
     private void persist(MemberList list) {

@@ -28,6 +28,7 @@ public final class RecoveryState {
     private final AcknowledgedEntryFile record;
     private @Nullable EntryId written;
     private boolean isPolling;
+    private EntryId admittedAt = EntryId.NONE;
 
     private RecoveryState(VoteRule rule, RecoveryPoll poll, AcknowledgedEntryFile record, @Nullable EntryId written) {
         this.rule = rule;
@@ -91,6 +92,7 @@ public final class RecoveryState {
         Watermark known = rule.watermark();
         rule = VoteRule.uncleanWithRecord(floor);
         rule.learn(known);
+        rule.onAdmitted(admittedAt);
         acknowledge(EntryId.NONE);
     }
 
@@ -103,6 +105,7 @@ public final class RecoveryState {
     }
 
     public synchronized void onAdmitted(EntryId leaderLastEntry) {
+        admittedAt = leaderLastEntry;
         rule.onAdmitted(leaderLastEntry);
     }
 

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Keeps revoked results out of the stream. A restarted node may compute them again before it learns that the operator's choice
  * is committed, so the choices are stored with the results. Version 1.1 reads only the first, which is the newest.
  *
- * <p>A node that gets the leader's snapshot instead of the log may miss a choice. Unless its results reach that snapshot, nothing
+ * <p>A node that gets another's snapshot instead of the log may miss a choice. Unless its results reach that snapshot, nothing
  * shows that they are still valid. A marker file says so until they have been compared with it, even across a restart.
  *
  * <p>Threading: the stream thread, except for {@link #onInstalling}.
@@ -26,7 +26,7 @@ final class Revocation {
 
     private static final Logger LOG = LoggerFactory.getLogger(Revocation.class);
     private static final String FILE = "last-choice";
-    private static final String INSTALLING = "installing-snapshot";
+    private static final String UNCHECKED = "unchecked";
     private static final int CHOICE_BYTES = 3 * Long.BYTES;
 
     private final Path directory;
@@ -95,25 +95,30 @@ final class Revocation {
 
     void onInstalling() {
         isInstalling = true;
+        onUncertain();
+    }
+
+    /** The files may keep revoked results, so the next start must not trust them across a gap. */
+    void onUncertain() {
         try {
-            DurableFile.write(Files.createDirectories(directory), INSTALLING, new byte[0]);
+            DurableFile.write(Files.createDirectories(directory), UNCHECKED, new byte[0]);
         } catch (IOException e) {
-            LOG.debug("cannot mark the installation of a snapshot: {}", e.toString());
+            LOG.debug("cannot mark the stored results as unchecked: {}", e.toString());
         }
     }
 
     /** Whether this node has seen every choice up to the state that it restores. */
     boolean hasSeenAllChoices() {
-        return !isInstalling && Files.notExists(directory.resolve(INSTALLING));
+        return !isInstalling && Files.notExists(directory.resolve(UNCHECKED));
     }
 
-    /** The results agree with a restored state. {@code isInstalled} says that it is the leader's snapshot. */
+    /** The results agree with a restored state. {@code isInstalled} says that it is another node's. */
     void onCompared(boolean isInstalled) {
         if (isInstalled) {
             isInstalling = false;
         }
         if (!isInstalling) {
-            var unused = directory.resolve(INSTALLING).toFile().delete(); // a leftover only errs on the safe side
+            var unused = directory.resolve(UNCHECKED).toFile().delete(); // a leftover only errs on the safe side
         }
     }
 

@@ -76,6 +76,7 @@ public final class StreamAgent implements Runnable {
     private final byte[] scratch = new byte[OutcomeCodec.RUN_RECORD_BYTES_MAX];
 
     private final Revocation revocation;
+    private final GapMarker gapMarker;
     private final StateDigests stateDigests = new StateDigests();
     private final Wake wake = new Wake();
     private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
@@ -123,14 +124,15 @@ public final class StreamAgent implements Runnable {
         this.directory = directory;
         this.format = format;
         this.revocation = new Revocation(directory);
+        this.gapMarker = new GapMarker(directory);
         this.nanoClock = nanoClock;
         this.store = new ResultStore(new StoreLimits(
                 config.memoryResults(), config.memoryBytes(), config.diskResults(), config.diskBytes()));
     }
 
     /** Says where damaged files go. Call it before {@link #start}. */
-    public void setAsideWith(SetAside mover) {
-        store.setAsideWith(mover);
+    public void setAsideWith(SetAside keeper) {
+        store.setAsideWith(keeper);
     }
 
     public void start() {
@@ -172,12 +174,12 @@ public final class StreamAgent implements Runnable {
         isAnyAdded = true;
     }
 
-    /** The leader's snapshot is about to replace the log. Blocks. */
+    /** Another node's state is about to replace this node's. Blocks. */
     public void onInstalling() {
         revocation.onInstalling();
     }
 
-    /** That snapshot has been {@linkplain #onRestored restored}. */
+    /** That state has been {@linkplain #onRestored restored}. */
     public void onInstalled() {
         command(() -> {
             takeWaitingResults();
@@ -276,6 +278,9 @@ public final class StreamAgent implements Runnable {
                             store,
                             "an operator has revoked results: fromSequence=" + sequence));
             subscriptions.removeIf(each -> each.hasPassed(sequence));
+        }
+        if (store.hasUnopenedFiles()) {
+            revocation.onUncertain();
         }
         revocation.onChosen(choice);
     }
@@ -378,6 +383,11 @@ public final class StreamAgent implements Runnable {
         return (isSyncFailed || isIncomplete) && !isStopped;
     }
 
+    /** While it {@link #needsLog}: the first sequence that retention would still keep. */
+    public long neededFrom() {
+        return Math.max(oldest, newest - config.diskResults());
+    }
+
     public boolean hasOpenGaps() {
         return hasOpenGaps && !isStopped;
     }
@@ -465,7 +475,11 @@ public final class StreamAgent implements Runnable {
             revocation.load();
             store.open(directory, format);
             foundSequence = store.last();
+            isIncomplete = gapMarker.load();
             foundIndex.complete(store.foundIndex());
+            if (isIncomplete) {
+                store.files().forEach(store::check);
+            }
             while (!isStopped) {
                 if (!doWork()) {
                     wake.await(IDLE_NANOS);
@@ -479,6 +493,7 @@ public final class StreamAgent implements Runnable {
             LOG.error(UNAVAILABLE + ": {}", e.toString(), e);
             endAll(StreamEndReason.STREAM_TOO_OLD, UNAVAILABLE);
             isStopped = true;
+            revocation.onUncertain();
         } finally {
             foundIndex.complete(0L);
             store.close();
@@ -510,6 +525,9 @@ public final class StreamAgent implements Runnable {
         hasOpenGaps = !store.openGaps().isEmpty();
         isIncomplete = hasOpenGaps || store.isFailed();
         oldest = store.oldest();
+        if (!store.isFailed()) {
+            gapMarker.set(hasOpenGaps);
+        }
     }
 
     private boolean takeResults() {
@@ -527,11 +545,14 @@ public final class StreamAgent implements Runnable {
                 // those.
                 boolean isSameHistory = !hasTakenAny && revocation.hasSeenAllChoices();
                 if (!store.restart(restart.sequence(), restart.chainDigest(), isSameHistory)) {
+                    gaps.incrementAndGet();
                     LOG.info(
                             "restored a state newer than the retained results, discarding them: sequence={}",
                             restart.sequence());
                 }
-                revocation.onCompared(false);
+                if (!store.hasUnopenedFiles()) {
+                    revocation.onCompared(false);
+                }
             } else if (next instanceof ResultRun run) {
                 take(run);
                 taken += run.size() - 1;

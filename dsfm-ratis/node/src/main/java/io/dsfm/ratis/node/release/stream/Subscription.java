@@ -188,8 +188,9 @@ final class Subscription {
         if (!isInDoubt || view.digestAt(store, previous) != null) {
             return false;
         }
+        boolean mayReturn = !store.isRetained(previous) && !store.isLost(previous);
         end(
-                StreamEndReason.STREAM_TOO_OLD,
+                mayReturn ? StreamEndReason.STREAM_TOO_MANY : StreamEndReason.STREAM_TOO_OLD,
                 store,
                 "the subscriber's last result is no longer retained, and may have been revoked: sequence=" + previous);
         return true;
