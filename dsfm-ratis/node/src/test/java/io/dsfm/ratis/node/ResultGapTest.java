@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Results that are missing from a node's disk are refilled, or else read from another node. */
 @Tag("slow")
@@ -101,7 +103,7 @@ final class ResultGapTest {
     void aReplayThatHangsDoesNotHoldTheLogForGood() throws Exception {
         CompletableFuture<Void> unblocked = new CompletableFuture<>();
         try (TestGroup group = startWithHangingReplays(unblocked, Duration.ofSeconds(1))) {
-            findDamage(group);
+            loseFile(group, 11);
 
             eventually("the gap is given up", () -> stream(group, "n1").gaps() == 1);
             assertThat(stream(group, "n1").needsLog()).isFalse();
@@ -110,16 +112,18 @@ final class ResultGapTest {
         }
     }
 
-    @Test
-    void aRestartDoesNotForgetAGap() throws Exception {
+    @ParameterizedTest
+    @ValueSource(longs = {1, 11})
+    void aRestartDoesNotForgetAGap(long firstSequence) throws Exception {
         CompletableFuture<Void> unblocked = new CompletableFuture<>();
         try (TestGroup group = startWithHangingReplays(unblocked, Duration.ofMinutes(10))) {
-            findDamage(group);
+            loseFile(group, firstSequence);
 
             group.stop("n1");
             group.start("n1");
 
             assertThat(stream(group, "n1").needsLog()).isTrue();
+            eventually("the gap is found", stream(group, "n1")::hasOpenGaps);
         } finally {
             unblocked.complete(null);
         }
@@ -143,10 +147,10 @@ final class ResultGapTest {
     }
 
     /** Leaves a gap before the snapshot, which the instances' own replay does not pass. */
-    private void findDamage(TestGroup group) throws Exception {
+    private void loseFile(TestGroup group, long firstSequence) throws Exception {
         submit(group, 40);
         group.node("n1").snapshot().join();
-        flip(file("n1", 11));
+        Files.delete(file("n1", firstSequence));
         assertThat(stream(group, "n1").scrub(bytes -> {})).isOne();
     }
 

@@ -67,7 +67,8 @@ public final class ForceRecoveryCommand extends DsfmCommand {
             return;
         }
         if (config.release() == NodeConfig.Release.COMMITTED && !new SyncedEntryFile(directory).isTorn()) {
-            print("nothing to do: at release level 'committed', " + node + " votes without waiting for other nodes");
+            print("nothing to do: at release level 'committed', " + node + " votes without waiting for other nodes,"
+                    + " unless its next start finds a torn write; in that case, stop it and run this again");
             return;
         }
         print("The log of " + node + " ends at index " + data.last().index() + " (" + RecoverCommand.time(data)

@@ -137,7 +137,8 @@ public final class ResultReplay {
 
     private void replay(Gap gap, long index, LogPins.Pin pin, int attempt) throws IOException {
         Instance instance = chooseVariant(attempt);
-        ReplicaStore spare = snapshots.trials.allowsSpare() ? instance.store().spare() : null;
+        ReplicaStore spare =
+                snapshots.trials.canCreateSpare() ? instance.store().spare() : null;
         if (spare == null) {
             throw new IOException("the node has no room for a spare state machine");
         }
@@ -161,10 +162,10 @@ public final class ResultReplay {
     private Instance chooseVariant(int attempt) throws IOException {
         abandoned.values().removeIf(SpareReplay::hasEnded);
         List<Instance> able = execution.instances().stream()
-                .filter(each -> !abandoned.containsKey(each))
+                .filter(each -> each.isTrusted() && !abandoned.containsKey(each))
                 .toList();
         if (able.isEmpty()) {
-            throw new IOException("every variant hangs in it");
+            throw new IOException("every variant hangs in it, or is quarantined");
         }
         return able.get(attempt % able.size());
     }

@@ -8,7 +8,6 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.CommandProgress;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.raft.storage.SnapshotName;
-import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
 import io.dsfm.ratis.stored.snapshot.SnapshotSource;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
@@ -614,13 +613,14 @@ public final class Snapshots {
                 }
             }
             List<SnapshotName> all = store.list();
-            long neededFrom = isLogHeldForResults() ? execution.stream().neededFrom() : Long.MAX_VALUE;
-            for (SnapshotName each : all.subList(Math.min(policy.kept() - 1, all.size()), all.size())) {
-                if (neededFrom == Long.MAX_VALUE
-                        || SnapshotFile.sequenceOf(each.file(), store.identity()) < neededFrom) {
-                    deleteBefore(each.index());
-                    break;
-                }
+            long keptIndex =
+                    all.size() < policy.kept() ? -1 : all.get(policy.kept() - 1).index();
+            if (isLogHeldForResults()) {
+                keptIndex = Math.min(
+                        keptIndex, store.newestIndexBefore(execution.stream().neededFrom()));
+            }
+            if (keptIndex >= 0) {
+                deleteBefore(keptIndex);
             }
         } catch (IOException e) {
             warning.log(LOG, Level.WARN, "not removed", "could not delete old snapshots: " + e);
@@ -630,7 +630,9 @@ public final class Snapshots {
     /** Whether the log and the snapshots must stay, so that a replay can refill the stored results. */
     private boolean isLogHeldForResults() {
         File disk = store.directory().path().toFile();
-        long neededBytes = Math.min(disk.getTotalSpace() / 10, RESERVE_BYTES_MAX) + 2 * store.latestBytes();
+        long growthBytes = Math.min(disk.getTotalSpace() / 4, policy.everyBytes()); // until the next check
+        long neededBytes =
+                Math.min(disk.getTotalSpace() / 10, RESERVE_BYTES_MAX) + growthBytes + 2 * store.latestBytes();
         return execution.stream().needsLog() && disk.getUsableSpace() > neededBytes;
     }
 

@@ -111,6 +111,7 @@ final class SpareReplay {
         }
 
         replica.execute(entry, gap.last() + 1, outcome -> {
+            onStep();
             if (outcome.isNewResult() && outcome.response().sequence() >= gap.first()) {
                 byte[] record = OutcomeCodec.encode(outcome);
                 batch.add(record);

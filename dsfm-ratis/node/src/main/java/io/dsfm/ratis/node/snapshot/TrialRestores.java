@@ -163,13 +163,11 @@ final class TrialRestores {
     }
 
     /** A host process's memory is unknown. */
-    private boolean canCreateSpare() {
-        return execution.instances().stream().allMatch(each -> each.profile().process() == null) && allowsSpare();
-    }
-
-    /** Whether this JVM has room for one more spare machine. */
-    boolean allowsSpare() {
-        return allowsSpare && SpareMemory.hasRoom(execution.instances().size(), spares.get() + 1, store.latestBytes());
+    boolean canCreateSpare() {
+        List<Instance> instances = execution.instances();
+        return allowsSpare
+                && instances.stream().allMatch(each -> each.profile().process() == null)
+                && SpareMemory.hasRoom(instances.size(), spares.get() + 1, store.latestBytes());
     }
 
     /** A service has no snapshot code of its own. */

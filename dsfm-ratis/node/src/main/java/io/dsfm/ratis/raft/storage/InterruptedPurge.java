@@ -48,6 +48,12 @@ public final class InterruptedPurge {
         return !obsolete(directory, covered).isEmpty();
     }
 
+    /** Whether {@link #finish} would delete the whole log, including any entries after the snapshot. */
+    static boolean deletesAll(Path directory, EntryId covered) throws IOException {
+        int count = obsolete(directory, covered).size();
+        return count > 0 && count == SegmentName.in(directory).size();
+    }
+
     private static List<SegmentName> obsolete(Path directory, EntryId covered) throws IOException {
         long coveredThrough = covered.index();
         List<SegmentName> segments = SegmentName.in(directory);

@@ -105,7 +105,7 @@ public record LogRecovery(
 
         EntryId last = log.lastIndex() > covered.index() ? new EntryId(log.lastTerm(), log.lastIndex()) : covered;
         EntryId torn = repairEnd(log, last, record, vote);
-        if (torn == null && InterruptedPurge.isPending(current, covered)) {
+        if (torn == null && InterruptedPurge.deletesAll(current, covered)) {
             synced.discard(); // the start deletes entries that the record may name
         }
         if (newest.index() > last.index()) {
@@ -230,13 +230,15 @@ public record LogRecovery(
     }
 
     private @Nullable String findDamagedEnd(SegmentSurvey log, long lastIndex, Found record) throws IOException {
-        long syncedIndex = Math.max(record.syncedIndex(), group.newestSnapshot().index());
+        long snapshotIndex = group.newestSnapshot().index();
+        long syncedIndex = Math.max(record.syncedIndex(), snapshotIndex);
         String from = "entries " + (log.lastIndex() + 1) + " to ";
         if (newest.index() > lastIndex && (isAlone || lastIndex < 0)) {
             return from + newest.index() + " are missing at the end of the log, although their results were released";
         }
         if (syncedIndex > lastIndex) {
-            return from + syncedIndex + " are missing at the end of the log, although they were stored";
+            return from + syncedIndex + " are missing at the end of the log, although they were stored"
+                    + (syncedIndex > snapshotIndex ? ", according to the file 'log-synced'" : "");
         }
 
         TornWrite torn = log.tornWrite();

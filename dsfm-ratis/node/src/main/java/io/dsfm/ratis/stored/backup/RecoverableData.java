@@ -78,7 +78,7 @@ public record RecoverableData(
             long syncedIndex = JoinStateFile.isIntact(directory) ? new SyncedEntryFile(directory).syncedIndex() : -1;
             if (damage.isEmpty() && syncedIndex > reading.last.index()) {
                 damage = "entries " + (reading.last.index() + 1) + " to " + syncedIndex
-                        + " are missing at the end of the log, although they were stored";
+                        + " are missing at the end of the log, although they were stored, according to the file 'log-synced'";
             }
             return new RecoverableData(
                     directory,

@@ -315,6 +315,14 @@ public final class ResultStore {
         }
     }
 
+    /** Counts any results from this sequence to the first file as a gap. */
+    public void expectFrom(long sequence) {
+        if (sequence <= last) {
+            onDisk(log -> log.expectFrom(sequence));
+            findGaps();
+        }
+    }
+
     /** Lists the gaps that wait for a replay. There are none while the disk cannot take the results. */
     public List<Gap> openGaps() {
         return isFailed || gaps.isEmpty()

@@ -15,6 +15,7 @@ import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.support.disk.DeferredDeletion;
 import io.dsfm.ratis.support.disk.KeyFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -197,18 +198,26 @@ public final class SnapshotStore {
             found++;
         }
         for (SnapshotName stored : list()) {
+            LongConsumer whilePresent = onRead.andThen(bytes -> requirePresent(stored.file()));
             try {
-                boolean isSuspect = SnapshotFile.isDamaged(stored.file(), onRead);
+                boolean isSuspect = SnapshotFile.isDamaged(stored.file(), whilePresent);
                 // Again, because a snapshot of the same entry may have replaced the file during the slow read.
-                if (isSuspect && SnapshotFile.isDamaged(stored.file(), onRead)) {
+                if (isSuspect && SnapshotFile.isDamaged(stored.file(), whilePresent)) {
                     onDamaged(stored);
                     found++;
                 }
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException | UncheckedIOException e) {
                 // It has been deleted meanwhile.
             }
         }
         return found;
+    }
+
+    /** A reader of a deleted file would keep it from being freed in steps, and then stall the disk when it closes the file. */
+    private static void requirePresent(Path file) {
+        if (Files.notExists(file)) {
+            throw new UncheckedIOException(new NoSuchFileException(file.toString()));
+        }
     }
 
     private void onDamaged(SnapshotName snapshot) throws IOException {

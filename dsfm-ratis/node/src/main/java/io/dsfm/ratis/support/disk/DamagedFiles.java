@@ -68,13 +68,23 @@ public record DamagedFiles(Path dataDirectory) {
     /** Like {@link #setAside(Path)}, but leaves the file in place, for a caller that replaces it atomically. */
     public void keepCopy(Path damaged) throws IOException {
         Path finding = newFinding();
+        Path copy = finding.resolve(damaged.getFileName());
         try {
-            Files.copy(damaged, finding.resolve(damaged.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
+            Files.copy(damaged, copy, StandardCopyOption.COPY_ATTRIBUTES);
         } catch (IOException e) {
-            LOG.debug("cannot copy a damaged file, which may be missing or unreadable: {}", e.toString());
+            tryLink(damaged, copy);
         }
 
         LOG.warn("replacing a damaged or missing file: file={}, copyIn={}", damaged, finding);
+    }
+
+    /** A link keeps even a file that cannot be read now. */
+    private static void tryLink(Path damaged, Path link) {
+        try {
+            Files.createLink(link, damaged);
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.debug("cannot keep a damaged file, which may be missing: {}", e.toString());
+        }
     }
 
     /** The number of the newest finding; 0 if there is none, or the directory cannot be read. */

@@ -27,6 +27,7 @@ final class DiskProbe {
     private static final String FILE = "disk-probe";
     private static final int BLOCK_BYTES = 4_096;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long BUSY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long STOP_MILLIS = 1_000;
 
     /** A probe stays pending until an attempt succeeds. */
@@ -75,11 +76,12 @@ final class DiskProbe {
         long seenWrites = -1;
         while (!isStopped) {
             long writes = logWrites.ended();
-            if (writes == seenWrites || failure != null) { // otherwise its fsync would only delay those of the log
+            boolean isDue = writes == seenWrites || failure != null; // otherwise it would only delay the log's fsyncs
+            if (isDue) {
                 tryProbe();
             }
             seenWrites = writes;
-            wake.await(PAUSE_NANOS);
+            wake.await(isDue ? PAUSE_NANOS : BUSY_PAUSE_NANOS);
         }
         close();
     }

@@ -112,11 +112,12 @@ final class Revocation {
         return !isInstalling && Files.notExists(directory.resolve(UNCHECKED));
     }
 
-    /** The results agree with a restored state. {@code isInstalled} says that it is another node's. */
-    void onCompared(boolean isInstalled) {
-        if (isInstalled) {
-            isInstalling = false;
-        }
+    void onInstalled() {
+        isInstalling = false;
+    }
+
+    /** The results agree with a restored state. */
+    void onCompared() {
         if (!isInstalling) {
             var unused = directory.resolve(UNCHECKED).toFile().delete(); // a leftover only errs on the safe side
         }

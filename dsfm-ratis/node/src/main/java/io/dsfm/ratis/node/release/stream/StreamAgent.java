@@ -76,7 +76,7 @@ public final class StreamAgent implements Runnable {
     private final byte[] scratch = new byte[OutcomeCodec.RUN_RECORD_BYTES_MAX];
 
     private final Revocation revocation;
-    private final GapMarker gapMarker;
+    private final GapRecord gapRecord;
     private final StateDigests stateDigests = new StateDigests();
     private final Wake wake = new Wake();
     private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
@@ -99,6 +99,7 @@ public final class StreamAgent implements Runnable {
     private volatile long newest;
     private volatile boolean hasOpenGaps;
     private volatile boolean isIncomplete;
+    private volatile boolean hasUnopenedFiles;
     /** Whether {@link #force} has failed, and the store does not know it yet. */
     private volatile boolean isSyncFailed;
 
@@ -124,10 +125,10 @@ public final class StreamAgent implements Runnable {
         this.directory = directory;
         this.format = format;
         this.revocation = new Revocation(directory);
-        this.gapMarker = new GapMarker(directory);
         this.nanoClock = nanoClock;
         this.store = new ResultStore(new StoreLimits(
                 config.memoryResults(), config.memoryBytes(), config.diskResults(), config.diskBytes()));
+        this.gapRecord = new GapRecord(directory, store);
     }
 
     /** Says where damaged files go. Call it before {@link #start}. */
@@ -183,7 +184,8 @@ public final class StreamAgent implements Runnable {
     public void onInstalled() {
         command(() -> {
             takeWaitingResults();
-            revocation.onCompared(true);
+            revocation.onInstalled();
+            onCompared();
         });
     }
 
@@ -385,7 +387,7 @@ public final class StreamAgent implements Runnable {
 
     /** While it {@link #needsLog}: the first sequence that retention would still keep. */
     public long neededFrom() {
-        return Math.max(oldest, newest - config.diskResults());
+        return Math.max(hasUnopenedFiles ? 1 : oldest, newest - config.diskResults());
     }
 
     public boolean hasOpenGaps() {
@@ -475,11 +477,9 @@ public final class StreamAgent implements Runnable {
             revocation.load();
             store.open(directory, format);
             foundSequence = store.last();
-            isIncomplete = gapMarker.load();
+            gapRecord.load();
+            publish();
             foundIndex.complete(store.foundIndex());
-            if (isIncomplete) {
-                store.files().forEach(store::check);
-            }
             while (!isStopped) {
                 if (!doWork()) {
                     wake.await(IDLE_NANOS);
@@ -510,6 +510,7 @@ public final class StreamAgent implements Runnable {
         boolean isBusy = takeResults();
         store.flush();
         store.maintain(nanoClock.getAsLong());
+        isBusy |= gapRecord.searchNextFile();
         isBusy |= serve();
         store.flush();
         subscribers = subscriptions.size();
@@ -523,11 +524,10 @@ public final class StreamAgent implements Runnable {
 
     private void publish() {
         hasOpenGaps = !store.openGaps().isEmpty();
-        isIncomplete = hasOpenGaps || store.isFailed();
+        hasUnopenedFiles = store.hasUnopenedFiles();
+        isIncomplete = hasOpenGaps || gapRecord.isSearching() || store.isFailed();
         oldest = store.oldest();
-        if (!store.isFailed()) {
-            gapMarker.set(hasOpenGaps);
-        }
+        gapRecord.record(hasOpenGaps);
     }
 
     private boolean takeResults() {
@@ -545,14 +545,11 @@ public final class StreamAgent implements Runnable {
                 // those.
                 boolean isSameHistory = !hasTakenAny && revocation.hasSeenAllChoices();
                 if (!store.restart(restart.sequence(), restart.chainDigest(), isSameHistory)) {
-                    gaps.incrementAndGet();
                     LOG.info(
                             "restored a state newer than the retained results, discarding them: sequence={}",
                             restart.sequence());
                 }
-                if (!store.hasUnopenedFiles()) {
-                    revocation.onCompared(false);
-                }
+                onCompared();
             } else if (next instanceof ResultRun run) {
                 take(run);
                 taken += run.size() - 1;
@@ -562,6 +559,12 @@ public final class StreamAgent implements Runnable {
             hasTakenAny = true;
         }
         return true;
+    }
+
+    private void onCompared() {
+        if (!store.hasUnopenedFiles()) {
+            revocation.onCompared();
+        }
     }
 
     /** Takes all that was queued before now, since a restore among it decides where the stream starts and ends. */

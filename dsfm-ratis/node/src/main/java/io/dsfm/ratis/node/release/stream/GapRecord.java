@@ -1,0 +1,100 @@
+package io.dsfm.ratis.node.release.stream;
+
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.stored.results.ResultFile;
+import io.dsfm.ratis.stored.results.ResultStore;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries open gaps across a restart. A start reads only the newest result file, so the log could otherwise be compacted before a
+ * gap is found. While a gap is open, a file records where the results should begin, and makes the next start search all files.
+ *
+ * <p>Threading: the stream thread.
+ */
+final class GapRecord {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GapRecord.class);
+    private static final String FILE = "incomplete";
+    private static final long NO_FILE = 0;
+    private static final long NO_SEARCH = Long.MAX_VALUE;
+
+    private final Path directory;
+    private final ResultStore store;
+
+    /** The sequence in the file. */
+    private long recordedFirst = NO_FILE;
+
+    /** The first sequence of the last result file that was searched. */
+    private long searchedThrough = NO_SEARCH;
+
+    GapRecord(Path directory, ResultStore store) {
+        this.directory = directory;
+        this.store = store;
+    }
+
+    /** Starts the search if the previous run has left a gap. */
+    void load() {
+        Path file = directory.resolve(FILE);
+        if (!Files.exists(file)) {
+            return;
+        }
+
+        searchedThrough = 0;
+        try {
+            recordedFirst =
+                    Math.max(1, ByteBuffer.wrap(Files.readAllBytes(file)).getLong());
+        } catch (IOException | BufferUnderflowException e) {
+            recordedFirst = Long.MAX_VALUE; // only a gap before the first file goes unnoticed
+        }
+    }
+
+    boolean isSearching() {
+        return searchedThrough != NO_SEARCH;
+    }
+
+    /** Reads one file at a time, so that new results and subscribers do not wait. Returns whether it has done any work. */
+    boolean searchNextFile() {
+        if (!isSearching() || store.isFailed()) {
+            return false;
+        }
+        if (searchedThrough == 0) {
+            store.expectFrom(recordedFirst);
+        }
+
+        Optional<ResultFile> next = store.files().stream()
+                .filter(each -> each.firstSequence() > searchedThrough)
+                .findFirst();
+        searchedThrough = next.map(ResultFile::firstSequence).orElse(NO_SEARCH);
+        next.ifPresent(store::check);
+        return true;
+    }
+
+    /** A failure is not retried, because the scrubber finds the gap too. */
+    void record(boolean hasOpenGaps) {
+        long first = hasOpenGaps ? store.oldest() : NO_FILE;
+        if (first == recordedFirst || isSearching() || store.isFailed()) {
+            return;
+        }
+
+        recordedFirst = first;
+        try {
+            if (hasOpenGaps) {
+                DurableFile.write(
+                        directory,
+                        FILE,
+                        ByteBuffer.allocate(Long.BYTES).putLong(first).array());
+            } else {
+                Files.deleteIfExists(directory.resolve(FILE));
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot record whether results are missing: {}", e.toString());
+        }
+    }
+}
