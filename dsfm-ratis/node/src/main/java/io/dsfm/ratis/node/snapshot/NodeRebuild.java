@@ -62,6 +62,8 @@ public final class NodeRebuild {
     private long attemptedIndex;
     /** Whether the last attempt failed on this node's own snapshot, which may be damaged. */
     private boolean hasOwnFailed;
+    /** Whether the instances have ever refused a snapshot in a rebuild. */
+    private boolean hasRefusedCopy;
     /** The released call in which all instances were last seen stalled, or null. */
     private @Nullable MachineCall stalled;
 
@@ -232,8 +234,10 @@ public final class NodeRebuild {
         long startNanos = System.nanoTime();
         attemptedIndex = neededIndex;
         evidence.keep().join();
-        // After a failed restore, a newer state may fare better.
-        long leastIndex = execution.isUnloaded() ? execution.feed().committed().index() : store.latestIndex();
+        // After a failed restore, a newer state may fare better. For damage, a stored one will do, and needs no
+        // majority.
+        boolean needsNewer = execution.isUnloaded() && (hasRefusedCopy || !store.isLatestDamaged());
+        long leastIndex = needsNewer ? execution.feed().committed().index() : store.latestIndex();
         long index = Math.max(Math.max(1, neededIndex), Math.max(choiceIndex, leastIndex));
         try {
             String source = needsPeer ? peers.findSource(index, this::isPointless) : null;
@@ -253,6 +257,7 @@ public final class NodeRebuild {
         } catch (IOException | RuntimeException e) {
             if (e.getCause() instanceof RefusedSnapshotException refusal) {
                 snapshots.trials.onRefused(refusal);
+                hasRefusedCopy = true;
             }
             rebuilds.onAttempt(startNanos, System.nanoTime());
             if (!isPointless()) {
