@@ -5,7 +5,7 @@ import io.dsfm.ratis.stored.results.ResultStore;
 
 /**
  * What a subscriber is told about a result that this node cannot read. With either reason, a client tries the other nodes. It fails only
- * if all of them say that the result is gone for good.
+ * if all of them say that the result is permanently lost.
  */
 record MissingResult(StreamEndReason reason, long nextRetained, String detail) {
 

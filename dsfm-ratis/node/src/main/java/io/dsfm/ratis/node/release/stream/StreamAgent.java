@@ -515,7 +515,7 @@ public final class StreamAgent implements Runnable {
         store.flush();
         subscribers = subscriptions.size();
         publish();
-        newest = store.last(); // last, since a snapshot that sees it goes on to compact the log
+        newest = store.last(); // last, since a snapshot that sees it then compacts the log
         if (config.diskBytes() == 0) {
             oldestNanosInMemory = store.oldestNanosInMemory();
         }
