@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests the tests. For each {@link Bug}, it compiles the changed source file, runs the named test against it in another
  * JVM, and expects that test to fail for the right reason. {@code -Ddsfm.bugs=NAME,NAME} selects bugs.
  */
-@Tag("slow")
 final class InjectedBugsTest {
 
     private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -45,6 +44,17 @@ final class InjectedBugsTest {
                                 () -> new IllegalArgumentException("no such bug: '" + name + "', accepted: " + all)));
     }
 
+    /** Keeps the list in step with the product between the long runs. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("bugs")
+    void theProductStillHasTheLineToChange(Bug bug) throws IOException {
+        for (Bug.Change change : bug.changes()) {
+            assertThat(change.apply()).isNotEqualTo(Files.readString(change.source()));
+        }
+    }
+
+    @Tag("slow")
+    @Tag("extended")
     @ParameterizedTest(name = "{0}")
     @MethodSource("bugs")
     void aTestCatches(Bug bug) throws Exception {
