@@ -1,6 +1,7 @@
 package io.dsfm.ratis.support.disk;
 
 import io.dsfm.ratis.core.base.key.KeyStorage;
+import io.dsfm.ratis.core.base.key.KeyStorageException;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.DataInput;
@@ -8,7 +9,6 @@ import java.io.DataOutput;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ import org.slf4j.event.Level;
  * <p>Threading: a background thread owns the slots and writes. {@link #store} blocks only if that thread is far behind.
  *
  * <p>Failure: a chunk that cannot be written stays on the heap, so a full disk never changes a result. Before such
- * chunks exhaust the heap, {@link #store} throws {@link UncheckedIOException}.
+ * chunks exhaust the heap, {@link #store} throws {@link KeyStorageException}.
  */
 public final class KeyFile implements KeyStorage {
 
@@ -104,7 +104,7 @@ public final class KeyFile implements KeyStorage {
     @Override
     public Chunk store(byte[] bytes) {
         if (failure != null) {
-            throw new UncheckedIOException(
+            throw new KeyStorageException(
                     "cannot write idempotency keys: directory=" + directory + ", " + failure, failure);
         }
         FileChunk chunk = new FileChunk(bytes);
@@ -313,8 +313,7 @@ public final class KeyFile implements KeyStorage {
                     file.seek((long) slot * chunkBytes() + offset);
                     file.readFully(target, at, length);
                 } catch (IOException e) {
-                    throw new UncheckedIOException(
-                            "cannot read idempotency keys: directory=" + directory + ", " + e, e);
+                    throw new KeyStorageException("cannot read idempotency keys: directory=" + directory + ", " + e, e);
                 }
             }
         }

@@ -5,7 +5,6 @@ import io.dsfm.ratis.core.base.outcome.Response;
 import io.dsfm.statemachine.Digest64;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -22,7 +21,7 @@ import java.util.zip.CRC32C;
  *
  * <p>Threading: one thread.
  *
- * <p>Failure: a damaged record causes {@link UncheckedIOException}, because a missed key would execute a retry again.
+ * <p>Failure: a damaged record causes {@link KeyStorageException}, because a missed key would execute a retry again.
  */
 final class KeyCodec {
 
@@ -145,8 +144,7 @@ final class KeyCodec {
 
     private static void require(boolean isIntact, long address) {
         if (!isIntact) {
-            throw new UncheckedIOException(new IOException("corrupt record of an idempotency key: address=" + address
-                    + "; check the disk, and restart the node to rebuild its keys"));
+            throw new KeyStorageException("corrupt record of an idempotency key: address=" + address);
         }
     }
 

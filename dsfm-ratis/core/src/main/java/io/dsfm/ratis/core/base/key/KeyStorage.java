@@ -12,7 +12,7 @@ public interface KeyStorage {
 
     /** Immutable stored bytes. */
     interface Chunk {
-        /** Copies bytes into {@code target}, or throws {@link java.io.UncheckedIOException}. */
+        /** Copies bytes into {@code target}, or throws {@link KeyStorageException}. */
         void read(int offset, byte[] target, int at, int length);
 
         /** Gives up the chunk, which is not read afterwards. */
