@@ -244,15 +244,19 @@ final class LocalSnapshotsTest {
     }
 
     @Test
-    void anInstanceWithDamagedRowsTakesNoMoreLocalSnapshots() throws Exception {
+    void anInstanceWithDamagedRowsLosesItsLocalSnapshotAndIsRebuilt() throws Exception {
         start("n1");
         fill();
+        Path suspect = localDirectories("n1").get(0);
+        executed.get("n1").set(0);
         areRowsDamaged = true;
         assertThatThrownBy(() -> snapshot("n1", false)).hasMessageContaining("digest mismatch");
         areRowsDamaged = false;
 
-        assertThat(snapshot("n1", true).getLocal()).isFalse();
-        assertThat(localDirectories("n1")).isEmpty();
+        assertThat(suspect).doesNotExist();
+        TestGroup.eventually("it has replayed the log", () -> executed.get("n1").get() == ALL - BEFORE_PORTABLE);
+        TestGroup.eventually("it is ready", group.node("n1")::isReady);
+        assertWhole();
     }
 
     @Test

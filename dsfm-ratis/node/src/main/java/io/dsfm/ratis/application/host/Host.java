@@ -10,6 +10,7 @@ import io.dsfm.statemachine.internal.MachineInternals;
 import io.dsfm.statemachine.internal.MeasuredService;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.IOError;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -93,9 +94,21 @@ final class Host {
             throw e; // the link failed
         } catch (Throwable e) {
             e.printStackTrace(); // inherited from the node, so this appears in the node's log
-            failure = e.toString();
+            failure = describe(e);
             refuse(message);
         }
+    }
+
+    /** The node takes an {@link IOError} for a fault of the disk, so one that wraps exhausted memory or stack is unwrapped. */
+    private static String describe(Throwable thrown) {
+        if (thrown instanceof IOError) {
+            for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+                if (cause instanceof VirtualMachineError) {
+                    return cause.toString();
+                }
+            }
+        }
+        return thrown.toString();
     }
 
     /** Closes the state machine, unless it is closed already. */

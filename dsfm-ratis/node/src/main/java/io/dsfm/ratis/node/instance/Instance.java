@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.core.base.key.KeyStorageException;
 import io.dsfm.ratis.core.base.log.InputBatch;
 import io.dsfm.ratis.core.base.machine.ExecutionException;
 import io.dsfm.ratis.core.base.machine.MachineCall;
@@ -21,7 +22,9 @@ import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.support.thread.TaskQueue;
 import io.dsfm.ratis.support.thread.Wake;
 import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOError;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,7 +41,8 @@ import org.slf4j.LoggerFactory;
  * thread polls {@link #outcomes} and decides whether the instance is trusted.
  *
  * <p>Failure: if the state machine throws or its host process is lost, the instance stops and queues {@link Failed}.
- * {@link #rebuild} restarts it from a snapshot. A thread that hangs in the state machine can be
+ * So it does after one of the {@link StorageFaults}, in any call. {@link #rebuild} restarts it from a portable snapshot,
+ * which shares no file with the old state. A thread that hangs in the state machine can be
  * {@linkplain #tryAbandon abandoned}. It keeps its replica, and a new thread takes over everything else.
  */
 public final class Instance implements Runnable {
@@ -91,6 +95,9 @@ public final class Instance implements Runnable {
 
     /** After a {@link #rewind}, the entry at which the instance is back where it was; otherwise 0. */
     private volatile long rewoundFromIndex;
+
+    /** A storage fault outside an entry, for which the instance has yet to stop. */
+    private volatile @Nullable Throwable reportedFault;
 
     private volatile Progress progress;
     private volatile boolean isStopped;
@@ -210,6 +217,7 @@ public final class Instance implements Runnable {
             } catch (CallMarker.Abandoned e) {
                 throw e;
             } catch (Exception | Error e) {
+                onReadFailed(e);
                 result.completeExceptionally(e);
             }
         };
@@ -219,6 +227,14 @@ public final class Instance implements Runnable {
         }
         wake.signal();
         return result;
+    }
+
+    /** Reports a failure to read the instance's state or a view of it. A storage fault causes a rebuild. Any thread. */
+    public void onReadFailed(Throwable failure) {
+        if (life.keepsState() && StorageFaults.isOne(failure)) {
+            reportedFault = failure;
+            wake.signal();
+        }
     }
 
     /** Describes the query that the current task is about to run. Call it on the instance's thread. */
@@ -245,7 +261,8 @@ public final class Instance implements Runnable {
                 try {
                     replica = empty.call();
                     restore.run(replica);
-                    faults.onRebuilding();
+                    reportedFault = null;
+                    faults.onStateReplaced();
                     return Progress.of(replica);
                 } catch (MachineLostException e) {
                     if (left == 0 || isStopped) {
@@ -310,9 +327,25 @@ public final class Instance implements Runnable {
 
     /** No output was wrong, so any snapshot will do. */
     private void onFailedBetweenInputs(RuntimeException e) {
+        if (e.getCause() instanceof IOError cause && StorageFaults.isOne(cause)) {
+            onStorageFault(cause);
+            return;
+        }
         LOG.error("instance stopped, it will be restored from a snapshot: instance={}, {}", this, e.getMessage(), e);
         life.onFailed();
         fail(QuarantineReason.THREW, life.isFoundWrong() ? progress.index() : InstanceLife.SOUND);
+    }
+
+    /** The input is not to blame, so any snapshot will do. Counting a failure makes the rebuilds back off. */
+    private void onStorageFault(Throwable failure) {
+        if (state() == State.STOPPED) {
+            return; // for a reason that may need a later snapshot
+        }
+        long reachedIndex = Math.max(progress.index(), replica.lastIndex()); // either may be behind
+        faults.onStorageFault(this, failure, reachedIndex);
+        store.abandon("its storage failed");
+        life.onFailed();
+        fail(QuarantineReason.THREW, life.isFoundWrong() ? reachedIndex : InstanceLife.SOUND);
     }
 
     @Override
@@ -384,7 +417,11 @@ public final class Instance implements Runnable {
         boolean isBusy = tasks.run(replica.lastIndex());
         isBusyWithTask = false;
         if (isBusy) {
-            publish();
+            try {
+                publish();
+            } catch (KeyStorageException e) { // the progress includes the age of the oldest key
+                onReadFailed(e);
+            }
         }
         return isBusy;
     }
@@ -393,8 +430,17 @@ public final class Instance implements Runnable {
         if (isPaused) {
             return false;
         }
+        Throwable reported = reportedFault;
+        if (reported != null) {
+            reportedFault = null;
+            onStorageFault(reported);
+            return true;
+        }
         try {
             return doNext();
+        } catch (KeyStorageException e) {
+            onStorageFault(e);
+            return true;
         } catch (MachineLostException e) {
             onLost(e, Rebuilder.IDLE);
             return true;
@@ -500,6 +546,12 @@ public final class Instance implements Runnable {
             faults.set(new Fault(Fault.Kind.LOST, replica.call(unfinished), e));
             return;
         } catch (ExecutionException e) {
+            Throwable cause = Objects.requireNonNull(e.getCause());
+            if (StorageFaults.isOne(cause)) {
+                onStorageFault(cause);
+                faults.set(new Fault(Fault.Kind.THREW, replica.call(unfinished), cause));
+                return;
+            }
             Fault threw = faults.onThrew(this, replica.call(unfinished), e);
             store.abandon("its state machine threw an exception");
             fail(QuarantineReason.THREW, batch.index());
@@ -561,7 +613,7 @@ public final class Instance implements Runnable {
         }
         replica = restored;
         samples.forgetAfter(0);
-        faults.onRebuilding();
+        reportedFault = null;
         life.onRebuilding();
         feed.restartReader(ordinal);
         publish();
@@ -583,6 +635,9 @@ public final class Instance implements Runnable {
             }
         }
         progress = Progress.of(replica);
+        if (faults.storageFault() != null && life.keepsState()) {
+            faults.onReached(replica.lastIndex(), feed.lastIndex());
+        }
         reportProgress();
     }
 

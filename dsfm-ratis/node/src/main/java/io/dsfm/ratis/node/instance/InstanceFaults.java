@@ -2,7 +2,6 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.base.machine.ExecutionException;
 import io.dsfm.ratis.core.base.machine.MachineCall;
-import java.io.IOError;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +21,8 @@ public final class InstanceFaults {
     private final AtomicReference<@Nullable Fault> current = new AtomicReference<>();
     private volatile int missingVersion;
     private volatile @Nullable String storageFault;
+    /** The entry that the instance had reached at its storage fault. Only its own thread uses this. */
+    private long storageFaultIndex;
 
     InstanceFaults() {}
 
@@ -35,7 +36,10 @@ public final class InstanceFaults {
         return missingVersion;
     }
 
-    /** Returns the I/O error that has stopped the instance, or null. Other exceptions may hold the application's data. */
+    /**
+     * Returns the I/O error that has stopped the instance, until the rebuild is back at that entry; or null. Other
+     * exceptions may hold the application's data.
+     */
     public @Nullable String storageFault() {
         return storageFault;
     }
@@ -57,10 +61,25 @@ public final class InstanceFaults {
                 threw.method(),
                 e.getMessage(),
                 e);
-        storageFault = e.getCause() instanceof IOError io && io.getCause() != null
-                ? io.getCause().getMessage()
-                : null;
+        storageFault = null;
         return threw;
+    }
+
+    void onStorageFault(Instance instance, Throwable failure, long index) {
+        storageFault = StorageFaults.describe(failure);
+        storageFaultIndex = index;
+        LOG.error(
+                "instance stopped because its storage failed, it will be restored from a snapshot: instance={}, {}",
+                instance,
+                storageFault,
+                failure);
+    }
+
+    /** A running instance has executed {@code index}. A truncation may have removed the entry of its fault. */
+    void onReached(long index, long logLastIndex) {
+        if (index >= Math.min(storageFaultIndex, logLastIndex)) {
+            storageFault = null;
+        }
     }
 
     void onMissingVersion(Instance instance, int version) {
@@ -77,7 +96,7 @@ public final class InstanceFaults {
         missingVersion = 0;
     }
 
-    void onRebuilding() {
+    void onStateReplaced() {
         storageFault = null;
     }
 }

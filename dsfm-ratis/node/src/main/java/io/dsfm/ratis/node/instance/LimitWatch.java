@@ -8,7 +8,6 @@ import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.wire.Envelopes;
 import io.dsfm.statemachine.Digest64;
-import java.io.IOError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -147,20 +146,8 @@ final class LimitWatch {
         if (!fault.call().isSkippable()) {
             return false;
         }
-        return fault.kind() == Fault.Kind.LOST || (fault.kind() == Fault.Kind.THREW && !isOfStorage(fault.cause()));
-    }
-
-    /** A failure of the storage is not the call's fault, unless the call has left it no memory or stack. */
-    private static boolean isOfStorage(Throwable failure) {
-        if (!(failure instanceof IOError)) {
-            return false;
-        }
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof VirtualMachineError) {
-                return false;
-            }
-        }
-        return true;
+        return fault.kind() == Fault.Kind.LOST
+                || (fault.kind() == Fault.Kind.THREW && !StorageFaults.isOne(fault.cause()));
     }
 
     /** A host process that is lost once may just have been killed, and is replaced in any case. */

@@ -75,7 +75,7 @@ public final class Housekeeping implements Runnable {
         } else if (stuck != null && !execution.release().dissents().hasLostAll()) {
             // If no follower can finish the call either, the group needs this leader to decide about it.
             transferLeadership(node -> executedIndex.applyAsLong(node) >= stuck.index());
-        } else if (!execution.isFit() && !awaitsSettledResult()) {
+        } else if ((!execution.isFit() || execution.isRepairing()) && !awaitsSettledResult()) {
             // A node without a healthy instance reports index 0, and a caretaker gains nothing from another.
             boolean isCaretaker = execution.release().dissents().hasLostAll();
             transferLeadership(node -> !isCaretaker || executedIndex.applyAsLong(node) > 0);

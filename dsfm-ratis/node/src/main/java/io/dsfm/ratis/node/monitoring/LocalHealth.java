@@ -92,7 +92,7 @@ public final class LocalHealth {
         if (held != null) {
             return held;
         }
-        if (!execution.isFit() || execution.isStalled()) {
+        if (!execution.isFit() || execution.isStalled() || execution.isRepairing()) {
             String undecided = whyUndecided.get();
             return new Wait(
                     WaitReason.NO_INSTANCE,
@@ -117,7 +117,9 @@ public final class LocalHealth {
     private static String describe(Instance instance) {
         String storageFault = instance.faults().storageFault();
         Object fault = storageFault == null ? instance.faults().current() : storageFault;
-        String state = instance.isTrusted() ? "stuck" : instance.state().name().toLowerCase(Locale.ROOT);
+        String ifTrusted = storageFault == null ? "stuck" : "rebuilding";
+        String state =
+                instance.isTrusted() ? ifTrusted : instance.state().name().toLowerCase(Locale.ROOT);
         return instance.provider().variant() + " is " + state + (fault == null ? "" : " (" + fault + ")");
     }
 }

@@ -9,6 +9,7 @@ import io.dsfm.ratis.node.instance.LongQuery;
 import io.dsfm.ratis.node.instance.QueryPool;
 import io.dsfm.ratis.node.instance.QueryWatch.AbandonedQueryException;
 import io.dsfm.ratis.node.instance.RunningQuery;
+import io.dsfm.ratis.node.instance.StorageFaults;
 import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.wire.Envelopes;
@@ -224,6 +225,9 @@ record Queries(List<Instance> instances, EntryFeed feed, ReleaseCycle cycle, Que
         if (failure instanceof MachineLostException) { // a retry goes to another instance
             return new RefusedException(RefusalReason.BUSY, "the queried instance was lost: " + asked.instance);
         }
+        if (StorageFaults.isOne(failure)) {
+            return new RefusedException(RefusalReason.BUSY, "the queried instance's storage failed: " + asked.instance);
+        }
         return failure instanceof QueryPool.BusyException
                 ? new RefusedException(RefusalReason.BUSY, failure.getMessage())
                 : failure;
@@ -298,6 +302,7 @@ record Queries(List<Instance> instances, EntryFeed feed, ReleaseCycle cycle, Que
                 if (failure == null) {
                     queries.onAnswer(asked, state, answer);
                 } else {
+                    asked.instance.onReadFailed(failure);
                     queries.onFailed(asked, failure);
                 }
             });

@@ -327,6 +327,14 @@ public final class Execution implements InstanceListener {
         return false;
     }
 
+    /** Whether the node has trusted instances, and all of them are still replaying the log after a storage fault. */
+    public boolean isRepairing() {
+        return isFit()
+                && instances.stream()
+                        .allMatch(instance ->
+                                !instance.isTrusted() || instance.faults().storageFault() != null);
+    }
+
     /** Whether the node has trusted instances, and all of them are stuck in a call. */
     public boolean isStalled() {
         return isFit()

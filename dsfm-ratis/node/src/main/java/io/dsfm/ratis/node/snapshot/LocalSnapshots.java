@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.base.machine.WatchedInput;
 import io.dsfm.ratis.core.base.replica.LocalSnapshot;
 import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.StorageFaults;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.Restore;
 import io.dsfm.ratis.raft.storage.SnapshotName;
@@ -73,7 +74,7 @@ public final class LocalSnapshots {
 
     private volatile long lastWrittenBytes;
 
-    /** Whether an instance's rows or keys have turned out to be damaged. Only a restart rebuilds them. */
+    /** Whether a state machine has failed to read its own files in a way that causes no rebuild. */
     private volatile boolean isDamaged;
 
     /**
@@ -177,6 +178,7 @@ public final class LocalSnapshots {
     private boolean isInDoubt() {
         return isDamaged
                 || !execution.instances().stream().allMatch(Instance::isTrusted)
+                || execution.instances().stream().anyMatch(each -> each.faults().storageFault() != null)
                 || execution.alarm().count() > 0;
     }
 
@@ -298,7 +300,9 @@ public final class LocalSnapshots {
 
     /** The instance's rows or keys could not be read back. No local snapshot may carry them into the next start. */
     void onDamaged(Throwable failure) {
-        isDamaged = true;
+        if (!StorageFaults.isOne(failure)) {
+            isDamaged = true;
+        }
         distrust("the instance's rows or keys are damaged: " + failure);
     }
 

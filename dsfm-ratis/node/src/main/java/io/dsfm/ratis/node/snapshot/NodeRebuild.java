@@ -187,7 +187,7 @@ public final class NodeRebuild {
             if (unsound <= ownIndex() && instance.life().failures() < OWN_ATTEMPTS && !checkpoints.isContradicted()) {
                 return NOT_NEEDED; // it is rebuilt on its own
             }
-            if (instance.faults().missingVersion() == 0 && instance.faults().storageFault() == null) {
+            if (instance.faults().missingVersion() == 0) {
                 needed = Math.max(needed, Math.min(unsound, execution.feed().lastIndex()));
             }
         }

@@ -18,6 +18,7 @@ import io.dsfm.ratis.stored.snapshot.SnapshotSource;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.stored.snapshot.WriteControl;
 import java.io.BufferedOutputStream;
+import java.io.IOError;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -243,6 +244,9 @@ final class SnapshotJob {
             draft = steps.inCodeOf(
                     instance, () -> write(frozen.origin(), frozen.state()::writeSnapshot, "frozen view"));
             return draft;
+        } catch (RuntimeException | IOError e) {
+            instance.onReadFailed(e);
+            throw e;
         } finally {
             release(instance, frozen, draft);
         }

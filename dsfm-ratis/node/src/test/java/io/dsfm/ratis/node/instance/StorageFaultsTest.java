@@ -1,0 +1,29 @@
+package io.dsfm.ratis.node.instance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOError;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.junit.jupiter.api.Test;
+
+final class StorageFaultsTest {
+
+    @Test
+    void anIoErrorIsNamedWhetherItComesFromThisProcessOrFromAHost() {
+        IOError fault = new IOError(new IOException("bad sector"));
+
+        assertThat(StorageFaults.describe(fault)).isEqualTo("bad sector");
+        assertThat(StorageFaults.describe(new RuntimeException(fault.toString())))
+                .isEqualTo("bad sector");
+    }
+
+    @Test
+    void exhaustedMemoryAndAnApplicationsOwnExceptionsAreNotStorageFaults() {
+        IOError exhausted = new IOError(new IOException("the storage engine has failed", new OutOfMemoryError()));
+
+        assertThat(StorageFaults.isOne(exhausted)).isFalse();
+        assertThat(StorageFaults.isOne(new UncheckedIOException(new IOException("bad input"))))
+                .isFalse();
+    }
+}
