@@ -51,6 +51,19 @@
             <type>test-jar</type>
             <scope>test</scope>
         </dependency>
+        <!-- For the tests that damage the disk engine's files on real nodes. -->
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-service-disk</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-service</artifactId>
+            <version>${project.version}</version>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
         <dependency>
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>
