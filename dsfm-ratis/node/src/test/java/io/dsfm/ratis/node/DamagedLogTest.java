@@ -13,7 +13,9 @@ import io.dsfm.ratis.core.election.VoteRule.Verdict;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.support.disk.DamagedFiles;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -59,6 +62,35 @@ final class DamagedLogTest {
             assertThat(damaged(leader).files()).extracting(Path::getFileName).containsExactly(segment.getFileName());
             group.start(late);
             assertHealthy(group, late);
+        }
+    }
+
+    @Test
+    void damageInAnEntryThatIsYetToBeAppliedStopsTheNodeAndARestartRepairsIt() throws Exception {
+        try (TestGroup group = start("plain", "plain", "plain")) {
+            String victim = group.othersThan(group.awaitLeader()).get(0);
+            for (int i = 0; i < 12; i++) { // more segments than the log's read cache holds
+                submit(group, 1);
+                group.awaitCaughtUp();
+                group.node(victim).parts().log().closeSegment();
+            }
+            group.stop(victim);
+            group.isolate(victim); // so that it executes its log, but learns of no commit
+            DsfmNode node = group.start(victim);
+            TestGroup.eventually("it has executed its log", node::isWaitingForLeader);
+            Path segment = segments(group, victim).get(1);
+            flip(segment);
+
+            group.heal();
+
+            TestGroup.eventually("it stops", node.termination()::isDone);
+            assertThatThrownBy(node::awaitTermination)
+                    .hasMessageContaining(segment.toString())
+                    .hasMessageContaining("restart the node");
+            group.stop(victim);
+            group.start(victim);
+            assertHealthy(group, victim);
+            assertThat(damaged(victim).files()).extracting(Path::getFileName).contains(segment.getFileName());
         }
     }
 
@@ -144,6 +176,54 @@ final class DamagedLogTest {
             group.startAllOf("n2", "n3");
             assertHealthy(group, "n1");
         }
+    }
+
+    @Test
+    void aStaleRecordOfTheLastFsyncIsOnlyALowerBound() throws Exception {
+        try (TestGroup group = start("plain", "plain", "plain")) {
+            String victim = group.othersThan(group.awaitLeader()).get(0);
+            submit(group, 3);
+            group.awaitCaughtUp();
+            EntryId recorded = lastEntry(group, victim);
+            submit(group, 3);
+            group.awaitCaughtUp();
+            group.isolate(victim);
+            EntryId stored = group.node(victim).parts().log().lastFlushedEntry();
+
+            cutPower(group, victim, recorded);
+            Path open = last(group, victim);
+            Files.write(open, Arrays.copyOfRange(Files.readAllBytes(open), 8, 30), StandardOpenOption.APPEND);
+            NodeParts torn = group.start(victim).parts();
+
+            EntryId last = torn.log().lastEntry();
+            assertThat(last).as("the entries after the record stay").isGreaterThanOrEqualTo(stored);
+            assertThat(torn.group().recovery().judge(last.index(), last))
+                    .as("the torn entry may have been acknowledged")
+                    .isEqualTo(Verdict.BELOW_FLOOR);
+
+            cutPower(group, victim, recorded);
+            Files.write(last(group, victim), new byte[(int) Files.size(last(group, victim))]);
+            FileTree.delete(directory.resolve(victim).resolve("stream")); // only the record shows the loss
+            NodeParts wiped = group.start(victim).parts();
+
+            assertThat(wiped.group().recovery().judge(100, new EntryId(100, 100)))
+                    .isEqualTo(Verdict.VOTER_RECOVERING);
+            group.heal();
+            assertHealthy(group, victim);
+        }
+    }
+
+    /** Stops a node, and leaves a valid {@code log-synced} from another boot. */
+    private void cutPower(TestGroup group, String node, EntryId recorded) throws IOException {
+        group.stop(node);
+        Files.deleteIfExists(directory.resolve(node).resolve("stopped-in-order"));
+        long otherBoot = 1L << 40;
+        ByteBuffer bytes = ByteBuffer.allocate(4 * Long.BYTES);
+        bytes.putLong(recorded.term()).putLong(recorded.index()).putLong(otherBoot);
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes.array(), 0, bytes.position());
+        bytes.putLong(checksum.getValue());
+        Files.write(directory.resolve(node).resolve("log-synced"), bytes.array());
     }
 
     @Test

@@ -105,7 +105,10 @@ public final class DivisionMonitor {
         String errors = log.membership().willHave(config.node())
                 ? "see the errors above"
                 : "see the errors above; if there are none, restart the node: its data is intact";
-        String why = damage.isEmpty() ? errors : "damaged files: " + String.join(", ", damage);
+        String why = damage.isEmpty()
+                ? errors
+                : "damaged files: " + String.join(", ", damage)
+                        + "; restart the node, which then repairs its log if a snapshot or the group has those entries";
         fatal.onFatal(
                 "Apache Ratis has closed this node's Raft division, " + why,
                 new IllegalStateException("the division is closed"));
