@@ -152,6 +152,13 @@ public record LogRecovery(
                 .toList();
         StringBuilder found = new StringBuilder(damage.found());
         damaged.forEach(snapshot -> found.append(", ").append(snapshot.file()).append(" (checksum mismatch)"));
+        List<SegmentName> segments = SegmentName.in(group.segments());
+        boolean lacksStart = segments.isEmpty() || segments.get(0).firstIndex() > 0;
+        if (lacksStart && group.allSnapshots().isEmpty()) {
+            found.append(", and there is no snapshot in ")
+                    .append(group.snapshots())
+                    .append(" (if the log was compacted, the snapshots are missing, and not those entries)");
+        }
         if (isAlone) {
             throw new DamagedLogException(found.toString());
         }
