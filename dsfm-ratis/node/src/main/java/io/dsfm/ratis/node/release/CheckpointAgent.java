@@ -158,9 +158,8 @@ public final class CheckpointAgent {
         });
     }
 
-    NodeStance stance() {
-
-        return rule.stance(arbitration.dissents.stances(), arbitration.isBlocked(), System.nanoTime());
+    NodeStance stance(boolean isSuspended) {
+        return rule.stance(arbitration.dissents.stances(isSuspended), arbitration.isBlocked(), System.nanoTime());
     }
 
     long decisionIndex() {

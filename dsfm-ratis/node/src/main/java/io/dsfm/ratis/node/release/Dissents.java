@@ -167,17 +167,22 @@ public final class Dissents {
         return result.sequence() > check.checked().sequence() && result.equals(check.resultAt(result.sequence()));
     }
 
-    /** Returns each instance's stance. A dissent counts once its result is committed. */
-    List<Stance> stances() {
-        return instances.stream().map(this::stance).toList();
+    /**
+     * Returns each instance's stance. A dissent counts once its result is committed.
+     *
+     * @param awaitsState whether the node waits for a snapshot. An instance that has shown no fault then counts as missing
+     */
+    List<Stance> stances(boolean awaitsState) {
+        return instances.stream().map(each -> stance(each, awaitsState)).toList();
     }
 
-    private Stance stance(Instance instance) {
+    private Stance stance(Instance instance, boolean awaitsState) {
         Dissent dissent = of(instance.ordinal());
         if (dissent == null) {
             long agreed = Math.min(
                     offeredSequence[instance.ordinal()], check.checked().sequence());
-            return new Stance(agreed, null, arbiter.isCounted(instance.ordinal()));
+            boolean isAwaited = awaitsState && instance.life().mayBeRight();
+            return new Stance(agreed, null, isAwaited || arbiter.isCounted(instance.ordinal()));
         }
         CheckpointAt result = dissent.result();
         boolean isCommitted = feed.committed().index() >= result.entry().index()

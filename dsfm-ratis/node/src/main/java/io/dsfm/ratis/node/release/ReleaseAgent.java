@@ -488,7 +488,7 @@ public final class ReleaseAgent {
     }
 
     public CompletableFuture<NodeStance> stance() {
-        return ask(checkpoints::stance);
+        return ask(() -> checkpoints.stance(isSuspended));
     }
 
     /** Returns a trusted instance's outputs after the last committed checkpoint. */
