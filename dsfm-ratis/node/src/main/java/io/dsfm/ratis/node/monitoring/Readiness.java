@@ -147,6 +147,10 @@ public final class Readiness implements Runnable {
     public @Nullable Wait waiting() {
         Wait problem = stateProblem();
         problem = problem == null ? local.problem() : problem;
+        if (problem != null && problem.reason() == WaitReason.NO_INSTANCE && snapshots.lacksGoodCopy()) {
+            return new Wait(
+                    WaitReason.NO_INSTANCE, "this node's snapshots are damaged, and it waits for another member's");
+        }
         if (problem != null) {
             return problem;
         }

@@ -41,6 +41,9 @@ public final class NodeRebuild {
     private static final long STOP_MILLIS = 2_000;
     private static final long GRACE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
 
+    /** How long a node stays once it knows that no member has a good copy, so that the others can learn that too. */
+    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final Execution execution;
     private final CheckpointAgent checkpoints;
     private final SnapshotStore store;
@@ -62,8 +65,12 @@ public final class NodeRebuild {
     private long attemptedIndex;
     /** Whether the last attempt failed on this node's own snapshot, which may be damaged. */
     private boolean hasOwnFailed;
-    /** Whether the instances have ever refused a snapshot in a rebuild. */
+    /** Whether the instances have refused a snapshot in this rebuild. */
     private boolean hasRefusedCopy;
+    /** Whether the snapshots of all members were damaged at the last attempt. */
+    private boolean areAllDamaged;
+
+    private long allDamagedSinceNanos;
     /** The released call in which all instances were last seen stalled, or null. */
     private @Nullable MachineCall stalled;
 
@@ -104,6 +111,7 @@ public final class NodeRebuild {
         if (neededIndex == NOT_NEEDED) {
             needsPeer = false;
             hasOwnFailed = false;
+            hasRefusedCopy = false;
             renewSnapshot();
             return;
         }
@@ -237,10 +245,11 @@ public final class NodeRebuild {
         // After a failed restore, a newer state may fare better. For damage, a stored one will do, and needs no
         // majority.
         boolean needsNewer = execution.isUnloaded() && (hasRefusedCopy || !store.isLatestDamaged());
-        long leastIndex = needsNewer ? execution.feed().committed().index() : store.latestIndex();
+        long leastIndex = needsNewer ? execution.feed().committed().index() : oldestUsableIndex();
         long index = Math.max(Math.max(1, neededIndex), Math.max(choiceIndex, leastIndex));
         try {
             String source = needsPeer ? peers.findSource(index, this::isPointless) : null;
+            stopIfAllDamaged(source == null && snapshots.lacksGoodCopy() && peers.areAllDamaged(this::isPointless));
             if (source != null) {
                 restoreFrom(source, index);
                 rebuilds.onAttempt(startNanos, System.nanoTime());
@@ -265,6 +274,23 @@ public final class NodeRebuild {
             }
         }
         loader.onRebuildAttempted();
+    }
+
+    /** A copy may be older than this node's damaged snapshots, as long as the log continues from it. */
+    private long oldestUsableIndex() {
+        return snapshots.lacksGoodCopy()
+                ? Math.min(store.latestIndex(), execution.feed().readableAfter())
+                : store.latestIndex();
+    }
+
+    private void stopIfAllDamaged(boolean areDamaged) {
+        long nowNanos = System.nanoTime();
+        if (!areDamaged || !areAllDamaged) {
+            areAllDamaged = areDamaged;
+            allDamagedSinceNanos = nowNanos;
+        } else if (nowNanos - allDamagedSinceNanos > LINGER_NANOS) {
+            loader.onNoGoodCopy();
+        }
     }
 
     private void restoreOwn() throws IOException {
@@ -296,7 +322,7 @@ public final class NodeRebuild {
         try {
             SnapshotHandle sealed = store.seal(copy);
             loader.reload(() -> isStopped, restore -> {
-                if (!isPointless() && copy.stored().index() >= store.latestIndex()) {
+                if (!isPointless() && copy.stored().index() >= oldestUsableIndex()) {
                     boolean hasLost = execution.release().dissents().hasLostAll();
                     execution.stream().onInstalling();
                     restore.reload(copy.file(), store.identity(), 0, () -> snapshots.adopt(copy, sealed));
@@ -308,7 +334,9 @@ public final class NodeRebuild {
                             "rebuilt this node from another member: source={}, index={}",
                             source,
                             copy.stored().index());
-                    snapshots.compact();
+                    if (!store.isLatestDamaged()) { // otherwise the copy is older, and the only good one
+                        snapshots.compact();
+                    }
                 }
             });
         } finally {

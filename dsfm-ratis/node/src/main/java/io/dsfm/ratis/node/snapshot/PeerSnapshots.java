@@ -18,8 +18,10 @@ import io.dsfm.ratis.stored.snapshot.WriteControl;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -43,6 +45,8 @@ public final class PeerSnapshots {
     private final SnapshotStore store;
     /** The members that have been tried, most recent last. */
     private final List<String> tried = new ArrayList<>();
+    /** The members whose last answer was that their snapshots are damaged. They may have exited since. */
+    private final Set<String> damaged = new HashSet<>();
 
     public PeerSnapshots(PeerNetwork network, RaftStatus log, Members members, EntryFeed feed, SnapshotStore store) {
         this.network = network;
@@ -70,6 +74,23 @@ public final class PeerSnapshots {
             }
         }
         return null;
+    }
+
+    /** Whether every other member has said that its snapshots are damaged. One that never answered may have a good copy. */
+    boolean areAllDamaged(BooleanSupplier isPointless) {
+        List<String> others = List.copyOf(members.others(log.self()));
+        for (String node : others) {
+            try {
+                if (ask(node, SnapshotSupply.DAMAGE_QUERY, isPointless).equals(SnapshotSupply.DAMAGED)) {
+                    damaged.add(node);
+                } else {
+                    damaged.remove(node);
+                }
+            } catch (IOException e) {
+                // It is down or of an earlier version.
+            }
+        }
+        return damaged.containsAll(others);
     }
 
     private EntryId ask(String node, long index, BooleanSupplier isPointless) throws IOException {
@@ -112,13 +133,16 @@ public final class PeerSnapshots {
     }
 
     private void check(SnapshotHeader header, EntryId entry) throws IOException {
-        boolean isInLog = entry.equals(store.latestEntry()) || feed.termAt(entry.index()) == entry.term();
+        boolean precedesLog = entry.index() < store.latestIndex() && entry.index() == feed.readableAfter();
+        boolean isInLog =
+                precedesLog || entry.equals(store.latestEntry()) || feed.termAt(entry.index()) == entry.term();
         if (!isInLog || !entry.equals(new EntryId(header.term(), header.index()))) {
             throw new IOException("its last entry is not in this node's log");
         }
         if (feed.decisions().isRevoked(header.index(), header.sequence())) {
             throw new IOException("it holds revoked results");
         }
+        requirePlainLogAfter(entry.index());
         long afterIndex = Math.max(Math.max(0, store.latestIndex()), entry.index() - ENTRIES_SEARCHED_MAX);
         afterIndex = Math.max(afterIndex, feed.damagedThrough());
         for (long index = entry.index(); index > afterIndex; index--) {
@@ -129,5 +153,23 @@ public final class PeerSnapshots {
                 throw new IOException("its outputs contradict a checkpoint: sequence=" + header.sequence());
             }
         }
+    }
+
+    /**
+     * Checks the entries between a snapshot and this node's newer, damaged one. The instances will replay them, but Ratis
+     * will not apply them, so the node would miss a decision that revokes the snapshot, or a change of version.
+     */
+    private void requirePlainLogAfter(long snapshotIndex) throws IOException {
+        long lastIndex = store.latestIndex();
+        for (long index = snapshotIndex + 1; index <= lastIndex; index++) {
+            InputBatch batch = feed.read(index - 1, index);
+            if (batch != null && batch.inputs().stream().anyMatch(PeerSnapshots::isDecisionOrVersion)) {
+                throw new IOException("it precedes a decision or a change of version: index=" + index);
+            }
+        }
+    }
+
+    private static boolean isDecisionOrVersion(Input input) {
+        return input instanceof Input.Decision || input instanceof Input.Activate;
     }
 }

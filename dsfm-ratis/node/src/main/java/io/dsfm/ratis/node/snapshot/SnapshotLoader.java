@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.snapshot;
 
+import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.race.UncommittedTail;
@@ -34,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * <p>Ratis needs only the snapshot's last entry, which is in the file's name. The content is verified and loaded in the
  * background, while the node already stores entries and votes. If the content is damaged, the instances restore an
  * older snapshot and replay the log from there. Ratis need not know, because those entries are committed. The same holds for an intact
- * snapshot that does not restore. If no older state connects to the log, {@link NodeRebuild} gets a moment to fetch another.
+ * snapshot that does not restore. If no older state connects to the log, {@link NodeRebuild} fetches another. For a refused
+ * snapshot, the start fails after a moment. For damage, the node runs without a state while any member may have a good copy.
  *
  * <p>If there is a usable {@linkplain LocalSnapshots local snapshot}, the instances start from that instead, and the
  * portable one is verified afterwards.
@@ -53,10 +55,8 @@ public final class SnapshotLoader {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotLoader.class);
 
-    /** How long a starting node looks for another member's snapshot before it fails. */
+    /** How long a starting node whose snapshot is refused looks for another member's before it fails. */
     private static final long REPAIR_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** Longer for damage, which the others are unlikely to share. They may just be starting too. */
-    private static final long DAMAGE_REPAIR_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Execution execution;
     private final SnapshotStore store;
@@ -75,7 +75,7 @@ public final class SnapshotLoader {
 
     private volatile boolean hasOtherMembers;
 
-    /** Why the node has started without a state, or null. */
+    /** Why the instances have refused the snapshot at startup, or null. */
     private volatile @Nullable Throwable startFailure;
 
     private volatile long startFailedNanos;
@@ -194,7 +194,14 @@ public final class SnapshotLoader {
         } catch (IOException | RuntimeException | Error e) {
             if (isSuperseded) {
                 LOG.info("abandoned the restore, because the leader has sent a newer snapshot");
-            } else if (hasOtherMembers && (isReplaceable(e) || e instanceof DamagedSnapshotsException)) {
+            } else if (hasOtherMembers && e instanceof DamagedSnapshotsException) {
+                LOG.warn(
+                        "{}; waiting for another member's snapshot. If none arrives although all members are running,"
+                                + " put back an intact snapshot, or replace this node's disk",
+                        e.getMessage());
+                execution.onUnloaded();
+                outcome.complete(null); // the caller may have yet to start the other members
+            } else if (hasOtherMembers && isReplaceable(e)) {
                 LOG.error("asking the other members for a snapshot: {}", e.getMessage());
                 startFailedNanos = System.nanoTime();
                 startFailure = e;
@@ -240,11 +247,23 @@ public final class SnapshotLoader {
     /** Ends a start that has been waiting for another member's snapshot. */
     void onRebuildAttempted() {
         Throwable failure = startFailure;
-        long patienceNanos = failure instanceof DamagedSnapshotsException ? DAMAGE_REPAIR_NANOS : REPAIR_NANOS;
         if (failure != null && execution.isFit()) {
             outcome.complete(null);
-        } else if (failure != null && !execution.isLoading() && System.nanoTime() - startFailedNanos > patienceNanos) {
+        } else if (failure != null && !execution.isLoading() && System.nanoTime() - startFailedNanos > REPAIR_NANOS) {
             outcome.completeExceptionally(failure);
+        }
+    }
+
+    /** Stops the node, because the snapshots of all other members are damaged too. */
+    void onNoGoodCopy() {
+        DamagedSnapshotsException found = store.unrepairedDamage();
+        if (found != null) {
+            var damage = new DamagedDataException(
+                    store.directory().snapshots(),
+                    String.valueOf(found.getMessage()),
+                    "no other member has a good copy either: delete nothing, and put back an intact snapshot or"
+                            + " restore a backup");
+            fatal.onFatal(String.valueOf(damage.getMessage()), damage);
         }
     }
 
@@ -329,7 +348,7 @@ public final class SnapshotLoader {
         }
     }
 
-    /** Completes once the node has its state, and fails if the stored snapshots cannot be restored. */
+    /** Completes once the node has its state or waits for a good copy, and fails if the stored snapshots cannot be restored. */
     public CompletableFuture<Void> outcome() {
         return outcome;
     }

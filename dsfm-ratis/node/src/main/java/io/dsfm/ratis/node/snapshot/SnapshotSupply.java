@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.core.base.log.EntryId;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.peer.PeerException;
 import java.util.concurrent.CompletableFuture;
 
@@ -11,6 +12,11 @@ import java.util.concurrent.CompletableFuture;
  * <p>Threading: any thread.
  */
 final class SnapshotSupply {
+
+    /** As a request's index, asks only whether this node's snapshots are damaged. Earlier versions never say so. */
+    static final long DAMAGE_QUERY = -1;
+    /** The reply to a {@link #DAMAGE_QUERY} if they are. */
+    static final EntryId DAMAGED = new EntryId(0, -1);
 
     private final Execution execution;
     private final Snapshots snapshots;
@@ -22,16 +28,25 @@ final class SnapshotSupply {
     }
 
     synchronized CompletableFuture<EntryId> onRequest(long neededIndex) {
+        if (neededIndex == DAMAGE_QUERY) {
+            return CompletableFuture.completedFuture(snapshots.lacksGoodCopy() ? DAMAGED : EntryId.NONE);
+        }
         long index = Math.max(neededIndex, execution.feed().decisions().lastChoiceIndex());
-        if (snapshots.isRestoring()
-                || execution.release().doubtsState()
-                || execution.executed().index() < index) {
+        ReleaseAgent release = execution.release();
+        boolean isInDoubt = release.doubtsState();
+        boolean hasLost = isInDoubt
+                && (release.checkpoints().isContradicted() || release.dissents().hasLostAll());
+        if (snapshots.isRestoring() || hasLost || execution.executed().index() < index) {
             return refuse("it has no undisputed state that includes the entry");
         }
         boolean isIdle = taking.isDone(); // read first, so that its snapshot is visible below
         EntryId newest = snapshots.newest();
         if (newest.index() >= index && snapshots.maySend(newest)) {
             return CompletableFuture.completedFuture(newest);
+        }
+        // Not earlier: a stored snapshot was confirmed before the dispute, and its receiver may break the tie.
+        if (isInDoubt) {
+            return refuse("its state is disputed");
         }
         if (snapshots.isBorrowing()) {
             return refuse("its instances cannot write a snapshot");

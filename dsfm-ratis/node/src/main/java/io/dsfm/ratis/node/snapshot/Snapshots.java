@@ -300,6 +300,11 @@ public final class Snapshots {
                 || !execution.feed().isOpen();
     }
 
+    /** Whether this node has no state because its snapshots are damaged, so that it waits for another member's. */
+    public boolean lacksGoodCopy() {
+        return execution.isUnloaded() && store.unrepairedDamage() != null;
+    }
+
     /** If this node waits for {@link #pause} or {@link #fetch}, the index that it needs; otherwise {@link #NONE}. */
     public synchronized long waitingIndex() {
         return isWaiting && job == null ? leastNeeded() : NONE;

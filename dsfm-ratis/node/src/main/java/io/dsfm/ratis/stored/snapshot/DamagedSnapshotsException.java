@@ -1,6 +1,5 @@
 package io.dsfm.ratis.stored.snapshot;
 
-import io.dsfm.ratis.config.DamagedDataException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +13,6 @@ public final class DamagedSnapshotsException extends IOException {
         super((isOlderIntact
                         ? "the newest snapshot is damaged, and the log after the previous one was purged"
                         : "every snapshot is damaged, and the log before them was purged")
-                + ": files=" + damaged + ". Restore an intact copy; " + DamagedDataException.FROM_THE_OTHERS);
+                + ": files=" + damaged);
     }
 }

@@ -59,6 +59,8 @@ public final class SnapshotStore {
     /** The damaged snapshots that are still in place. The latest one stays until another is published, since the log continues from it. */
     private final Set<SnapshotName> knownDamaged = ConcurrentHashMap.newKeySet();
 
+    private volatile @Nullable DamagedSnapshotsException damage;
+
     private volatile Supplier<Decisions> decisions = () -> Decisions.NONE;
 
     /** The snapshots that are intact, but that no instance could restore. */
@@ -167,9 +169,12 @@ public final class SnapshotStore {
                 && SegmentName.in(directory.segments()).stream().noneMatch(each -> each.firstIndex() <= nextIndex)) {
             knownDamaged.addAll(damaged);
             latest = SnapshotHandle.withSavedChecksum(damaged.get(0));
-            throw new DamagedSnapshotsException(
+            DamagedSnapshotsException found = new DamagedSnapshotsException(
                     damaged.stream().map(SnapshotName::file).toList(), intact != null);
+            damage = found;
+            throw found;
         }
+        damage = null;
         for (SnapshotName each : damaged) {
             LOG.warn("a snapshot is damaged and will be ignored: file={}", each.file());
             setAside(each);
@@ -227,6 +232,11 @@ public final class SnapshotStore {
         if (snapshot.index() < latestIndex() && !isLatestDamaged()) {
             setAside(snapshot);
         }
+    }
+
+    /** Returns what {@link #findNewest} has thrown, or null if a snapshot has arrived since. */
+    public @Nullable DamagedSnapshotsException unrepairedDamage() {
+        return damage;
     }
 
     public boolean isLatestDamaged() {
@@ -296,6 +306,7 @@ public final class SnapshotStore {
                 latest = handle.renamed();
             }
         }
+        damage = null;
         refused.remove(stored.entry());
         knownDamaged.remove(stored);
         for (SnapshotName damaged : List.copyOf(knownDamaged)) {

@@ -197,6 +197,12 @@ public final class EntryFeed {
         return log.startIndex() >= 0 && log.startIndex() <= index + 1;
     }
 
+    /** The lowest index after which the log is complete and readable, or {@link Long#MAX_VALUE} if the log is empty. */
+    public long readableAfter() {
+        long startIndex = log.startIndex();
+        return startIndex < 0 ? Long.MAX_VALUE : Math.max(startIndex - 1, log.damagedThrough());
+    }
+
     /** Whether the feed has this entry and it has not been truncated. */
     public synchronized boolean holds(EntryId id) {
         return isOpen && tail.holds(id);
