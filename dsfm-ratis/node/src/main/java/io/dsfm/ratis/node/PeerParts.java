@@ -23,6 +23,7 @@ import io.dsfm.ratis.node.group.membership.MemberChanges;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.membership.MembershipPublisher;
 import io.dsfm.ratis.node.group.membership.MembershipTracker;
+import io.dsfm.ratis.node.group.membership.ReportedVoters;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import io.dsfm.ratis.node.instance.NodeHeaps;
 import io.dsfm.ratis.node.release.Execution;
@@ -107,7 +108,13 @@ final class PeerParts {
         recoveryPolls = new RecoveryProtocol(sender, members, log, recovery);
         // Only a leader with a lease can be sure that no other leader has promoted the node.
         joinPolls = new JoinProtocol(
-                sender, join, recovery, members, log, other -> membership.isNew(other) && hasLease.getAsBoolean());
+                sender,
+                join,
+                recovery,
+                members,
+                new ReportedVoters(node, members, membership, join),
+                log,
+                other -> membership.isNew(other) && hasLease.getAsBoolean());
         staleness = new StalenessProtocol(sender, log, execution, lease);
         catchUp = new CatchUpProtocol(
                 sender, log, execution, lease, config.timeouts().electionMax());

@@ -8,6 +8,7 @@ import io.dsfm.ratis.network.message.PeerCodec;
 import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.group.membership.MembershipVersion;
+import io.dsfm.ratis.node.group.membership.ReportedVoters;
 import io.dsfm.ratis.node.group.recovery.RecoveryState;
 import io.dsfm.ratis.proto.Peer;
 import io.dsfm.ratis.raft.RaftStatus;
@@ -26,11 +27,13 @@ public record JoinProtocol(
         JoinCoordinator join,
         RecoveryState recovery,
         Members members,
+        ReportedVoters reportedVoters,
         RaftStatus log,
         Predicate<String> hasNeverVoted) {
 
     /** Polls on every tick until this node participates, and then on slow ticks until it knows the group id. */
     public void tick(boolean isSlowTick) {
+        reportedVoters.adopt();
         boolean asksForGroupId = isSlowTick && join.identity() == JoinState.NO_IDENTITY;
         if (!join.isParticipating() || asksForGroupId) {
             var poll = Peer.JoinPoll.newBuilder()
@@ -39,7 +42,7 @@ public record JoinProtocol(
                     .setTerm(log.term())
                     .setLast(PeerCodec.encode(log.lastEntry()))
                     .setRecovering(recovery.isRecovering())
-                    .setAcceptsFounders(true);
+                    .setAcceptsFounders(!join.isRejoining()); // they would replace the membership in the reply
             sender.others()
                     .forEach(node -> sender.send(node, Peer.Notice.newBuilder().setJoinPoll(poll)));
         }
@@ -50,7 +53,9 @@ public record JoinProtocol(
             join.onFounders(Set.copyOf(reply.getFoundersList()));
         }
         MembershipVersion version = reply.hasMembership() ? MembershipVersion.decode(reply.getMembership()) : null;
-        if (!reply.getCountedRequester() && members.isOutdated(version)) {
+        if (version != null
+                && members.isOutdated(version)
+                && (reportedVoters.tryRecognize(version) || !reply.getCountedRequester())) {
             join.onOtherMembers(from);
         } else {
             join.onReply(from, reply.getPollId(), decode(reply), from.equals(log.leaderId()));

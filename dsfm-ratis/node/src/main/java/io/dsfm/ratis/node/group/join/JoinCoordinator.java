@@ -63,15 +63,17 @@ public final class JoinCoordinator {
     private final Path directory;
     private final String node;
     private final String group;
-    private final List<String> members;
     private final RecoveryState recovery;
     private final UnaryOperator<String> refusals;
-    private final JoinRule rule;
     private final long settledNanos;
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final boolean isJoining;
     private final boolean isObserver;
     private final boolean isAutomatic;
+    /** The voters and this node. */
+    private volatile List<String> members;
+
+    private JoinRule rule;
     /** Until when {@code dsfm bootstrap} permits this node to bootstrap the group. */
     private long permittedUntilNanos = System.nanoTime();
     /** When a member last replied for the first time. More are likely to follow. */
@@ -100,7 +102,7 @@ public final class JoinCoordinator {
     /** The empty nodes that are polling this node. */
     private final Map<String, Poller> pollers = new TreeMap<>();
     /** By member index: the term in which a version 0.1 node claimed to be the leader. */
-    private final long[] ledTerms;
+    private long[] ledTerms;
     /** A node that reported members different from this node's configuration, or null. */
     private @Nullable String otherMembers;
     /** A node that has the group's data but is not in this node's configuration, or null. */
@@ -284,6 +286,26 @@ public final class JoinCoordinator {
     public synchronized void onOtherMembers(String from) {
         otherMembers = from;
         rule.onOtherMembers();
+    }
+
+    /**
+     * Makes a node with incomplete data start its poll again, among other members. The new poll id keeps earlier
+     * replies from counting.
+     *
+     * @param nodes the group's current voters and this node
+     * @return false if the node does not wait to rejoin, or would have nobody to ask
+     */
+    public synchronized boolean tryChangeMembers(List<String> nodes) {
+        if (isParticipating || !isRejoining() || nodes.size() == 1) {
+            return false;
+        }
+
+        members = List.copyOf(nodes);
+        rule = new JoinRule(nodes.size(), nodes.indexOf(node), state, rule.pollId() + 1);
+        ledTerms = new long[nodes.size()];
+        otherMembers = null;
+        LOG.info("the voters have changed while this node was down: node={}, polling={}", node, nodes);
+        return true;
     }
 
     /** Records that a node has data for a group of this name, even if it rejects this node's connection. */
@@ -526,7 +548,7 @@ public final class JoinCoordinator {
         if (otherMembers != null && state.status() == JoinStatus.JOINING) {
             return "node " + node + " has incomplete data, and the voters of group " + group
                     + " have changed (reported by " + otherMembers + "): list them in its configuration as"
-                    + " 'dsfm member list' shows them, move its data directory aside, and restart it";
+                    + " 'dsfm member list' shows them, and restart it";
         }
         if (otherMembers != null) {
             return "node " + node + " has no data, and its configuration does not list the voters of group " + group

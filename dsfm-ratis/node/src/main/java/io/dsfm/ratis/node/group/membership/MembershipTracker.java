@@ -156,6 +156,13 @@ public final class MembershipTracker {
         settled = isSteady && !join.isNew() ? configuration : null;
     }
 
+    /** Uses the {@link ReportedVoters} until this node has rejoined, and follows its log again. */
+    synchronized void onReported(MemberList list) {
+        members.onList(list, list.voterIds(), list.voterIds());
+        publisher.onMembersChanged();
+        publisher.publishAddresses(newcomer);
+    }
+
     private void stopCounting() {
         if (isCounting) {
             isCounting = false;
