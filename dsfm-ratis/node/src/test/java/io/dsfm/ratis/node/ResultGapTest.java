@@ -96,6 +96,14 @@ final class ResultGapTest {
                         assertThat(end.resumeSequence()).isEqualTo(11);
                         assertThat(end.oldestSequence()).isEqualTo(21);
                     });
+
+            group.stop("n1");
+            group.start("n1");
+            StreamAgent restarted = stream(group, "n1");
+            restarted.scrub(bytes -> {});
+            eventually("n1 gives the gap up again", () -> !restarted.needsLog());
+            assertThat(restarted.read(11, 1).get()).isEmpty();
+            assertThat(restarted.gaps()).as("gaps counted twice").isZero();
         }
     }
 

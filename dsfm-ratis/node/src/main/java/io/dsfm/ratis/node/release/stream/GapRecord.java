@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.release.stream;
 
 import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.stored.results.Gap;
 import io.dsfm.ratis.stored.results.ResultFile;
 import io.dsfm.ratis.stored.results.ResultStore;
 import java.io.IOException;
@@ -8,6 +9,8 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries open gaps across a restart. A start reads only the newest result file, so the log could otherwise be compacted before a
  * gap is found. While a gap is open, a file records where the results should begin, and makes the next start search all files.
+ * A second file lists the lost gaps, which every run finds again.
  *
  * <p>Threading: the stream thread.
  */
@@ -22,6 +26,8 @@ final class GapRecord {
 
     private static final Logger LOG = LoggerFactory.getLogger(GapRecord.class);
     private static final String FILE = "incomplete";
+    private static final String LOST_FILE = "lost-gaps";
+    private static final int GAP_BYTES = 2 * Long.BYTES;
     private static final long NO_FILE = 0;
     private static final long NO_SEARCH = Long.MAX_VALUE;
 
@@ -74,6 +80,38 @@ final class GapRecord {
         searchedThrough = next.map(ResultFile::firstSequence).orElse(NO_SEARCH);
         next.ifPresent(store::check);
         return true;
+    }
+
+    /** Records a gap as lost, and returns false if an earlier run has done so. A disk error only repeats the report. */
+    boolean recordLost(Gap gap) {
+        List<Gap> lost = readLost();
+        if (lost.contains(gap)) {
+            return false;
+        }
+
+        lost.removeIf(each -> each.last() < store.oldest());
+        lost.add(gap);
+        ByteBuffer stored = ByteBuffer.allocate(lost.size() * GAP_BYTES);
+        lost.forEach(each -> stored.putLong(each.first()).putLong(each.last()));
+        try {
+            DurableFile.write(directory, LOST_FILE, stored.array());
+        } catch (IOException e) {
+            LOG.debug("cannot record a lost gap: {}", e.toString());
+        }
+        return true;
+    }
+
+    private List<Gap> readLost() {
+        List<Gap> lost = new ArrayList<>();
+        try {
+            ByteBuffer stored = ByteBuffer.wrap(Files.readAllBytes(directory.resolve(LOST_FILE)));
+            while (stored.remaining() >= GAP_BYTES) {
+                lost.add(new Gap(stored.getLong(), stored.getLong()));
+            }
+        } catch (IOException e) {
+            LOG.debug("no record of lost gaps: {}", e.toString());
+        }
+        return lost;
     }
 
     /** A failure is not retried, because the scrubber finds the gap too. */

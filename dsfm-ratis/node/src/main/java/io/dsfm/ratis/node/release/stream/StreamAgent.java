@@ -419,7 +419,9 @@ public final class StreamAgent implements Runnable {
     }
 
     private void onLost(Gap gap, String why) {
-        gaps.incrementAndGet();
+        if (gapRecord.recordLost(gap)) {
+            gaps.incrementAndGet();
+        }
         LOG.warn("gap in the result stream, whose subscribers need another node: sequences={}, {}", gap, why);
     }
 
