@@ -317,7 +317,7 @@ public final class NodeRebuild {
 
     /** The snapshot is stored only once an instance has restored it, because the node could not restart otherwise. */
     private void restoreFrom(String source, long index) throws IOException {
-        transfer = new WriteControl(false);
+        transfer = new WriteControl(true);
         SnapshotStore.Temporary copy = peers.fetch(source, index, transfer, this::isPointless);
         try {
             SnapshotHandle sealed = store.seal(copy);
