@@ -5,6 +5,8 @@ import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.node.group.join.JoinCoordinator;
 import io.dsfm.ratis.proto.MemberAction;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,19 +40,25 @@ final class RejoinAfterMemberChangeTest {
     }
 
     @Test
-    void itFindsANewVoterInItsConfiguration() throws Exception {
+    void itWaitsUntilItsConfigurationListsAnUnknownVoter() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain", "plain").start()) {
+            NodeConfig outdated = group.config("n1");
             stopAndDamage(group, "n1");
             group.join("n5", "plain");
             group.change(MemberAction.ADD_MEMBER, "n5");
             group.promote("n5");
-            group.remove("n4");
-            group.stop("n4");
-            group.lead("n5");
 
+            JoinCoordinator join = group.start("n1", outdated).parts().group().join();
+            eventually(
+                    "n1 has decided",
+                    () -> join.isParticipating() || join.warnings().toString().contains("have changed"));
+            assertThat(join.isParticipating())
+                    .as("it has counted replies against the old voters")
+                    .isFalse();
+            group.stop("n1");
             group.start("n1");
 
-            assertRejoins(group, "n1", List.of("n1", "n2", "n3", "n5"));
+            assertRejoins(group, "n1", List.of("n1", "n2", "n3", "n4", "n5"));
         }
     }
 

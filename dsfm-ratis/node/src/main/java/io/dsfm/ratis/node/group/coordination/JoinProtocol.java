@@ -53,10 +53,11 @@ public record JoinProtocol(
             join.onFounders(Set.copyOf(reply.getFoundersList()));
         }
         MembershipVersion version = reply.hasMembership() ? MembershipVersion.decode(reply.getMembership()) : null;
-        if (version != null
-                && members.isOutdated(version)
-                && (reportedVoters.tryRecognize(version) || !reply.getCountedRequester())) {
+        // A node that starts fresh needs no quorum. A founder that has lost data since does.
+        boolean startsFresh = reply.getCountedRequester() && !join.isRejoining();
+        if (!startsFresh && version != null && members.isOutdated(version)) {
             join.onOtherMembers(from);
+            reportedVoters.onReported(version);
         } else {
             join.onReply(from, reply.getPollId(), decode(reply), from.equals(log.leaderId()));
         }

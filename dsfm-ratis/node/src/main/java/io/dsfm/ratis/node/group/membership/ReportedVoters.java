@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * digest of the voters, so the node looks for a match among the nodes in its data and its configuration. It then rejoins
  * like an empty node whose configuration lists those voters. Nothing is persisted until its log confirms them.
  *
- * <p>Threading: {@link #tryRecognize} on any thread; {@link #adopt} on the thread that sends the join polls.
+ * <p>Threading: {@link #onReported} on any thread; {@link #adopt} on the thread that sends the join polls.
  */
 public final class ReportedVoters {
 
@@ -37,19 +37,13 @@ public final class ReportedVoters {
         this.join = join;
     }
 
-    /**
-     * Processes a version that is newer than this node's.
-     *
-     * @return whether this node must rejoin and has recognized the voters, so that it will poll them next
-     */
-    public boolean tryRecognize(MembershipVersion version) {
+    /** Processes a version that is newer than this node's. */
+    public void onReported(MembershipVersion version) {
         MemberList list = join.isRejoining() ? find(version) : null;
         // A node whose own role has changed has been removed, or has started Ratis in the wrong role.
-        if (list == null || list.voterIds().contains(self) == members.list().isObserver(self)) {
-            return false;
+        if (list != null && list.voterIds().contains(self) != members.list().isObserver(self)) {
+            recognized.set(list);
         }
-        recognized.set(list);
-        return true;
     }
 
     /** Switches to the recognized voters. Call it between polls, so that no reply is judged against half a switch. */
