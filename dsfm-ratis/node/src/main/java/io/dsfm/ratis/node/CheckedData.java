@@ -15,15 +15,13 @@ import io.dsfm.ratis.raft.storage.LogDamage;
 import io.dsfm.ratis.raft.storage.LogRecovery;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SyncedEntryFile;
+import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.stored.directory.SkipFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,12 +63,13 @@ record CheckedData(
 
         if (!isAlone) {
             SkipFile.setAsideIfDamaged(raft);
+            EarlierVotes.setAsideIfDamaged(raft);
         }
 
         LogRecovery.Outcome log = RaftStarter.prepare(config, directory, synced);
         LogDamage logDamage = log.damage();
         if (logDamage == null) {
-            new ConfigurationFile(raft, members.index(), names(members)).setAsideIfDamaged();
+            new ConfigurationFile(raft, members.index(), members.voters(), members.observers()).repair();
         }
 
         long cutIndex = logDamage == null ? LogDamage.NO_CUT : logDamage.cutIndex();
@@ -95,12 +94,5 @@ record CheckedData(
             }
         });
         return new CheckedData(stored.withStatus(JoinStatus.JOINING), log, logFiles, damage);
-    }
-
-    private static Set<String> names(MemberList members) {
-        return members.all()
-                .flatMap(member -> Stream.of(member.node(), member.raftAddress(), member.clientAddress()))
-                .map(Object::toString)
-                .collect(Collectors.toSet());
     }
 }

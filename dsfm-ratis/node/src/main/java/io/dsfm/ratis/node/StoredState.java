@@ -67,7 +67,7 @@ record StoredState(
             throws DamagedDataException, NodeStartException {
         try {
             Members members =
-                    new Members(configured.members(), MemberListFile.readOrSetAside(directory, configured.members()));
+                    new Members(configured.members(), MemberListFile.readOrRepair(directory, configured.members()));
             String difference = members.difference(configured.node());
             if (difference != null) {
                 LOG.warn("{}: node={}, group={}", difference, configured.node(), configured.group());

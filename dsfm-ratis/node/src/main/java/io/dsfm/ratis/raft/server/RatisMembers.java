@@ -1,10 +1,9 @@
 package io.dsfm.ratis.raft.server;
 
-import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Member;
-import io.dsfm.ratis.config.NodeConfig.Role;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.Membership;
+import io.dsfm.ratis.raft.storage.MemberPeers;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -147,24 +146,16 @@ final class RatisMembers implements Membership {
     }
 
     private static List<RaftPeer> peers(List<Member> members, int priority) {
-        return members.stream().map(member -> peer(member, priority)).toList();
-    }
-
-    private static RaftPeer peer(Member member, int priority) {
-        RaftPeer.Builder peer = RaftPeer.newBuilder()
-                .setId(RaftPeerId.valueOf(member.node()))
-                .setPriority(priority)
-                .setStartupRole(member.role() == Role.OBSERVER ? RaftPeerRole.LISTENER : RaftPeerRole.FOLLOWER)
-                .setAddress(member.raftAddress().toString())
-                .setClientAddress(member.clientAddress().toString());
-        HostPort http = member.httpAddress();
-        return (http == null ? peer : peer.setAdminAddress(http.toString())).build();
+        return members.stream()
+                .map(member -> MemberPeers.peer(member, priority))
+                .toList();
     }
 
     /** Sorted by id, so that all nodes agree on the order regardless of their configuration files. */
     private static List<Member> members(Collection<RaftPeer> peers, MemberList atStart) {
         return peers.stream()
-                .flatMap(peer -> isEmpty(peer.getClientAddress()) ? ofStart(peer, atStart) : Stream.of(member(peer)))
+                .flatMap(peer ->
+                        isEmpty(peer.getClientAddress()) ? ofStart(peer, atStart) : Stream.of(MemberPeers.member(peer)))
                 .sorted(Comparator.comparing(Member::node))
                 .toList();
     }
@@ -172,15 +163,6 @@ final class RatisMembers implements Membership {
     /** During the first membership change, the log has no addresses for a member that is being removed. */
     private static Stream<Member> ofStart(RaftPeer peer, MemberList atStart) {
         return atStart.all().filter(member -> member.node().equals(peer.getId().toString()));
-    }
-
-    private static Member member(RaftPeer peer) {
-        return new Member(
-                peer.getId().toString(),
-                HostPort.parse(peer.getAddress()),
-                HostPort.parse(peer.getClientAddress()),
-                isEmpty(peer.getAdminAddress()) ? null : HostPort.parse(peer.getAdminAddress()),
-                peer.getStartupRole() == RaftPeerRole.LISTENER ? Role.OBSERVER : Role.VOTER);
     }
 
     private static boolean isEmpty(@Nullable String address) {

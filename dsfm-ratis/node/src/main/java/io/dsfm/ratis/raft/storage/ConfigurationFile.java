@@ -1,13 +1,18 @@
 package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.support.disk.DamagedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,44 +20,86 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Ratis's copy of the last committed configuration entry. It has no checksum, so it is compared with the log or the stored members.
- * Without the file, Ratis starts from those.
  *
- * @param membersIndex the index of the stored members' entry; 0 if they have never changed
- * @param names the ids and addresses of the stored members
+ * <p>Without the file and the entry, Ratis starts from the stored voters, in a form that says that the members have never changed. As
+ * leader, it would replicate that. After a membership change, the file is therefore rebuilt.
+ *
+ * @param membersIndex the index of the members' entry; 0 if they have never changed
+ * @param observers the learners and observers
  */
-public record ConfigurationFile(RaftDirectory group, long membersIndex, Set<String> names) {
+public record ConfigurationFile(RaftDirectory group, long membersIndex, List<Member> voters, List<Member> observers) {
     private static final String FILE = "raft-meta.conf";
 
-    /** The log must be intact. */
-    public void setAsideIfDamaged() throws IOException {
+    /** Returns the members in the file, unverified. Returns null unless it holds a completed membership change. */
+    public static @Nullable ConfigurationFile read(RaftDirectory group) throws IOException {
+        LogEntryProto entry = readEntry(group);
+        if (entry == null || entry.getConfigurationEntry().getOldPeersCount() > 0) {
+            return null;
+        }
+
+        RaftConfigurationProto configuration = entry.getConfigurationEntry();
+        try {
+            return new ConfigurationFile(
+                    group,
+                    entry.getIndex(),
+                    members(configuration.getPeersList()),
+                    members(configuration.getListenersList()));
+        } catch (IllegalArgumentException e) {
+            return null; // it has no client addresses, or a damaged address
+        }
+    }
+
+    /** Replaces a damaged or missing file, given the stored members. The log must be intact. */
+    public void repair() throws IOException {
         Path file = group.segments().resolve(FILE);
-        if (Files.exists(file) && !isPlausible(DamagedFiles.readOrEmpty(file))) {
+        LogEntryProto entry = readEntry(group);
+        if (entry != null && isPlausible(entry)) {
+            return;
+        }
+
+        if (isMembersEntryCompacted()) {
+            group.damagedFiles().keepCopy(file);
+            LogEntryProto rebuilt = LogEntryProto.newBuilder()
+                    .setIndex(membersIndex)
+                    .setConfigurationEntry(ofMembers(0))
+                    .build();
+            DurableFile.write(group.segments(), FILE, rebuilt.toByteArray());
+        } else if (Files.exists(file)) {
             group.damagedFiles().setAside(file);
         }
     }
 
-    private boolean isPlausible(byte[] bytes) throws IOException {
-        LogEntryProto entry;
+    /** Returns null if the file is missing or malformed. */
+    private static @Nullable LogEntryProto readEntry(RaftDirectory group) throws IOException {
         try {
-            entry = LogEntryProto.parseFrom(bytes);
-        } catch (InvalidProtocolBufferException e) {
-            return false;
+            LogEntryProto entry = LogEntryProto.parseFrom(
+                    DamagedFiles.readOrEmpty(group.segments().resolve(FILE)));
+            return entry.getConfigurationEntry().getPeersCount() == 0 ? null : entry;
+        } catch (NoSuchFileException | InvalidProtocolBufferException e) {
+            return null;
         }
-        if (entry.getConfigurationEntry().getPeersCount() == 0) {
-            return false;
-        }
+    }
 
+    private boolean isPlausible(LogEntryProto entry) throws IOException {
         LogEntryProto original = findInLog(entry.getIndex());
         if (original != null && original.getTerm() == entry.getTerm()) {
-            return peers(original.getConfigurationEntry()).equals(peers(entry.getConfigurationEntry()));
+            return isSame(original.getConfigurationEntry(), entry.getConfigurationEntry());
         }
-        boolean isOfTransfer = entry.getTerm() == 0; // it arrives with a snapshot's first chunk
+        boolean isOfTransfer = entry.getTerm() == 0; // it arrives with a snapshot's first chunk, or was rebuilt
         return (isOfTransfer || entry.getIndex() <= group.newestSnapshot().index())
                 && matchesMembers(entry.getIndex(), entry.getConfigurationEntry());
+    }
+
+    private boolean isMembersEntryCompacted() throws IOException {
+        return membersIndex != 0
+                && membersIndex <= group.newestSnapshot().index()
+                && Files.isDirectory(group.segments())
+                && findInLog(membersIndex) == null;
     }
 
     private @Nullable LogEntryProto findInLog(long index) throws IOException {
@@ -75,24 +122,57 @@ public record ConfigurationFile(RaftDirectory group, long membersIndex, Set<Stri
     }
 
     /** Only a membership change writes client addresses. The stored members may lag behind a later change. */
-    private boolean matchesMembers(long index, RaftConfigurationProto configuration) {
+    private boolean matchesMembers(long index, RaftConfigurationProto configuration) throws IOException {
         Set<RaftPeerProto> peers = peers(configuration);
-        if (peers.stream().map(RaftPeerProto::getId).distinct().count()
-                != configuration.getPeersCount() + configuration.getListenersCount()) {
+        boolean hasDistinctIds =
+                peers.stream().map(RaftPeerProto::getId).distinct().count()
+                        == configuration.getPeersCount() + configuration.getListenersCount();
+        if (!hasDistinctIds || !configuration.getUnknownFields().asMap().isEmpty()) {
             return false;
         }
 
         boolean isChanged =
                 peers.stream().anyMatch(peer -> !peer.getClientAddress().isEmpty());
-        if (isChanged ? index != membersIndex : membersIndex != 0) {
-            return true;
+        if (membersIndex == 0) {
+            return isChanged
+                    || (configuration.getOldPeersCount() == 0
+                            && areAmong(configuration.getPeersList(), voters)
+                            && areAmong(configuration.getListenersList(), observers));
         }
+        if (index == membersIndex) {
+            return isSame(configuration, ofMembers(configuration.getPeers(0).getPriority()));
+        }
+        return index > membersIndex || !isMembersEntryCompacted();
+    }
 
-        Stream<String> found = configuration.getPeersList().stream()
-                .flatMap(peer -> isChanged
-                        ? Stream.of(peer.getId().toStringUtf8(), peer.getAddress(), peer.getClientAddress())
-                        : Stream.of(peer.getId().toStringUtf8()));
-        return found.allMatch(names::contains);
+    private static boolean areAmong(List<RaftPeerProto> peers, List<Member> members) {
+        List<String> ids = members.stream().map(Member::node).toList();
+        return peers.stream().allMatch(peer -> ids.contains(peer.getId().toStringUtf8()));
+    }
+
+    /** Ignores the order of the peers. */
+    private static boolean isSame(RaftConfigurationProto one, RaftConfigurationProto other) {
+        return Set.copyOf(one.getPeersList()).equals(Set.copyOf(other.getPeersList()))
+                && Set.copyOf(one.getListenersList()).equals(Set.copyOf(other.getListenersList()))
+                && Set.copyOf(one.getOldPeersList()).equals(Set.copyOf(other.getOldPeersList()));
+    }
+
+    /** The priority has no effect, because all members have the same. */
+    private RaftConfigurationProto ofMembers(int priority) {
+        RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
+        voters.forEach(member ->
+                configuration.addPeers(MemberPeers.peer(member, priority).getRaftPeerProto()));
+        observers.forEach(member ->
+                configuration.addListeners(MemberPeers.peer(member, priority).getRaftPeerProto()));
+        return configuration.build();
+    }
+
+    private static List<Member> members(List<RaftPeerProto> peers) {
+        return peers.stream()
+                .map(ProtoUtils::toRaftPeer)
+                .map(MemberPeers::member)
+                .sorted(Comparator.comparing(Member::node))
+                .toList();
     }
 
     private static Set<RaftPeerProto> peers(RaftConfigurationProto configuration) {

@@ -52,7 +52,9 @@ public record DataIdentity(
 
     /** For a file that the node cannot rebuild from its configuration. */
     public static final String REMEDY =
-            "copy the file from another node or a backup, change its 'node' line, and delete its checksum line";
+            "restore the file from a copy of this directory, or correct it and delete its checksum line; if the group"
+                    + " has other nodes, you can also copy the file from another node, change its 'node' line, and"
+                    + " delete its checksum line";
 
     private static final int MAX_FILE_BYTES = 64 << 10;
 
@@ -101,7 +103,7 @@ public record DataIdentity(
         return formatVersion == CURRENT_FORMAT || formatVersion == CHANGED_MEMBERS_FORMAT;
     }
 
-    boolean hasChangedMembers() {
+    public boolean hasChangedMembers() {
         return formatVersion == CHANGED_MEMBERS_FORMAT || formatVersion == RECORDS_CHANGED_MEMBERS_FORMAT;
     }
 

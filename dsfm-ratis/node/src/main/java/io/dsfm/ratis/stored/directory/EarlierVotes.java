@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -27,8 +28,7 @@ public record EarlierVotes(Skips kept, Skips blocked) {
     public static EarlierVotes read(Path group) throws IOException, DamagedDataException {
         Skips kept = Skips.NONE;
         Skips blocked = SkipFile.readHolds(group);
-        String text = CheckedText.read(group.resolve(NAME), "start this node with an empty data directory");
-        for (String line : text.lines().toList()) {
+        for (String line : text(group).lines().toList()) {
             String[] fields = line.split(" ", -1);
             Skips.Skip call = new Skips.Skip(
                     Long.parseLong(fields[2]),
@@ -43,6 +43,25 @@ public record EarlierVotes(Skips kept, Skips blocked) {
             }
         }
         return new EarlierVotes(kept, blocked);
+    }
+
+    /**
+     * Sets a damaged file aside, and returns whether it was damaged. The node then knows as little about these calls as one with a
+     * new disk, and relies on the other voters.
+     */
+    public static boolean setAsideIfDamaged(RaftDirectory group) throws IOException {
+        try {
+            text(group.path());
+            return false;
+        } catch (DamagedDataException e) {
+            group.damagedFiles().setAside(e.file());
+            return true;
+        }
+    }
+
+    private static String text(Path group) throws IOException, DamagedDataException {
+        return CheckedText.read(
+                group.resolve(NAME), "restore a good copy; a node with peers sets the file aside by itself");
     }
 
     public boolean isKept(MachineCall call) {

@@ -5,10 +5,14 @@ import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Role;
+import io.dsfm.ratis.core.base.member.JoinStatus;
 import io.dsfm.ratis.raft.MemberList;
+import io.dsfm.ratis.raft.storage.ConfigurationFile;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.stored.directory.CommentChecksum;
 import io.dsfm.ratis.stored.directory.DataDirectory;
 import io.dsfm.ratis.stored.directory.DataIdentity;
+import io.dsfm.ratis.stored.directory.JoinStateFile;
 import io.dsfm.ratis.support.disk.DamagedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,28 +50,66 @@ public final class MemberListFile {
             CommentChecksum.check(text);
             return members;
         } catch (IllegalArgumentException e) {
-            throw new DamagedDataException(
-                    file,
-                    String.valueOf(e.getMessage()),
-                    "it lists the group's members: list them in the configuration as 'dsfm member list' shows them,"
-                            + " or copy the file from another node");
+            throw damaged(directory, String.valueOf(e.getMessage()));
         }
     }
 
-    /** Like {@link #read}, but sets a damaged file aside if the configuration lists the voters that the data has. */
-    public static @Nullable MemberList readOrSetAside(Path directory, List<Member> configured)
+    /**
+     * Like {@link #read}, but replaces a damaged or lost file. The identity file has the ids of the voters, and Ratis's copy of the
+     * members or the configuration must agree with them.
+     */
+    public static @Nullable MemberList readOrRepair(Path directory, List<Member> configured)
             throws IOException, DamagedDataException {
+        DataIdentity identity = DataIdentity.read(directory);
+        MemberList members;
         try {
-            return read(directory);
+            members = read(directory);
         } catch (DamagedDataException e) {
-            List<String> voters = MemberList.ofConfiguration(configured).voterIds();
-            if (!DataIdentity.read(directory).hasVoters(voters)) {
-                throw e;
-            }
-
-            new DamagedFiles(directory).setAside(e.file());
-            return null;
+            return replace(directory, identity, configured, e);
         }
+
+        boolean isLost = members == null && identity.hasChangedMembers() && hasBeenMember(directory);
+        return isLost ? replace(directory, identity, configured, damaged(directory, "the file is missing")) : members;
+    }
+
+    /** A node that is still being added has no file yet. */
+    private static boolean hasBeenMember(Path directory) throws IOException {
+        try {
+            return JoinStateFile.find(directory)
+                    .filter(state -> state.status() == JoinStatus.FULL)
+                    .isPresent();
+        } catch (IllegalArgumentException e) {
+            return false; // the node rejoins, which checks the voters
+        }
+    }
+
+    /** Returns null if the configuration takes the file's place. */
+    private static @Nullable MemberList replace(
+            Path directory, DataIdentity identity, List<Member> configured, DamagedDataException damage)
+            throws IOException, DamagedDataException {
+        ConfigurationFile copy = ConfigurationFile.read(RaftDirectory.of(directory, identity.group()));
+        MemberList members = copy == null ? null : new MemberList(copy.membersIndex(), copy.voters(), copy.observers());
+        if (members != null && identity.hasVoters(members.voterIds())) {
+            new DamagedFiles(directory).keepCopy(damage.file());
+            write(directory, members);
+            return members;
+        }
+
+        if (!identity.hasVoters(MemberList.ofConfiguration(configured).voterIds())) {
+            throw damage;
+        }
+        if (Files.exists(damage.file())) {
+            new DamagedFiles(directory).setAside(damage.file());
+        }
+        return null;
+    }
+
+    private static DamagedDataException damaged(Path directory, String found) {
+        return new DamagedDataException(
+                directory.resolve(DataDirectory.MEMBERS_FILE),
+                found,
+                "it lists the group's members: list them in the configuration as 'dsfm member list' shows them,"
+                        + " or copy the file from another node");
     }
 
     private static MemberList parse(List<String> lines) {

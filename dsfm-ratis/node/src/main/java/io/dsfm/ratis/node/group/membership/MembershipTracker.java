@@ -276,8 +276,9 @@ public final class MembershipTracker {
         }
     }
 
+    /** Also stores a new index of the same members. Only that index lets a start check Ratis's copy of the entry. */
     private void persist(MemberList list) {
-        if (stored != null && stored.hasMembersOf(list)) {
+        if (stored != null && stored.hasMembersOf(list) && stored.index() >= list.index()) {
             return;
         }
         try {
