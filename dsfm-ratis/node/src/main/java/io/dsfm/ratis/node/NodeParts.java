@@ -181,7 +181,8 @@ final class NodeParts {
                 storage.log(),
                 snapshotParts.dataVersion(),
                 group.peers().membership,
-                group.calls().skips());
+                group.calls().skips(),
+                versions.archive());
         scrub = new ScrubParts(storage, execution, snapshots, upgrade.deployment(), small);
     }
 

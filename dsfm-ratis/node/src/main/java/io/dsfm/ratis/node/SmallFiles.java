@@ -3,9 +3,11 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.node.group.membership.MembershipTracker;
 import io.dsfm.ratis.node.release.SkipStore;
 import io.dsfm.ratis.node.snapshot.DataVersion;
+import io.dsfm.ratis.node.upgrade.VersionArchive;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.stored.directory.DataIdentity;
+import io.dsfm.ratis.stored.directory.EarlierVotes;
 import java.io.IOException;
 import java.util.List;
 
@@ -15,7 +17,12 @@ import java.util.List;
  * <p>Threading: any thread that may block.
  */
 record SmallFiles(
-        StoredState stored, RatisReplica log, DataVersion version, MembershipTracker membership, SkipStore skips) {
+        StoredState stored,
+        RatisReplica log,
+        DataVersion version,
+        MembershipTracker membership,
+        SkipStore skips,
+        VersionArchive versions) {
 
     /** Rewrites the damaged files, and returns their number. */
     int repair() throws IOException {
@@ -27,7 +34,10 @@ record SmallFiles(
                 stored.join().repairFile(),
                 membership.repairFile(),
                 skips.repairFile(stored.raft().damagedFiles()),
-                log.repairVote());
+                log.repairVote(),
+                versions.repairBuilds(),
+                versions.repairFile(),
+                members.voters().size() > 1 && EarlierVotes.setAsideIfDamaged(stored.raft()));
         return (int) repaired.stream().filter(wasDamaged -> wasDamaged).count();
     }
 }

@@ -8,6 +8,7 @@ import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionSchema;
 import io.dsfm.ratis.stored.directory.BuildsFile;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.SchemaChange.Impact;
@@ -60,7 +61,8 @@ public final class VersionArchive {
     private final Set<Integer> pinned;
 
     private final RateLimitedWarning warning = new RateLimitedWarning();
-    private VersionHistory saved;
+    private volatile VersionHistory saved;
+    private volatile @Nullable BuildsFile buildsFile;
 
     /** Loads the file. {@code snapshotIndex} is that of the newest snapshot, and not positive if there is none. */
     public VersionArchive(Path directory, InstalledBuilds builds, long snapshotIndex) {
@@ -163,8 +165,30 @@ public final class VersionArchive {
 
     /** Records the configured builds. Call it before any of them executes an input. */
     public void recordBuilds() throws IOException {
-        BuildsFile.update(
+        buildsFile = BuildsFile.update(
                 directory, builds.identities(), builds.version(), startSnapshotIndex, hasChanged(builds.version()));
+    }
+
+    /** Rewrites the record of the builds if it is damaged or missing, and returns whether it was. */
+    public boolean repairBuilds() throws IOException {
+        BuildsFile file = buildsFile;
+        return file != null && file.repair();
+    }
+
+    /** Rewrites the version history if it is damaged or missing, and returns whether it was. */
+    public boolean repairFile() throws IOException {
+        if (read(directory).equals(saved)) {
+            return false; // without the lock, which the tick thread needs even while the disk hangs
+        }
+
+        synchronized (this) {
+            if (read(directory).equals(saved)) {
+                return false;
+            }
+            new DamagedFiles(directory).keepCopy(directory.resolve(FILE));
+            write(saved);
+        }
+        return true;
     }
 
     static List<String> descriptions(List<SchemaChange> changes, Impact impact) {
@@ -227,14 +251,17 @@ public final class VersionArchive {
         if (history.equals(saved)) {
             return;
         }
-        byte[] body = history.toByteArray();
-        ByteBuffer content = ByteBuffer.allocate(body.length + Integer.BYTES).put(body);
-        content.putInt(crc(body, body.length));
         try {
-            DurableFile.write(directory, FILE, content.array());
+            write(history);
             saved = history;
         } catch (IOException e) {
             warning.log(LOG, Level.WARN, FILE, "could not record the version history: " + e);
         }
+    }
+
+    private void write(VersionHistory history) throws IOException {
+        byte[] body = history.toByteArray();
+        ByteBuffer content = ByteBuffer.allocate(body.length + Integer.BYTES).put(body);
+        DurableFile.write(directory, FILE, content.putInt(crc(body, body.length)).array());
     }
 }

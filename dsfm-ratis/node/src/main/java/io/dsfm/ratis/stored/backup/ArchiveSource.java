@@ -92,7 +92,8 @@ public record ArchiveSource(
                 .setTimeMillis(nowMillis)
                 .setForeign(isForeign)
                 .setPurgedIndex(purgedIndex)
-                .setReproducedAfterIndex(Math.min(BuildsFile.reproducedAfter(dataDirectory()), now.getSnapshotIndex()))
+                .setReproducedAfterIndex(Math.min(
+                        BuildsFile.reproducedAfter(dataDirectory(), now.getSnapshotIndex()), now.getSnapshotIndex()))
                 .addAllJars(StoredJar.in(dataDirectory()).stream()
                         .map(StoredJar::name)
                         .toList())

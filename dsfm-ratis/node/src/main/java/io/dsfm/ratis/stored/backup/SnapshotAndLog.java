@@ -99,7 +99,8 @@ final class SnapshotAndLog implements Closeable {
         // List the snapshots first, so that the log reaches back to at least one of them despite a purge.
         List<SnapshotName> snapshots = group.allSnapshots();
         if (extent == Extent.FROM_OLDEST) {
-            long firstIndex = BuildsFile.reproducedAfter(group.storage().resolve(".."));
+            long newestIndex = snapshots.isEmpty() ? 0 : snapshots.get(0).index();
+            long firstIndex = BuildsFile.reproducedAfter(group.storage().resolve(".."), newestIndex);
             SnapshotAndLog all = firstIndex == 0 ? open(group, null, extent) : null;
             if (all != null) {
                 return all;

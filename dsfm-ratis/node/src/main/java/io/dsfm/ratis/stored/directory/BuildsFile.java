@@ -1,6 +1,7 @@
 package io.dsfm.ratis.stored.directory;
 
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,11 +16,11 @@ import java.util.stream.Collectors;
  * <p>A build that replaces another of the same version is checked only against the log after the newest snapshot. No single
  * build may be able to execute the log from an earlier snapshot to its end, so a backup must not start there.
  *
- * <p>Threading: the starting thread writes the file. Any thread may read it.
+ * <p>Threading: the starting thread writes the file, and then the scrubber. Any thread may read it.
  */
 public final class BuildsFile {
     private static final String FILE = "builds";
-    private static final String REMEDY = "restart the node, which writes the file again";
+    private static final String REMEDY = "the node writes the file again";
 
     private record Line(int version, long build, long snapshotIndex) {
         static Line parse(String text) {
@@ -32,7 +33,13 @@ public final class BuildsFile {
         }
     }
 
-    private BuildsFile() {}
+    private final Path directory;
+    private final List<Line> lines;
+
+    private BuildsFile(Path directory, List<Line> lines) {
+        this.directory = directory;
+        this.lines = lines;
+    }
 
     /**
      * Records the builds of a starting node.
@@ -41,7 +48,7 @@ public final class BuildsFile {
      * @param version that of the newest snapshot
      * @param hasJarChanged whether that version's jar is known to have changed, for data from before this file existed
      */
-    public static void update(
+    public static BuildsFile update(
             Path directory, Map<Integer, Set<Long>> builds, int version, long snapshotIndex, boolean hasJarChanged)
             throws IOException {
         List<Line> earlier;
@@ -50,6 +57,7 @@ public final class BuildsFile {
             earlier = read(directory);
             replacesAnother = hasJarChanged || earlier.stream().anyMatch(line -> line.version() == version);
         } catch (DamagedDataException e) {
+            new DamagedFiles(directory).keepCopy(e.file());
             earlier = List.of();
             replacesAnother = true;
         }
@@ -64,19 +72,47 @@ public final class BuildsFile {
                 }
             }
         }
-        if (!lines.equals(earlier)) {
-            CheckedText.write(directory, FILE, lines.stream().map(Line::text).collect(Collectors.joining()));
+        BuildsFile file = new BuildsFile(directory, lines);
+        if (!file.isIntact()) {
+            file.write();
+        }
+        return file;
+    }
+
+    /** Rewrites the file if it is damaged or missing, and returns whether it was. */
+    public boolean repair() throws IOException {
+        if (isIntact()) {
+            return false;
+        }
+
+        new DamagedFiles(directory).keepCopy(directory.resolve(FILE));
+        write();
+        return true;
+    }
+
+    private boolean isIntact() throws IOException {
+        try {
+            return read(directory).equals(lines);
+        } catch (DamagedDataException e) {
+            return false;
         }
     }
 
-    /** Returns the index of the oldest snapshot after which one build of each version has executed all; 0 for the whole log. */
-    public static long reproducedAfter(Path directory) throws IOException {
+    private void write() throws IOException {
+        CheckedText.write(directory, FILE, lines.stream().map(Line::text).collect(Collectors.joining()));
+    }
+
+    /**
+     * Returns the index of the oldest snapshot after which one build of each version has executed all; 0 for the whole log. While
+     * the file is damaged, that is only known of the newest snapshot.
+     */
+    public static long reproducedAfter(Path directory, long newestSnapshotIndex) throws IOException {
         try {
             Map<Integer, Long> byVersion =
                     read(directory).stream().collect(Collectors.toMap(Line::version, Line::snapshotIndex, Math::min));
             return byVersion.values().stream().reduce(0L, Math::max);
         } catch (DamagedDataException e) {
-            throw new IOException(e.getMessage(), e);
+            return Math.max(0, newestSnapshotIndex);
         }
     }
 

@@ -37,8 +37,24 @@ final class BuildsFileTest {
         assertThat(start(10, Map.of(1, Set.of(100L)))).isEqualTo(10);
     }
 
+    @Test
+    void onlyTheNewestSnapshotCountsUntilARunningNodeHasRepairedTheFile() throws IOException {
+        start(10, Map.of(1, Set.of(100L)));
+        BuildsFile file = BuildsFile.update(data, Map.of(1, Set.of(101L)), 1, 20, false);
+        assertThat(file.repair()).isFalse();
+
+        Files.writeString(data.resolve("builds"), "damaged");
+        assertThat(BuildsFile.reproducedAfter(data, 30)).isEqualTo(30);
+        assertThat(file.repair()).isTrue();
+        assertThat(BuildsFile.reproducedAfter(data, 30)).isEqualTo(20);
+
+        Files.delete(data.resolve("builds"));
+        assertThat(file.repair()).isTrue();
+        assertThat(BuildsFile.reproducedAfter(data, 30)).isEqualTo(20);
+    }
+
     private long start(long snapshotIndex, Map<Integer, Set<Long>> builds) throws IOException {
         BuildsFile.update(data, builds, 1, snapshotIndex, false);
-        return BuildsFile.reproducedAfter(data);
+        return BuildsFile.reproducedAfter(data, snapshotIndex);
     }
 }
