@@ -9,9 +9,11 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
 /**
@@ -73,9 +75,17 @@ public record RestoredCalls(Path dataDirectory) {
                 + file() + ", offset=" + offset);
     }
 
-    /** Returns the log time of the oldest call; {@link Long#MAX_VALUE} if there is none. */
+    /**
+     * Returns the log time of the oldest call; {@link Long#MAX_VALUE} if there is none. If that call is damaged, returns the time of the
+     * restore, so that the file is still erased.
+     */
     public long oldestNanos() throws IOException {
-        List<RestoredCall> first = read(0, 1).getRestoredCallsList();
+        List<RestoredCall> first;
+        try {
+            first = read(0, 1).getRestoredCallsList();
+        } catch (IOException e) {
+            return Files.getLastModifiedTime(file()).to(TimeUnit.NANOSECONDS);
+        }
         return first.isEmpty()
                 ? Long.MAX_VALUE
                 : ResultCodec.timestampNanos(first.get(0).getResult().toByteArray());

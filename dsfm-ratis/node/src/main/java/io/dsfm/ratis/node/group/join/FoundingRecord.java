@@ -1,11 +1,9 @@
 package io.dsfm.ratis.node.group.join;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.peer.Claim;
+import io.dsfm.ratis.stored.directory.CommentChecksum;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -47,20 +45,21 @@ record FoundingRecord(long foundedMillis, Set<String> met) {
     /** Reads the record. A missing or damaged one counts as none, with which a node never gives way. */
     static FoundingRecord read(Path directory) {
         try {
-            List<String> lines = Files.readAllLines(directory.resolve(FILE), UTF_8);
+            String text = CommentChecksum.readText(directory.resolve(FILE));
+            CommentChecksum.check(text);
+            List<String> lines = text.lines().toList();
             return lines.size() < 2
                     ? NONE
                     : new FoundingRecord(Long.parseLong(lines.get(1)), Set.copyOf(lines.subList(2, lines.size())));
-        } catch (IOException | NumberFormatException e) {
+        } catch (IOException | IllegalArgumentException e) {
             return NONE;
         }
     }
 
+    /** Earlier versions skip exactly one line, so the checksum is the only comment. */
     void write(Path directory) throws IOException {
-        StringBuilder text =
-                new StringBuilder("# When this node bootstrapped its group, and the nodes that it has met.\n");
-        text.append(foundedMillis).append('\n');
+        StringBuilder text = new StringBuilder().append(foundedMillis).append('\n');
         met.forEach(node -> text.append(node).append('\n'));
-        DurableFile.write(directory, FILE, text.toString().getBytes(UTF_8));
+        DurableFile.write(directory, FILE, CommentChecksum.prepend(text.toString()));
     }
 }

@@ -1,15 +1,15 @@
 package io.dsfm.ratis.node.group.recovery;
 
 import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.MappedFiles;
 import io.dsfm.statemachine.Digest64;
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -43,24 +43,24 @@ final class AcknowledgedEntryFile {
         this.file = file;
     }
 
-    /** Returns the last entry recorded since boot, or null if there is none or it was recorded as unknown. */
+    /** Returns the last entry recorded since boot, or null if there is none, or it is unknown or damaged. */
     static @Nullable EntryId read(Path directory, byte[] bootId) throws IOException {
         Path path = directory.resolve(FILE);
-        if (bootId.length == 0 || !Files.exists(path) || Files.size(path) != FILE_BYTES) {
+        if (bootId.length == 0 || !Files.exists(path)) {
             return null;
         }
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            MappedByteBuffer file = channel.map(FileChannel.MapMode.READ_ONLY, 0, FILE_BYTES);
-            byte[] boot = new byte[BOOT_BYTES];
-            file.get(0, boot);
-            int newest = newestSlot(file);
-            boolean isKnown = Arrays.equals(boot, padded(bootId))
-                    && newest >= 0
-                    && file.getLong(slot(newest) + KIND_OFFSET) == KNOWN;
-            return isKnown
-                    ? new EntryId(file.getLong(slot(newest) + TERM_OFFSET), file.getLong(slot(newest) + INDEX_OFFSET))
-                    : null;
+        ByteBuffer file = ByteBuffer.wrap(DamagedFiles.readOrEmpty(path));
+        if (file.limit() != FILE_BYTES || isDamaged(file, slot(0)) || isDamaged(file, slot(1))) {
+            return null; // the other slot may be the older one, which is no upper bound
         }
+
+        int newest = newestSlot(file);
+        boolean isKnown = Arrays.equals(Arrays.copyOf(file.array(), BOOT_BYTES), padded(bootId))
+                && newest >= 0
+                && file.getLong(slot(newest) + KIND_OFFSET) == KNOWN;
+        return isKnown
+                ? new EntryId(file.getLong(slot(newest) + TERM_OFFSET), file.getLong(slot(newest) + INDEX_OFFSET))
+                : null;
     }
 
     /**
@@ -99,22 +99,29 @@ final class AcknowledgedEntryFile {
         VarHandle.fullFence();
     }
 
-    private static int newestSlot(MappedByteBuffer file) {
+    private static int newestSlot(ByteBuffer file) {
         int newest = -1;
         for (int i = 0; i < 2; i++) {
-            int at = slot(i);
-            long version = file.getLong(at);
-            long checksum = checksum(
-                    version,
-                    file.getLong(at + KIND_OFFSET),
-                    file.getLong(at + TERM_OFFSET),
-                    file.getLong(at + INDEX_OFFSET));
-            boolean isIntact = version > 0 && file.getLong(at + CHECKSUM_OFFSET) == checksum;
-            if (isIntact && (newest < 0 || version > file.getLong(slot(newest)))) {
+            if (isIntact(file, slot(i)) && (newest < 0 || file.getLong(slot(i)) > file.getLong(slot(newest)))) {
                 newest = i;
             }
         }
         return newest;
+    }
+
+    private static boolean isIntact(ByteBuffer file, int at) {
+        long version = file.getLong(at);
+        long checksum = checksum(
+                version,
+                file.getLong(at + KIND_OFFSET),
+                file.getLong(at + TERM_OFFSET),
+                file.getLong(at + INDEX_OFFSET));
+        return version > 0 && file.getLong(at + CHECKSUM_OFFSET) == checksum;
+    }
+
+    /** An interrupted write is no damage. It leaves the checksum 0, and its entry was never acknowledged. */
+    private static boolean isDamaged(ByteBuffer file, int at) {
+        return !isIntact(file, at) && file.getLong(at + CHECKSUM_OFFSET) != 0;
     }
 
     private static int slot(int i) {

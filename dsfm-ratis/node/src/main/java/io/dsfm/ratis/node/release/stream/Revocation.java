@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,7 @@ final class Revocation {
         Path file = directory.resolve(FILE);
         try {
             if (Files.exists(file)) {
-                ByteBuffer stored = ByteBuffer.wrap(Files.readAllBytes(file));
+                ByteBuffer stored = withoutChecksum(Files.readAllBytes(file));
                 do {
                     choices.add(new Decisions.Choice(
                             stored.getLong(), new Input.Checkpoint(stored.getLong(), stored.getLong())));
@@ -60,6 +61,24 @@ final class Revocation {
                     file,
                     e.toString());
         }
+    }
+
+    /** Earlier versions write no checksum, and ignore it. */
+    private static ByteBuffer withoutChecksum(byte[] bytes) throws IOException {
+        int length = bytes.length - bytes.length % CHOICE_BYTES;
+        boolean isIntact = length == bytes.length
+                || (length + Integer.BYTES == bytes.length
+                        && ByteBuffer.wrap(bytes).getInt(length) == checksum(bytes, length));
+        if (!isIntact) {
+            throw new IOException("checksum mismatch");
+        }
+        return ByteBuffer.wrap(bytes, 0, length);
+    }
+
+    private static int checksum(byte[] bytes, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
     }
 
     /** Returns the choices that this node has seen, newest first. */
@@ -76,12 +95,13 @@ final class Revocation {
     void onChosen(Decisions.Choice choice) {
         last = choice;
         choices.add(0, choice);
-        ByteBuffer stored = ByteBuffer.allocate(choices.size() * CHOICE_BYTES);
+        ByteBuffer stored = ByteBuffer.allocate(choices.size() * CHOICE_BYTES + Integer.BYTES);
         for (Decisions.Choice each : choices) {
             stored.putLong(each.index())
                     .putLong(each.chosen().sequence())
                     .putLong(each.chosen().chainDigest());
         }
+        stored.putInt(checksum(stored.array(), stored.position()));
         try {
             DurableFile.write(Files.createDirectories(directory), FILE, stored.array());
         } catch (IOException e) {

@@ -45,7 +45,14 @@ final class FoundingRecordTest {
         written.write(directory);
         assertThat(FoundingRecord.read(directory)).isEqualTo(written);
 
-        Files.writeString(directory.resolve("founded"), "#\nnonsense\n");
+        Path file = directory.resolve("founded");
+        Files.writeString(file, Files.readString(file).replace("\nb\n", "\nf\n"));
+        assertThat(FoundingRecord.read(directory)).isEqualTo(FoundingRecord.NONE);
+
+        Files.writeString(file, "# Written by version 1.1.\n1000\nb\nc\n");
+        assertThat(FoundingRecord.read(directory)).isEqualTo(written);
+
+        Files.writeString(file, "#\nnonsense\n");
         assertThat(FoundingRecord.read(directory)).isEqualTo(FoundingRecord.NONE);
     }
 

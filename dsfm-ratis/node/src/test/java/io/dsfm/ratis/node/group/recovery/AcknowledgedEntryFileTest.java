@@ -44,24 +44,28 @@ final class AcknowledgedEntryFileTest {
         AcknowledgedEntryFile record = AcknowledgedEntryFile.start(directory, new EntryId(1, 7), RUN);
         record.write(new EntryId(1, 8));
         record.write(new EntryId(1, 9));
-        for (int at = 0; at < 2; at++) {
-            damage(64 + 40 * at + 24);
-            EntryId read = AcknowledgedEntryFile.read(directory, RUN);
-            assertThat(read == null || read.index() == 8 || read.index() == 9).isTrue();
-            assertThat(at == 0 && read == null).isFalse();
-            if (at == 1) {
-                assertThat(read).isNull();
-            }
-        }
+        setChecksumOfNewestSlot(0);
+
+        assertThat(AcknowledgedEntryFile.read(directory, RUN)).isEqualTo(new EntryId(1, 8));
     }
 
-    private void damage(long offset) throws Exception {
+    @Test
+    void theOlderSlotDoesNotStandInForADamagedOne() throws Exception {
+        AcknowledgedEntryFile record = AcknowledgedEntryFile.start(directory, new EntryId(1, 7), RUN);
+        record.write(new EntryId(1, 8));
+        record.write(new EntryId(1, 9));
+
+        setChecksumOfNewestSlot(0x55);
+
+        assertThat(AcknowledgedEntryFile.read(directory, RUN)).isNull();
+    }
+
+    /** The fourth write goes to the first slot. */
+    private void setChecksumOfNewestSlot(long checksum) throws Exception {
         try (RandomAccessFile file =
                 new RandomAccessFile(directory.resolve("word-given").toFile(), "rw")) {
-            file.seek(offset);
-            long value = file.readLong();
-            file.seek(offset);
-            file.writeLong(value ^ 0x55);
+            file.seek(64 + 32);
+            file.writeLong(checksum);
         }
     }
 
