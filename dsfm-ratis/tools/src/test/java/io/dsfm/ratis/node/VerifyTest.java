@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.base.log.EntryId;
+import io.dsfm.ratis.raft.storage.SyncedEntryFile;
 import io.dsfm.ratis.stored.verify.DirectoryCheck;
 import io.dsfm.ratis.stored.verify.FileCheck;
 import io.dsfm.ratis.stored.verify.Finding;
@@ -114,6 +116,13 @@ final class VerifyTest extends ReplayedGroup {
         Path vote = first(data, "raft-meta");
         Path results = first(data, ".*\\.results");
         Path copy = directory.resolve("copy");
+
+        SyncedEntryFile synced = new SyncedEntryFile(directory.resolve("n2"));
+        long lostIndex = synced.syncedIndex() + 1;
+        synced.resetTo(new EntryId(1, lostIndex));
+        assertThat(damage("n2"))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.what()).contains(lostIndex + " are missing", "log-synced"));
 
         copy(data, copy);
         Files.delete(vote);

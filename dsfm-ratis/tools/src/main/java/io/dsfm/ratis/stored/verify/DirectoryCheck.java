@@ -9,6 +9,7 @@ import io.dsfm.ratis.raft.segment.SegmentSurvey;
 import io.dsfm.ratis.raft.storage.DamagedLogException;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
+import io.dsfm.ratis.raft.storage.SyncedEntryFile;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
@@ -177,6 +178,8 @@ public final class DirectoryCheck {
         }
         // read before the log, which may grow meanwhile
         Optional<NewestResult> newest = NewestResult.in(directory.resolve("stream"));
+        // An earlier version writes neither the join state's checksum nor this record.
+        long syncedIndex = JoinStateFile.isIntact(directory) ? new SyncedEntryFile(directory).syncedIndex() : -1;
         SegmentSurvey log = SegmentSurvey.of(segments, snapshots.newestIndex());
         log.damage().forEach(found -> damage.add(new Finding(found, resyncRemedy())));
         long reached = Math.max(log.lastIndex(), snapshots.newestIndex());
@@ -186,12 +189,19 @@ public final class DirectoryCheck {
                             + newest.get().index()
                             + " are missing at the end of the log, although their results were released)",
                     isSingleNode() ? resyncRemedy() : "start the node: it fetches them from the leader"));
+        } else if (log.damage().isEmpty() && syncedIndex > reached) {
+            damage.add(new Finding(
+                    segments + " (entries " + (reached + 1) + " to " + syncedIndex
+                            + " are missing at the end of the log, although they were stored, according to the file"
+                            + " 'log-synced')",
+                    resyncRemedy()));
         }
         String remedy = log.damage().isEmpty() ? snapshotRemedy(snapshots) : resyncRemedy();
         snapshots.damaged().forEach(found -> damage.add(new Finding(found, remedy)));
         parts.add("snapshots: " + snapshots.describe());
         if (log.lastIndex() >= 0) {
-            parts.add("log: " + (log.damage().isEmpty() ? "intact" : "readable") + " through entry " + log.lastIndex()
+            boolean isIntact = log.damage().isEmpty() && syncedIndex <= reached;
+            parts.add("log: " + (isIntact ? "intact" : "readable") + " through entry " + log.lastIndex()
                     + (log.tornWrite() == null
                             ? ""
                             : ", followed by an incomplete write: either the node is running, or it lost power and will"
