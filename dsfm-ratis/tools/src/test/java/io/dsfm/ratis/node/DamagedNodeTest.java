@@ -6,19 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.ratis.application.jar.LedgerRelease;
 import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.ResultStream;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.proto.MemberAction;
+import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.backup.BackupDownload;
+import io.dsfm.ratis.stored.backup.ByteRate;
 import io.dsfm.ratis.stored.verify.DirectoryCheck;
 import io.dsfm.ratis.support.disk.DamagedFiles;
 import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.ratis.support.disk.Scrubber;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,6 +34,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,12 +52,51 @@ final class DamagedNodeTest extends VersionedGroup {
         IDENTITY,
         MEMBERSHIP,
         MEMBERS,
+        /** After a membership change, and without its entry in the log. */
+        RAFT_CONFIGURATION,
         NEWEST_SNAPSHOT,
         ALL_SNAPSHOTS,
         SNAPSHOT_HEADERS,
         RESULTS,
-        JAR
+        JAR,
+        /** All of {@link DamagedNodeTest#OPTIONAL_FILES} at once. Those that the node has not written get nonsense. */
+        OPTIONAL,
+        /** The same files, deleted if the node is running, and otherwise emptied. */
+        OPTIONAL_LOST
     }
+
+    /** Relative to the data directory, in which {@code GROUP} stands for Ratis's directory. */
+    private static final List<String> OPTIONAL_FILES = List.of(
+            "builds",
+            "dsfm.lock",
+            "founded",
+            "last-calls",
+            "log-synced",
+            "peers-with-keys",
+            "permitted-methods",
+            "restored-calls",
+            "staged-jar",
+            "stopped-in-order",
+            "versions",
+            "vote-given",
+            "word-given",
+            "stream/incomplete",
+            "stream/last-choice",
+            "stream/unchecked",
+            "GROUP/compacted-terms",
+            "GROUP/in_use.lock",
+            "GROUP/skipped-inputs",
+            "GROUP/slow-calls");
+
+    private static final Pattern OTHER_FILES = Pattern.compile(String.join(
+            "|",
+            // The other kinds.
+            "GROUP/current/(log_.*|raft-meta|raft-meta\\.conf)|GROUP/sm/snapshot\\.[0-9_]+",
+            "dsfm\\.properties|membership|members|stream/\\d+\\.results|jars/.*|peers-with-keys-\\d+",
+            // A start reads none of these.
+            "damaged/.*|GROUP/tmp/.*|GROUP/sm/.*\\.md5|.*\\.(new|tmp)",
+            // Local snapshots and the disk engine have their own tests.
+            "GROUP/local/.*|GROUP/portable-failed|engine-directories|dsfm-.*"));
 
     private TestGroup group;
     private GroupClient client;
@@ -69,6 +117,9 @@ final class DamagedNodeTest extends VersionedGroup {
             if (kind == Kind.JAR) {
                 DeployTest.deploy(group, LedgerRelease.make(directory.resolve("2.jar"), 2, "any"));
             }
+            if (kind == Kind.RAFT_CONFIGURATION) {
+                changeMembers();
+            }
             for (boolean isRunning : List.of(true, false)) {
                 String leader = group.awaitLeader();
                 damageAndAwaitRepair(kind, group.othersThan(leader).get(0), isRunning);
@@ -76,6 +127,20 @@ final class DamagedNodeTest extends VersionedGroup {
             }
             assertThatAllResultsCanBeRead();
         }
+        assertThatEveryFileHasAKind();
+    }
+
+    /** A new address is the cheapest change. */
+    private void changeMembers() throws Exception {
+        String node = group.othersThan(group.awaitLeader()).get(0);
+        group.stop(node);
+        HostPort address = group.move(node);
+        group.start(node);
+        group.change(MemberRequest.newBuilder()
+                .setAction(MemberAction.SET_MEMBER)
+                .setNode(node)
+                .setRaftAddress(address.toString())
+                .build());
     }
 
     private void damageAndAwaitRepair(Kind kind, String node, boolean isRunning) throws Exception {
@@ -93,7 +158,11 @@ final class DamagedNodeTest extends VersionedGroup {
         if (!isRunning) {
             group.stop(node);
         }
-        damage(kind, directory.resolve(node));
+        if (kind == Kind.OPTIONAL || kind == Kind.OPTIONAL_LOST) {
+            damageOptionalFiles(kind, directory.resolve(node), isRunning);
+        } else {
+            damage(kind, directory.resolve(node));
+        }
         serve();
         if (!isRunning) {
             group.start(node);
@@ -102,8 +171,14 @@ final class DamagedNodeTest extends VersionedGroup {
         scrubber.scrubNow();
         serve();
 
-        eventually(name + " is set aside", () -> setAside.count() > findings);
+        // Only a start reads Ratis's configuration, and an election may replace it before that.
+        if (kind != Kind.RAFT_CONFIGURATION || !isRunning) {
+            eventually(name + " is set aside", () -> setAside.count() > findings);
+        }
         awaitHealth(name, node);
+        if (kind == Kind.OPTIONAL || kind == Kind.OPTIONAL_LOST) {
+            assertThatABackupWorks(node);
+        }
         group.stop(node);
         group.start(node);
         awaitHealth(name + ", after a restart,", node);
@@ -113,7 +188,7 @@ final class DamagedNodeTest extends VersionedGroup {
         serve();
         switch (kind) {
             case NEWEST_SNAPSHOT, RESULTS -> group.node(node).snapshot().join();
-            case ALL_SNAPSHOTS, SNAPSHOT_HEADERS -> group.compact(node);
+            case ALL_SNAPSHOTS, SNAPSHOT_HEADERS, RAFT_CONFIGURATION -> group.compact(node);
             default -> {}
         }
         serve();
@@ -135,6 +210,8 @@ final class DamagedNodeTest extends VersionedGroup {
             case IDENTITY -> List.of(data.resolve("dsfm.properties"));
             case MEMBERSHIP -> List.of(data.resolve("membership"));
             case MEMBERS -> List.of(data.resolve("members"));
+            case RAFT_CONFIGURATION -> List.of(raft.segments().resolve("raft-meta.conf"));
+            case OPTIONAL, OPTIONAL_LOST -> throw new IllegalArgumentException(kind.name());
             case NEWEST_SNAPSHOT -> snapshots.subList(0, 1);
             case ALL_SNAPSHOTS, SNAPSHOT_HEADERS -> snapshots;
             case RESULTS -> List.of(Collections.min(FileTree.list(data.resolve("stream"), "*.results")));
@@ -150,16 +227,37 @@ final class DamagedNodeTest extends VersionedGroup {
         }
     }
 
+    private static void damageOptionalFiles(Kind kind, Path data, boolean isRunning) throws IOException {
+        Set<Path> files = new TreeSet<>(FileTree.list(data, "peers-with-keys-*[0-9]"));
+        OPTIONAL_FILES.forEach(name -> files.add(data.resolve(name.replace("GROUP", groupDirectory(data)))));
+        for (Path file : files) {
+            if (kind == Kind.OPTIONAL_LOST && isRunning) {
+                Files.deleteIfExists(file);
+            } else if (kind == Kind.OPTIONAL_LOST) {
+                Files.write(file, new byte[0]);
+            } else if (file.toFile().length() == 0) {
+                Files.writeString(file, "nonsense");
+            } else {
+                flip(file, kind);
+            }
+        }
+    }
+
+    private static String groupDirectory(Path data) {
+        return data.relativize(RaftDirectory.of(data, "test").path()).toString();
+    }
+
     /** Flips a bit, by default in the middle of what precedes the preallocated zeros. A vote has only a comment there. */
     private static void flip(Path file, Kind kind) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int end = bytes.length;
-        while (bytes[end - 1] == 0) {
+        while (end > 0 && bytes[end - 1] == 0) {
             end--;
         }
         int at = switch (kind) {
             case SNAPSHOT_HEADERS -> 0;
             case VOTE -> new String(bytes, StandardCharsets.US_ASCII).indexOf("term=");
+            case RAFT_CONFIGURATION -> new String(bytes, StandardCharsets.US_ASCII).indexOf("n2") + 1;
             default -> end / 2;
         };
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
@@ -189,6 +287,26 @@ final class DamagedNodeTest extends VersionedGroup {
             return DirectoryCheck.of(directory.resolve(node)).damage().isEmpty();
         } catch (IOException | ConfigException | DamagedDataException e) {
             return false;
+        }
+    }
+
+    private void assertThatABackupWorks(String node) throws Exception {
+        HostPort address = group.config(node).self().clientAddress();
+        try (NodeClient source = NodeClient.connect(address, "test", TestGroup.TIMEOUT);
+                InputStream backup = new BackupDownload(source, source.backup(0, true), ByteRate.UNLIMITED)) {
+            assertThat(backup.readAllBytes()).isNotEmpty();
+        }
+    }
+
+    private void assertThatEveryFileHasAKind() throws IOException {
+        for (String node : List.of("n1", "n2", "n3")) {
+            Path data = directory.resolve(node);
+            assertThat(FileTree.files(data))
+                    .map(file -> data.relativize(file).toString().replace(groupDirectory(data), "GROUP"))
+                    .filteredOn(name -> !OPTIONAL_FILES.contains(name)
+                            && !OTHER_FILES.matcher(name).matches())
+                    .as("files that no kind damages")
+                    .isEmpty();
         }
     }
 
