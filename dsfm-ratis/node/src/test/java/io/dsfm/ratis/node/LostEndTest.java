@@ -116,7 +116,8 @@ final class LostEndTest {
             Files.write(segments.get(1), kept);
             Path vote = segments.get(0).resolveSibling("raft-meta");
             byte[] voted = Files.readAllBytes(vote);
-            for (String damaged : List.of("term=\nvotedFor=n1\n", "torm=7\n")) {
+            for (String damaged :
+                    List.of("term=\nvotedFor=n1\n", "torm=7\n", "term=1\nvotedFob=n1\n", "term=-1\nvotedFor=\n")) {
                 Files.writeString(vote, damaged);
                 assertRefused(group, "raft-meta (the node's term and vote)");
             }

@@ -43,11 +43,19 @@ public record StoredVote(long term, String candidate) {
         try {
             ByteBuffer bytes = ByteBuffer.wrap(DamagedFiles.readOrEmpty(file));
             values.load(new StringReader(UTF_8.newDecoder().decode(bytes).toString()));
-            return new StoredVote(
-                    Long.parseLong(values.getProperty(TERM, "none")), values.getProperty(CANDIDATE, NO_VOTE));
+            long term = Long.parseLong(values.getProperty(TERM, "none"));
+            String candidate = values.getProperty(CANDIDATE);
+            if (term < 0 || candidate == null) {
+                throw damaged(file, values);
+            }
+            return new StoredVote(term, candidate);
         } catch (CharacterCodingException | IllegalArgumentException e) {
-            throw new DamagedLogException(file + " (the node's term and vote) is damaged: found=" + values);
+            throw damaged(file, values);
         }
+    }
+
+    private static DamagedLogException damaged(Path file, Properties values) {
+        return new DamagedLogException(file + " (the node's term and vote) is damaged: found=" + values);
     }
 
     /** Like {@link #read}, but returns null if the file is missing or malformed. */

@@ -25,7 +25,7 @@ final class JoinStateLoaderTest {
     @BeforeEach
     void voted() throws Exception {
         current = Files.createDirectories(directory.resolve("raft/group/current"));
-        Files.writeString(current.resolve("raft-meta"), "term=1");
+        Files.writeString(current.resolve("raft-meta"), "term=1\nvotedFor=\n");
     }
 
     @Test
