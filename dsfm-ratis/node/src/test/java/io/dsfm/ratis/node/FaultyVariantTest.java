@@ -54,8 +54,11 @@ final class FaultyVariantTest {
     private GroupClient client;
 
     private void start(String policy, String layout) throws Exception {
-        group = new TestGroup(directory, layout.split(" "))
-                .with(bugs.catalog())
+        start(new TestGroup(directory, layout.split(" ")), policy);
+    }
+
+    private void start(TestGroup nodes, String policy) throws Exception {
+        group = nodes.with(bugs.catalog())
                 .with(new NodeConfig.Arbitration(
                         policy, NodeConfig.Dispute.HALT, Duration.ofSeconds(1), DIGEST_INTERVAL))
                 .start();
@@ -318,6 +321,20 @@ final class FaultyVariantTest {
         eventually(
                 "the former leader says why it does not serve",
                 () -> group.status("n1").getWaitReason().equals("execution_stalled"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HANGS", "THROWS"})
+    void aNodeThatIsStuckOutsideAnInputPassesOnTheLongestLog(Symptom symptom) throws Exception {
+        start(new TestGroup(directory, "a", "b", "c").withElectionMax(Duration.ofSeconds(1)), "earliest");
+        group.isolate("n3");
+        bugs.plant("b", "mark", symptom);
+        long released = submit("second");
+        group.stop("n1");
+
+        group.heal();
+
+        assertThat(submit("third")).isEqualTo(released + 1);
     }
 
     @ParameterizedTest

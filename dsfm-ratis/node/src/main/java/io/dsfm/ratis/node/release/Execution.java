@@ -361,6 +361,13 @@ public final class Execution implements InstanceListener {
         }
     }
 
+    /** Whether no instance can continue with the log, because of a hang or a failure in any method. Call it periodically. */
+    public boolean isStuck() {
+        boolean hasFault =
+                instances.stream().anyMatch(instance -> instance.faults().current() != null);
+        return isHung() || isStalled() || (hasFault && !isFit());
+    }
+
     /** Returns the input or timer in which the node hangs, has thrown or has crashed, or null if an instance can continue. */
     public @Nullable MachineCall stuckCall() {
         if (isFit() && !isStalled()) {

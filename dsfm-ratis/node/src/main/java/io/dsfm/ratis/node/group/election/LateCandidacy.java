@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>One that is stuck in a call after the last checkpoint. It campaigns as soon as it has compared that checkpoint.
- *   <li>One that contradicts a checkpoint, or is stuck before one. If no other node wins, it becomes a
- *       <i>caretaker</i>, which serves nothing.
+ *   <li>One that contradicts a checkpoint, or is stuck before one or outside a call, for example in a migration. If
+ *       no other node wins, it becomes a <i>caretaker</i>, which serves nothing.
  * </ul>
  *
  * <p>Safety does not depend on this class: no leader adds a result before it has computed those of all checkpoints.
@@ -51,17 +51,18 @@ final class LateCandidacy {
 
     void onTick(boolean hasLeader, Duration electionTimeout) {
         long nowNanos = System.nanoTime();
-        MachineCall stuck = execution.feed().isOpen() ? execution.stuckCall() : null;
-        if (hasLeader || (stuck == null && !isContradicting())) {
+        boolean isStuck = execution.feed().isOpen() && execution.isStuck();
+        MachineCall call = isStuck ? execution.stuckCall() : null;
+        boolean isContradicting = isContradicting();
+        boolean isTroubled = isStuck || isContradicting;
+        if (hasLeader || !isTroubled) {
             untroubledNanos = nowNanos;
         }
         boolean isOverdue = nowNanos - untroubledNanos > ELECTION_TIMEOUTS * electionTimeout.toNanos();
-        if (isContradicting()) {
-            allowed = isOverdue ? log.lastEntry() : null;
-        } else if (stuck == null) {
-            allowed = null;
+        if (call != null && !isContradicting) {
+            allowIfUnreleased(call, log.lastEntry(), isOverdue);
         } else {
-            allowIfUnreleased(stuck, log.lastEntry(), isOverdue);
+            allowed = isOverdue ? log.lastEntry() : null;
         }
     }
 
