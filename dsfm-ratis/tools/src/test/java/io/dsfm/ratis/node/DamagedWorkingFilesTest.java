@@ -153,7 +153,9 @@ final class DamagedWorkingFilesTest {
 
     private void awaitReason(String node, String text) {
         Readiness readiness = group.node(node).parts().readiness();
-        eventually(node + " is not ready: " + text, () -> readiness.ready().reason().contains(text));
+        eventually(
+                node + " is not ready: " + text,
+                () -> readiness.ready().reason().contains(text));
         assertThat(readiness.ready().isHealthy()).isFalse();
     }
 
@@ -205,7 +207,9 @@ final class DamagedWorkingFilesTest {
     private void takeLocalSnapshot(String node) {
         try (NodeClient admin =
                 NodeClient.connect(group.config(node).self().clientAddress(), "test", null, TestGroup.TIMEOUT)) {
-            eventually(node + " has a local snapshot", () -> admin.snapshot(true).join().getLocal());
+            eventually(
+                    node + " has a local snapshot",
+                    () -> admin.snapshot(true).join().getLocal());
         }
     }
 
@@ -241,7 +245,8 @@ final class DamagedWorkingFilesTest {
     }
 
     private Account account(long id) throws IOException {
-        byte[] query = call("GetAccount", GetAccountRequest.newBuilder().setId(id).build());
+        byte[] query =
+                call("GetAccount", GetAccountRequest.newBuilder().setId(id).build());
         return Account.parseFrom(
                 Reply.decode(ByteBuffer.wrap(client.query(query).join())).response());
     }

@@ -262,6 +262,7 @@ public final class VersionArchive {
     private void write(VersionHistory history) throws IOException {
         byte[] body = history.toByteArray();
         ByteBuffer content = ByteBuffer.allocate(body.length + Integer.BYTES).put(body);
-        DurableFile.write(directory, FILE, content.putInt(crc(body, body.length)).array());
+        DurableFile.write(
+                directory, FILE, content.putInt(crc(body, body.length)).array());
     }
 }
