@@ -68,9 +68,7 @@ record CheckedData(
 
         LogRecovery.Outcome log = RaftStarter.prepare(config, directory, synced);
         LogDamage logDamage = log.damage();
-        if (logDamage == null) {
-            new ConfigurationFile(raft, members.index(), members.voters(), members.observers()).repair();
-        }
+        new ConfigurationFile(raft, members.index(), members.voters(), members.observers()).repair(logDamage != null);
 
         long cutIndex = logDamage == null ? LogDamage.NO_CUT : logDamage.cutIndex();
         LogFiles logFiles = new LogFiles(synced, raft.damagedFiles(), cutIndex);

@@ -231,6 +231,10 @@ final class NodeEvents implements RaftListener, Execution.Listener {
         int version;
         try {
             version = SnapshotFile.versionOf(snapshot.file());
+            int recorded = snapshotParts.dataVersion().recordedVersion();
+            if (version != recorded && !SnapshotFile.isIntact(snapshot.file())) {
+                version = recorded; // the damage may be in that field
+            }
         } catch (IOException e) {
             version = VersionSpans.UNKNOWN; // the restore reports an unreadable file
         }

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import static io.dsfm.ratis.node.LedgerMachine.input;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -91,6 +92,24 @@ final class DamagedLogTest {
             group.start(victim);
             assertHealthy(group, victim);
             assertThat(damaged(victim).files()).extracting(Path::getFileName).contains(segment.getFileName());
+        }
+    }
+
+    @Test
+    void aDamagedConfigurationIsReplacedAlthoughTheLogIsDamagedToo() throws Exception {
+        try (TestGroup group = start("plain", "plain", "plain")) {
+            String victim = group.othersThan(group.awaitLeader()).get(0);
+            submit(group, 200);
+            group.awaitCaughtUp();
+            group.stop(victim);
+            Path segment = segments(group, victim).get(1);
+            Path configuration = segment.resolveSibling("raft-meta.conf");
+            flip(segment);
+            flip(configuration, Files.readString(configuration, ISO_8859_1).indexOf("n2"));
+
+            group.start(victim);
+
+            assertHealthy(group, victim);
         }
     }
 

@@ -194,6 +194,9 @@ final class DamagedNodeTest extends VersionedGroup {
         serve();
         group.digestsAt(sequence);
         group.awaitCaughtUp();
+        if (kind == Kind.RAFT_CONFIGURATION) {
+            group.node(node).parts().scrubber().scrubNow(); // stores the index of the last election's entry
+        }
     }
 
     private static void damage(Kind kind, Path data) throws IOException {

@@ -16,6 +16,7 @@ record CrashReport(long pid, long startMillis) {
     /** Looks in the working directory, and where the JVM writes if that is read-only. */
     boolean exists() {
         String name = "hs_err_pid" + pid + ".log";
-        return new File(name).lastModified() >= startMillis || new File("/tmp", name).lastModified() >= startMillis;
+        long writtenMillis = Math.max(new File(name).lastModified(), new File("/tmp", name).lastModified());
+        return writtenMillis > 0 && writtenMillis >= startMillis; // 0 if there is none
     }
 }

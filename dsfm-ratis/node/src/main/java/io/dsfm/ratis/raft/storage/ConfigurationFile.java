@@ -7,6 +7,7 @@ import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.SegmentFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.support.disk.DamagedFiles;
+import io.dsfm.ratis.support.disk.DiskFault;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -49,20 +50,24 @@ public record ConfigurationFile(RaftDirectory group, long membersIndex, List<Mem
                     entry.getIndex(),
                     members(configuration.getPeersList()),
                     members(configuration.getListenersList()));
-        } catch (IllegalArgumentException e) {
-            return null; // it has no client addresses, or a damaged address
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            return null; // it has no client addresses, or a damaged address or id
         }
     }
 
-    /** Replaces a damaged or missing file, given the stored members. The log must be intact. */
-    public void repair() throws IOException {
+    /**
+     * Replaces a damaged or missing file, given the stored members.
+     *
+     * @param isLogDamaged whether the log may have lost the file's entry
+     */
+    public void repair(boolean isLogDamaged) throws IOException {
         Path file = group.segments().resolve(FILE);
         LogEntryProto entry = readEntry(group);
-        if (entry != null && isPlausible(entry)) {
+        if (entry != null && isPlausible(entry, isLogDamaged)) {
             return;
         }
 
-        if (isMembersEntryCompacted()) {
+        if (isMembersEntryInSnapshot()) { // Ratis will not apply it again
             group.damagedFiles().keepCopy(file);
             LogEntryProto rebuilt = LogEntryProto.newBuilder()
                     .setIndex(membersIndex)
@@ -79,27 +84,35 @@ public record ConfigurationFile(RaftDirectory group, long membersIndex, List<Mem
         try {
             LogEntryProto entry = LogEntryProto.parseFrom(
                     DamagedFiles.readOrEmpty(group.segments().resolve(FILE)));
-            return entry.getConfigurationEntry().getPeersCount() == 0 ? null : entry;
+            // With a damaged length, the last peers parse as unknown fields.
+            boolean isWhole = entry.getConfigurationEntry().getPeersCount() > 0
+                    && entry.getUnknownFields().asMap().isEmpty();
+            return isWhole ? entry : null;
         } catch (NoSuchFileException | InvalidProtocolBufferException e) {
             return null;
         }
     }
 
-    private boolean isPlausible(LogEntryProto entry) throws IOException {
+    private boolean isPlausible(LogEntryProto entry, boolean isLogDamaged) throws IOException {
         LogEntryProto original = findInLog(entry.getIndex());
         if (original != null && original.getTerm() == entry.getTerm()) {
             return isSame(original.getConfigurationEntry(), entry.getConfigurationEntry());
         }
         boolean isOfTransfer = entry.getTerm() == 0; // it arrives with a snapshot's first chunk, or was rebuilt
-        return (isOfTransfer || entry.getIndex() <= group.newestSnapshot().index())
+        return (isOfTransfer
+                        || isLogDamaged
+                        || entry.getIndex() <= group.newestSnapshot().index())
                 && matchesMembers(entry.getIndex(), entry.getConfigurationEntry());
     }
 
-    private boolean isMembersEntryCompacted() throws IOException {
+    private boolean isMembersEntryInSnapshot() throws IOException {
         return membersIndex != 0
                 && membersIndex <= group.newestSnapshot().index()
-                && Files.isDirectory(group.segments())
-                && findInLog(membersIndex) == null;
+                && Files.isDirectory(group.segments());
+    }
+
+    private boolean isMembersEntryCompacted() throws IOException {
+        return isMembersEntryInSnapshot() && findInLog(membersIndex) == null;
     }
 
     private @Nullable LogEntryProto findInLog(long index) throws IOException {
@@ -115,7 +128,12 @@ public record ConfigurationFile(RaftDirectory group, long membersIndex, List<Mem
                     return entry.index() < index;
                 });
             } catch (DamagedDataException | DamagedSegmentException e) {
-                throw new IOException("a log segment became unreadable during startup: file=" + segment.path(), e);
+                return null; // log recovery has reported it
+            } catch (IOException e) {
+                if (DiskFault.isEnvironmental(e)) {
+                    throw e;
+                }
+                return null;
             }
         }
         return found[0];
@@ -133,6 +151,9 @@ public record ConfigurationFile(RaftDirectory group, long membersIndex, List<Mem
 
         boolean isChanged =
                 peers.stream().anyMatch(peer -> !peer.getClientAddress().isEmpty());
+        if (isChanged && !areWellFormed(peers)) {
+            return false;
+        }
         if (membersIndex == 0) {
             return isChanged
                     || (configuration.getOldPeersCount() == 0
@@ -145,9 +166,23 @@ public record ConfigurationFile(RaftDirectory group, long membersIndex, List<Mem
         return index > membersIndex || !isMembersEntryCompacted();
     }
 
+    private static boolean areWellFormed(Set<RaftPeerProto> peers) {
+        try {
+            return !members(peers.stream()
+                            .filter(peer -> !peer.getClientAddress().isEmpty())
+                            .toList())
+                    .isEmpty();
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            return false;
+        }
+    }
+
+    /** Only a membership change sets a priority. */
     private static boolean areAmong(List<RaftPeerProto> peers, List<Member> members) {
         List<String> ids = members.stream().map(Member::node).toList();
-        return peers.stream().allMatch(peer -> ids.contains(peer.getId().toStringUtf8()));
+        return peers.stream()
+                .allMatch(peer ->
+                        peer.getPriority() == 0 && ids.contains(peer.getId().toStringUtf8()));
     }
 
     /** Ignores the order of the peers. */

@@ -51,6 +51,9 @@ import org.slf4j.event.Level;
 public final class EngineDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(EngineDirectories.class);
     private static final String FILE = "engine-directories";
+    /** Replaces a byte that is not UTF-8. In another locale, no path can have it. */
+    private static final char MALFORMED = '\uFFFD';
+
     private static final String SETTING = "directory";
     private static final Duration RETENTION_MAX = Duration.ofDays(7);
     private static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
@@ -242,6 +245,7 @@ public final class EngineDirectories {
             return new String(Files.readAllBytes(dataDirectory.resolve(FILE)), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> line.matches("\\P{Cntrl}+" + EngineDirectory.PREFIX + "[0-9a-f-]{36}"))
+                    .filter(line -> line.indexOf(MALFORMED) < 0)
                     .map(Path::of)
                     .toList();
         } catch (NoSuchFileException e) {

@@ -47,10 +47,11 @@ record FoundingRecord(long foundedMillis, Set<String> met) {
         try {
             String text = CommentChecksum.readText(directory.resolve(FILE));
             CommentChecksum.check(text);
-            List<String> lines = text.lines().toList();
-            return lines.size() < 2
+            List<String> lines =
+                    text.lines().filter(line -> !line.startsWith("#")).toList();
+            return lines.isEmpty()
                     ? NONE
-                    : new FoundingRecord(Long.parseLong(lines.get(1)), Set.copyOf(lines.subList(2, lines.size())));
+                    : new FoundingRecord(Long.parseLong(lines.get(0)), Set.copyOf(lines.subList(1, lines.size())));
         } catch (IOException | IllegalArgumentException e) {
             return NONE;
         }

@@ -548,7 +548,7 @@ public final class JoinCoordinator {
         if (otherMembers != null && state.status() == JoinStatus.JOINING) {
             return "node " + node + " has incomplete data, and the voters of group " + group
                     + " have changed (reported by " + otherMembers + "): list them in its configuration as"
-                    + " 'dsfm member list' shows them, and restart it";
+                    + " 'dsfm member list' shows them, and restart it; if its own role has changed, move its data directory aside";
         }
         if (otherMembers != null) {
             return "node " + node + " has no data, and its configuration does not list the voters of group " + group

@@ -76,7 +76,7 @@ public final class MemberListFile {
     private static boolean hasBeenMember(Path directory) throws IOException {
         try {
             return JoinStateFile.find(directory)
-                    .filter(state -> state.status() == JoinStatus.FULL)
+                    .filter(state -> state.status() == JoinStatus.FULL && state.admittedAt() == null)
                     .isPresent();
         } catch (IllegalArgumentException e) {
             return false; // the node rejoins, which checks the voters

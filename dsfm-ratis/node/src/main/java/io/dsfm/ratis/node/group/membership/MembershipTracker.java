@@ -59,7 +59,10 @@ public final class MembershipTracker {
     /** Nodes that this node has tried to add and that are not members. */
     private final Set<String> tried = new HashSet<>();
 
-    private @Nullable MemberList stored;
+    /** Orders the writes of the members' file. The scrubber takes only this lock, so a hung disk does not block the tick thread. */
+    private final Object fileLock = new Object();
+    /** The members in the file, with their latest index. */
+    private volatile @Nullable MemberList stored;
     /** Whether the log has listed this node as a member during this run, even if a later entry removes it. */
     private boolean isKnownAsMember;
 
@@ -248,42 +251,49 @@ public final class MembershipTracker {
         return !isCounting;
     }
 
-    /** Rewrites the members' file if it is damaged or missing, and returns whether it was. */
+    /**
+     * Rewrites the members' file if it is damaged or missing, and returns whether it was. Also stores a new index of the same
+     * members, which lets a start check Ratis's copy of that entry.
+     */
     public boolean repairFile() throws IOException {
-        if (isFileIntact()) {
-            return false; // without the lock, which the tick thread needs even while the disk hangs
-        }
-
-        synchronized (this) {
-            if (stored == null || isFileIntact()) {
+        synchronized (fileLock) {
+            MemberList current = stored;
+            MemberList found = readIfIntact();
+            if (current == null || (found != null && found.index() >= current.index())) {
                 return false;
             }
-            new DamagedFiles(directory).keepCopy(directory.resolve(DataDirectory.MEMBERS_FILE));
+            if (found == null) {
+                new DamagedFiles(directory).keepCopy(directory.resolve(DataDirectory.MEMBERS_FILE));
+            }
             try {
-                MemberListFile.write(directory, stored);
+                MemberListFile.write(directory, current);
             } catch (DamagedDataException e) {
                 throw new IOException(e.getMessage(), e);
             }
+            return found == null;
         }
-        return true;
     }
 
-    private boolean isFileIntact() throws IOException {
+    private @Nullable MemberList readIfIntact() throws IOException {
         try {
-            return MemberListFile.read(directory) != null;
+            return MemberListFile.read(directory);
         } catch (DamagedDataException e) {
-            return false;
+            return null;
         }
     }
 
-    /** Also stores a new index of the same members. Only that index lets a start check Ratis's copy of the entry. */
+    /** Every leader appends the same members again. That index is left to {@link #repairFile}, so that a failover waits for no fsync. */
     private void persist(MemberList list) {
-        if (stored != null && stored.hasMembersOf(list) && stored.index() >= list.index()) {
+        MemberList before = stored;
+        if (before != null && before.hasMembersOf(list)) {
+            stored = list.index() > before.index() ? list : before;
             return;
         }
         try {
-            MemberListFile.write(directory, list);
-            stored = list;
+            synchronized (fileLock) {
+                MemberListFile.write(directory, list);
+                stored = list;
+            }
         } catch (IOException | DamagedDataException e) {
             // Not fatal: without the file, the next start uses the configuration until it has read the log.
             String what = "could not persist the group's members, will retry";

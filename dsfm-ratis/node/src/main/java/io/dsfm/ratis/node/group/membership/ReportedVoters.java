@@ -62,7 +62,7 @@ public final class ReportedVoters {
         }
     }
 
-    /** Never matches a change in progress, which has two quorums. */
+    /** Of the changes in progress, this matches only a removal, and yields the old voters. */
     private @Nullable MemberList find(MembershipVersion version) {
         Map<String, Member> byId = new TreeMap<>();
         members.allKnown()

@@ -45,7 +45,7 @@ final class StoredMembersTest {
         Files.createDirectories(raft.segments());
         Files.createFile(Files.createDirectories(raft.snapshots()).resolve("snapshot.1_9"));
         copy = new ConfigurationFile(raft, MEMBERS.index(), MEMBERS.voters(), MEMBERS.observers());
-        copy.repair();
+        copy.repair(false);
     }
 
     @Test
@@ -58,7 +58,7 @@ final class StoredMembersTest {
             damaged[at] ^= (byte) (1 << (at % Byte.SIZE));
             Files.write(file, damaged);
 
-            copy.repair();
+            copy.repair(false);
 
             assertThat(ConfigurationFile.read(raft))
                     .as("byte " + at)
