@@ -8,10 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
+import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
+import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -114,6 +119,67 @@ final class DamagedSnapshotsTest {
                         .hasMessageContaining("no other member has a good copy")
                         .hasMessageContaining(snapshots(group, node).get(0).toString());
             }
+        }
+    }
+
+    /** The state after a crash in which the old segments were not deleted yet. */
+    @Test
+    void rejoinsIfTheDamagedSnapshotIsPastTheEndOfItsLog() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+            group.lead("n1");
+            submit(group);
+            group.compact("n3");
+            group.stop("n3");
+            submit(group);
+            group.compact("n1");
+            Path installed =
+                    Collections.max(snapshots(group, "n1"), Comparator.comparing(DamagedSnapshotsTest::indexOf));
+            Files.copy(installed, snapshots(group, "n3").get(0).resolveSibling(installed.getFileName()));
+            damage(group, "n3");
+
+            group.start("n3");
+
+            assertHealthy(group);
+        }
+    }
+
+    private static long indexOf(Path snapshot) {
+        return Long.parseLong(snapshot.getFileName().toString().replaceFirst(".*_", ""));
+    }
+
+    @Test
+    void passesOnTheLongestLogWhileItWaits() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain")
+                .withElectionMax(Duration.ofSeconds(1))
+                .start()) {
+            group.lead("n1");
+            submit(group);
+            group.compact("n3");
+            group.compact("n2");
+            group.stop("n3");
+            submit(group);
+            group.stop("n2");
+            group.stop("n1");
+            damage(group, "n2");
+
+            group.startAllOf("n2", "n3");
+
+            assertHealthy(group);
+        }
+    }
+
+    @Test
+    void aSingleNodeStopsIfItLosesItsStateAndItsSnapshots() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain").start()) {
+            submit(group);
+            group.compact("n1");
+            damage(group, "n1");
+            Instance instance = group.node("n1").parts().execution().mostAdvanced();
+
+            instance.onViewFailed(instance.rebuilds(), new IOError(new IOException("bad sector")));
+
+            eventually("it stops", group.node("n1").termination()::isDone);
+            assertThatThrownBy(group.node("n1")::awaitTermination).hasCauseInstanceOf(DamagedDataException.class);
         }
     }
 

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -145,8 +146,13 @@ final class ReadinessReasonTest {
             eventually("the node is ready", () -> readiness.ready().isHealthy());
             try {
                 client.submit(input("one"));
-                eventually("the node is not ready", () -> !readiness.ready().isHealthy());
-                return readiness.ready().reason();
+                AtomicReference<String> reason = new AtomicReference<>("");
+                eventually("the node is not ready", () -> {
+                    var found = readiness.ready();
+                    reason.set(found.reason());
+                    return !found.isHealthy();
+                });
+                return reason.get();
             } finally {
                 repair.run();
             }

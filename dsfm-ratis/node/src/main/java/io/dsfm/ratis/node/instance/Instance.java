@@ -229,8 +229,15 @@ public final class Instance implements Runnable {
         return result;
     }
 
-    /** Reports a failure to read the instance's state or a view of it. A storage fault causes a rebuild. Any thread. */
-    public void onReadFailed(Throwable failure) {
+    /** Reports a failure to read a view, which was frozen after this many {@link #rebuilds}. An older view has other files. Any thread. */
+    public void onViewFailed(long rebuilds, Throwable failure) {
+        if (rebuilds == rebuilds()) {
+            onReadFailed(failure);
+        }
+    }
+
+    /** A storage fault causes a rebuild. */
+    private void onReadFailed(Throwable failure) {
         if (life.keepsState() && StorageFaults.isOne(failure)) {
             reportedFault = failure;
             wake.signal();

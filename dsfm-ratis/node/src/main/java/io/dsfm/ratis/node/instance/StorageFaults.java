@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.application.host.RemoteFailureException;
 import io.dsfm.ratis.core.base.key.KeyStorageException;
 import java.io.IOError;
 import java.util.regex.Matcher;
@@ -37,6 +38,6 @@ public final class StorageFaults {
             return cause == null || cause.getMessage() == null ? failure.toString() : cause.getMessage();
         }
         Matcher remote = REMOTE.matcher(message);
-        return remote.lookingAt() ? remote.group(1) : null;
+        return failure instanceof RemoteFailureException && remote.lookingAt() ? remote.group(1) : null;
     }
 }

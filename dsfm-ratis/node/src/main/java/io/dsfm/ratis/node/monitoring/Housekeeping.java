@@ -77,7 +77,7 @@ public final class Housekeeping implements Runnable {
             transferLeadership(node -> executedIndex.applyAsLong(node) >= stuck.index());
         } else if ((!execution.isFit() || execution.isRepairing()) && !awaitsSettledResult()) {
             // A node without a healthy instance reports index 0, and a caretaker gains nothing from another.
-            boolean isCaretaker = execution.release().dissents().hasLostAll();
+            boolean isCaretaker = execution.release().dissents().hasLostAll() || execution.isStuck();
             transferLeadership(node -> !isCaretaker || executedIndex.applyAsLong(node) > 0);
         } else if (isHung) {
             reportHang();

@@ -276,9 +276,10 @@ record Queries(List<Instance> instances, EntryFeed feed, ReleaseCycle cycle, Que
         /** A pinned query's view, until the pool takes it. */
         private final AtomicReference<FrozenQueries.@Nullable View> pinned = new AtomicReference<>();
 
-        // Both set with the view, whose future publishes them. The instance may run another version by the end.
+        // All set with the view, whose future publishes them. The instance may run another version by the end.
         private Reflected state;
         private QueryBans.Ban ban;
+        private long rebuilds;
 
         Pooled(Queries queries, Asked asked, String caller, QueryTicket ticket) {
             this.queries = queries;
@@ -302,7 +303,7 @@ record Queries(List<Instance> instances, EntryFeed feed, ReleaseCycle cycle, Que
                 if (failure == null) {
                     queries.onAnswer(asked, state, answer);
                 } else {
-                    asked.instance.onReadFailed(failure);
+                    asked.instance.onViewFailed(rebuilds, failure);
                     queries.onFailed(asked, failure);
                 }
             });
@@ -332,6 +333,7 @@ record Queries(List<Instance> instances, EntryFeed feed, ReleaseCycle cycle, Que
 
         private FrozenQueries.View viewOf(Replica replica) {
             state = Reflected.of(replica);
+            rebuilds = asked.instance.rebuilds();
             ban = QueryBans.of(asked.instance, asked.query);
             return MachineInternals.of(replica.machine())
                     .internalCapability(FrozenQueries.class)

@@ -181,8 +181,9 @@ public final class Dissents {
         if (dissent == null) {
             long agreed = Math.min(
                     offeredSequence[instance.ordinal()], check.checked().sequence());
-            boolean isAwaited = awaitsState && instance.life().mayBeRight();
-            return new Stance(agreed, null, isAwaited || arbiter.isCounted(instance.ordinal()));
+            boolean isCounted = arbiter.isCounted(instance.ordinal());
+            boolean isAwaited = !isCounted && awaitsState && instance.life().mayBeRight();
+            return new Stance(isAwaited ? 0 : agreed, null, isAwaited || isCounted);
         }
         CheckpointAt result = dissent.result();
         boolean isCommitted = feed.committed().index() >= result.entry().index()

@@ -361,11 +361,12 @@ public final class Execution implements InstanceListener {
         }
     }
 
-    /** Whether no instance can continue with the log, because of a hang or a failure in any method. Call it periodically. */
+    /** Whether no instance can continue with the log, because of a hang, a failure or a missing snapshot. Call it periodically. */
     public boolean isStuck() {
-        boolean hasFault =
-                instances.stream().anyMatch(instance -> instance.faults().current() != null);
-        return isHung() || isStalled() || (hasFault && !isFit());
+        boolean hasFault = instances.stream()
+                .anyMatch(instance ->
+                        instance.faults().current() != null || instance.life().failures() > 0);
+        return isHung() || isStalled() || (isUnloaded && !isLoading) || (hasFault && !isFit());
     }
 
     /** Returns the input or timer in which the node hangs, has thrown or has crashed, or null if an instance can continue. */

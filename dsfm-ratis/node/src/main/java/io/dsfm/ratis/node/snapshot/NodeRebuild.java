@@ -9,6 +9,7 @@ import io.dsfm.ratis.node.release.CheckpointAgent;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.DamagedSnapshotsException;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.stored.snapshot.WriteControl;
@@ -248,6 +249,7 @@ public final class NodeRebuild {
         long leastIndex = needsNewer ? execution.feed().committed().index() : oldestUsableIndex();
         long index = Math.max(Math.max(1, neededIndex), Math.max(choiceIndex, leastIndex));
         try {
+            unloadIfDamaged();
             String source = needsPeer ? peers.findSource(index, this::isPointless) : null;
             stopIfAllDamaged(source == null && snapshots.lacksGoodCopy() && peers.areAllDamaged(this::isPointless));
             if (source != null) {
@@ -276,10 +278,24 @@ public final class NodeRebuild {
         loader.onRebuildAttempted();
     }
 
+    /** A node whose instances have all stopped, and whose snapshots are damaged, is in the same state as one that started so. */
+    private void unloadIfDamaged() throws IOException {
+        boolean areAllStopped = execution.instances().stream().allMatch(each -> each.state() == State.STOPPED);
+        if (areAllStopped && !execution.isUnloaded() && store.isLatestDamaged() && ownIndex() == NO_STATE) {
+            try {
+                var unused = store.findNewest();
+            } catch (DamagedSnapshotsException e) {
+                execution.onUnloaded();
+            }
+        }
+    }
+
     /** A copy may be older than this node's damaged snapshots, as long as the log continues from it. */
     private long oldestUsableIndex() {
         return snapshots.lacksGoodCopy()
-                ? Math.min(store.latestIndex(), execution.feed().readableAfter())
+                ? Math.min(
+                        store.latestIndex(),
+                        Math.max(peers.leastIndex(), execution.feed().readableAfter()))
                 : store.latestIndex();
     }
 

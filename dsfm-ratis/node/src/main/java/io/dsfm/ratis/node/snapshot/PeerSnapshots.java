@@ -48,6 +48,9 @@ public final class PeerSnapshots {
     /** The members whose last answer was that their snapshots are damaged. They may have exited since. */
     private final Set<String> damaged = new HashSet<>();
 
+    /** The latest entry for which a copy was rejected as too old. */
+    private long leastIndex;
+
     public PeerSnapshots(PeerNetwork network, RaftStatus log, Members members, EntryFeed feed, SnapshotStore store) {
         this.network = network;
         this.log = log;
@@ -74,6 +77,11 @@ public final class PeerSnapshots {
             }
         }
         return null;
+    }
+
+    /** Returns an entry that a copy is known to need. */
+    long leastIndex() {
+        return leastIndex;
     }
 
     /** Whether every other member has said that its snapshots are damaged. One that never answered may have a good copy. */
@@ -164,6 +172,7 @@ public final class PeerSnapshots {
         for (long index = snapshotIndex + 1; index <= lastIndex; index++) {
             InputBatch batch = feed.read(index - 1, index);
             if (batch != null && batch.inputs().stream().anyMatch(PeerSnapshots::isDecisionOrVersion)) {
+                leastIndex = index;
                 throw new IOException("it precedes a decision or a change of version: index=" + index);
             }
         }

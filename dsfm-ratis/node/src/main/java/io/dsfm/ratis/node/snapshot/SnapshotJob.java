@@ -240,12 +240,13 @@ final class SnapshotJob {
 
     private Draft write(Instance instance, Frozen frozen) throws IOException {
         Draft draft = null;
+        long rebuilds = instance.rebuilds();
         try {
             draft = steps.inCodeOf(
                     instance, () -> write(frozen.origin(), frozen.state()::writeSnapshot, "frozen view"));
             return draft;
         } catch (RuntimeException | IOError e) {
-            instance.onReadFailed(e);
+            instance.onViewFailed(rebuilds, e);
             throw e;
         } finally {
             release(instance, frozen, draft);

@@ -41,10 +41,11 @@ final class SnapshotSupply {
         }
         boolean isIdle = taking.isDone(); // read first, so that its snapshot is visible below
         EntryId newest = snapshots.newest();
-        if (newest.index() >= index && snapshots.maySend(newest)) {
+        // The receiver may break a tie, so the snapshot must be known to have been confirmed before the dispute.
+        boolean isUndisputed = !isInDoubt || newest.index() == snapshots.store.publishedIndex();
+        if (newest.index() >= index && isUndisputed && snapshots.maySend(newest)) {
             return CompletableFuture.completedFuture(newest);
         }
-        // Not earlier: a stored snapshot was confirmed before the dispute, and its receiver may break the tie.
         if (isInDoubt) {
             return refuse("its state is disputed");
         }

@@ -87,7 +87,8 @@ public record LogRecovery(
         }
 
         SegmentSurvey log = SegmentSurvey.of(current, covered.index());
-        if (findDamage(log, covered, record) != null) {
+        // The newest snapshot is verified only if the log cannot do without it.
+        if (findDamage(log, covered, record) != null || InterruptedPurge.isPending(current, covered)) {
             covered = newestIntactSnapshot();
             log = removeCoveredDamage(covered, record);
         }

@@ -60,6 +60,7 @@ public final class SnapshotStore {
     private final Set<SnapshotName> knownDamaged = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable DamagedSnapshotsException damage;
+    private volatile long publishedIndex = -1;
 
     private volatile Supplier<Decisions> decisions = () -> Decisions.NONE;
 
@@ -239,6 +240,11 @@ public final class SnapshotStore {
         return damage;
     }
 
+    /** Returns the index of the last snapshot that this process has stored, or -1. An older file may be an unconfirmed one of version 1.1. */
+    public long publishedIndex() {
+        return publishedIndex;
+    }
+
     public boolean isLatestDamaged() {
         SnapshotHandle newest = latest;
         return newest != null && knownDamaged.contains(newest.name());
@@ -307,6 +313,7 @@ public final class SnapshotStore {
             }
         }
         damage = null;
+        publishedIndex = stored.index();
         refused.remove(stored.entry());
         knownDamaged.remove(stored);
         for (SnapshotName damaged : List.copyOf(knownDamaged)) {
