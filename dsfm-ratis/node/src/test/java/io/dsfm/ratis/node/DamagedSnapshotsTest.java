@@ -129,6 +129,8 @@ final class DamagedSnapshotsTest {
             group.lead("n1");
             submit(group);
             group.compact("n3");
+            submit(group);
+            group.awaitCaughtUp();
             group.stop("n3");
             submit(group);
             group.compact("n1");
@@ -147,6 +149,7 @@ final class DamagedSnapshotsTest {
         return Long.parseLong(snapshot.getFileName().toString().replaceFirst(".*_", ""));
     }
 
+    /** The other node has no snapshot, and cannot confirm one alone. */
     @Test
     void passesOnTheLongestLogWhileItWaits() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain")
@@ -154,8 +157,8 @@ final class DamagedSnapshotsTest {
                 .start()) {
             group.lead("n1");
             submit(group);
-            group.compact("n3");
             group.compact("n2");
+            group.awaitCaughtUp();
             group.stop("n3");
             submit(group);
             group.stop("n2");
@@ -164,7 +167,8 @@ final class DamagedSnapshotsTest {
 
             group.startAllOf("n2", "n3");
 
-            assertHealthy(group);
+            submit(group);
+            assertThat(group.awaitLeader()).isEqualTo("n3");
         }
     }
 

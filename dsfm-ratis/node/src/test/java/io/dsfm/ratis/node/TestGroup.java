@@ -347,7 +347,11 @@ public final class TestGroup implements AutoCloseable {
                 if (!String.valueOf(e.getMessage()).contains(node + " is the leader")) {
                     throw new AssertionError(e);
                 }
-                transfers(node, othersThan(node).get(0));
+                String successor = othersThan(node).stream()
+                        .filter(this::isRunning)
+                        .findFirst()
+                        .orElseThrow();
+                transfers(node, successor);
                 return false;
             }
         });
