@@ -175,6 +175,29 @@ final class DamagedLogTest {
     }
 
     @Test
+    void aDamagedRecordOfTheLastFsyncMayHideALostEnd() throws Exception {
+        try (TestGroup group = start("plain", "plain", "plain")) {
+            String victim = group.othersThan(group.awaitLeader()).get(0);
+            submit(group, 10);
+            group.awaitCaughtUp();
+            group.stop(victim);
+            flip(directory.resolve(victim).resolve("log-synced"));
+            group.isolate(victim);
+
+            for (int start = 0; start < 2; start++) { // a restart must not erase the evidence
+                DsfmNode back = group.start(victim);
+                assertThat(back.parts().group().recovery().judge(100, new EntryId(100, 100)))
+                        .isEqualTo(Verdict.VOTER_RECOVERING);
+                group.stop(victim);
+            }
+
+            group.heal();
+            group.start(victim);
+            assertHealthy(group, victim);
+        }
+    }
+
+    @Test
     void aTornWriteRestrictsVotesAcrossRestartsButNeedsNoOperator() throws Exception {
         try (TestGroup group = start("plain", "plain", "plain")) {
             submit(group, 10);

@@ -79,8 +79,10 @@ public record LogRecovery(
 
         StoredVote vote = StoredVote.read(current);
         Found record = synced.read();
-        if (record.equals(Found.NOTHING)) {
+        if (record.equals(Found.DAMAGED) && isAlone) {
+            LOG.warn("the file 'log-synced' is damaged, so this start cannot check the end of the log against it");
             synced.discard(); // it may be on a bad sector
+            record = Found.NOTHING;
         }
         if (!hasCleanShutdown || record.kind() != Kind.CLOSED) {
             rewriteOpenSegment();
@@ -238,6 +240,10 @@ public record LogRecovery(
     }
 
     private @Nullable String findDamagedEnd(SegmentSurvey log, long lastIndex, Found record) throws IOException {
+        if (record.equals(Found.DAMAGED)) {
+            return "the file 'log-synced' is damaged, so entries may be missing at the end of the log";
+        }
+
         long snapshotIndex = group.newestSnapshot().index();
         long syncedIndex = Math.max(record.syncedIndex(), snapshotIndex);
         String from = "entries " + (log.lastIndex() + 1) + " to ";

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.zip.CRC32C;
@@ -50,11 +51,14 @@ public final class SyncedEntryFile {
         /** The log was durable through the entry, and perhaps further. */
         AT_LEAST,
         /** The node has dropped what looked like a torn write up to the entry, and has not caught up since. */
-        TORN
+        TORN,
+        /** The record is damaged, so the log may have been durable through any entry. */
+        DAMAGED
     }
 
     record Found(EntryId entry, Kind kind) {
         static final Found NOTHING = new Found(new EntryId(0, -1), Kind.AT_LEAST);
+        static final Found DAMAGED = new Found(NOTHING.entry(), Kind.DAMAGED);
 
         long syncedIndex() {
             return kind == Kind.TORN ? -1 : entry.index();
@@ -69,16 +73,21 @@ public final class SyncedEntryFile {
         this.path = dataDirectory.resolve(FILE);
     }
 
-    /** Reads the previous run's record. One that is missing or damaged says nothing. */
+    /** Reads the previous run's record. One that is missing says nothing, like the zeros that a crash leaves in a new file. */
     Found read() {
         ByteBuffer bytes;
         try {
             bytes = ByteBuffer.wrap(Files.readAllBytes(path));
+        } catch (NoSuchFileException e) {
+            return Found.NOTHING;
         } catch (IOException e) {
+            return Found.DAMAGED;
+        }
+        if (bytes.equals(ByteBuffer.allocate(bytes.limit()))) {
             return Found.NOTHING;
         }
         if (bytes.limit() < FILE_BYTES || bytes.getLong(RECORD_BYTES) != checksumOf(bytes)) {
-            return Found.NOTHING;
+            return Found.DAMAGED;
         }
 
         EntryId entry = new EntryId(bytes.getLong(), bytes.getLong());
