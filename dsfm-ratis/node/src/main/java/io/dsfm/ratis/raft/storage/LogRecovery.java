@@ -12,9 +12,11 @@ import io.dsfm.ratis.raft.segment.SegmentSurvey.TornWrite;
 import io.dsfm.ratis.raft.storage.SyncedEntryFile.Found;
 import io.dsfm.ratis.raft.storage.SyncedEntryFile.Kind;
 import io.dsfm.ratis.support.disk.DiskFault;
+import io.dsfm.ratis.support.disk.FileCopy;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -126,7 +128,7 @@ public record LogRecovery(
     private void rewriteOpenSegment() throws IOException {
         for (Path segment : FileTree.list(group.segments(), "log_inprogress_*")) {
             try {
-                SegmentCopy.rewrite(segment);
+                FileCopy.rewrite(segment);
             } catch (IOException e) {
                 boolean isUnreadable = !DiskFault.isEnvironmental(e)
                         && SegmentSurvey.ofOne(segment).stream()
@@ -208,7 +210,7 @@ public record LogRecovery(
                 SegmentName open = SegmentName.open(group.segments(), index);
                 Path rest = (segment.isOpen() ? open : open.endingAt(segment.endIndex())).path();
                 group.damagedFiles().keepCopy(segment.path());
-                SegmentCopy.copyRecords(segment.path(), position, rest);
+                FileCopy.copy(RecordReader.HEADER.getBytes(StandardCharsets.US_ASCII), segment.path(), position, rest);
                 if (!rest.equals(segment.path())) {
                     Files.delete(segment.path());
                     DurableFile.force(group.segments());
@@ -241,7 +243,8 @@ public record LogRecovery(
 
     private @Nullable String findDamagedEnd(SegmentSurvey log, long lastIndex, Found record) throws IOException {
         if (record.equals(Found.DAMAGED)) {
-            return "the file 'log-synced' is damaged, so entries may be missing at the end of the log";
+            return "the file 'log-synced' is damaged, so entries may be missing at the end of the log"
+                    + " (if too few other nodes will return, delete that file to accept this risk)";
         }
 
         long snapshotIndex = group.newestSnapshot().index();

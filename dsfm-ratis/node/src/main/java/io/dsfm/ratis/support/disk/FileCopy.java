@@ -1,11 +1,9 @@
-package io.dsfm.ratis.raft.storage;
+package io.dsfm.ratis.support.disk;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.dsfm.ratis.config.DurableFile;
-import io.dsfm.ratis.raft.segment.RecordReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -16,28 +14,26 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 
-/** Copies a segment to new disk blocks, atomically and durably. */
-final class SegmentCopy {
-    private static final String TEMPORARY = "segment" + DurableFile.TEMP_SUFFIX;
+/** Copies a file to new disk blocks, atomically and durably. */
+public final class FileCopy {
+    /** What a crash can leave next to the target. */
+    public static final String TEMPORARY = "segment" + DurableFile.TEMP_SUFFIX;
+
     private static final int BUFFER_BYTES = 128 << 10;
 
-    private SegmentCopy() {}
+    private FileCopy() {}
 
     /**
-     * Makes durable whatever a segment shows now. After a failed fsync, Linux keeps the unwritten pages in its cache, marks them
+     * Makes durable whatever a file shows now. After a failed fsync, Linux keeps the unwritten pages in its cache, marks them
      * as clean, and lets the next fsync succeed. Overwriting them in place is not enough either: ext4 may still take their blocks
      * for unwritten.
      */
-    static void rewrite(Path segment) throws IOException {
-        copy(new byte[0], segment, 0, segment);
+    public static void rewrite(Path file) throws IOException {
+        copy(new byte[0], file, 0, file);
     }
 
-    /** Writes a segment with the records of another from a position on. */
-    static void copyRecords(Path source, long position, Path target) throws IOException {
-        copy(RecordReader.HEADER.getBytes(US_ASCII), source, position, target);
-    }
-
-    private static void copy(byte[] header, Path source, long position, Path target) throws IOException {
+    /** Writes a file with a header, and the bytes of another from a position on. */
+    public static void copy(byte[] header, Path source, long position, Path target) throws IOException {
         Path temporary = target.resolveSibling(TEMPORARY);
         Files.deleteIfExists(temporary);
         try {
