@@ -6,6 +6,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
 import io.dsfm.ratis.core.release.Watermark;
 import io.dsfm.ratis.node.NodeStartException.Kind;
+import io.dsfm.ratis.node.instance.StorageFaults;
 import io.dsfm.ratis.node.release.MachineCreationException;
 import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.RaftListener;
@@ -16,6 +17,7 @@ import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SyncedEntryFile;
 import io.dsfm.ratis.stored.directory.CleanShutdownFile;
 import io.dsfm.ratis.stored.results.NewestResult;
+import io.dsfm.ratis.stored.results.StoredResults;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
@@ -57,13 +59,16 @@ final class RaftStarter {
             throws NodeStartException {
         RaftDirectory group = RaftDirectory.of(directory, config.group());
         LogRecovery.Snapshots snapshots = snapshot -> SnapshotFile.isIntact(snapshot.file());
+        boolean hasCleanShutdown = CleanShutdownFile.exists(directory);
         try {
+            if (!hasCleanShutdown) {
+                StoredResults.rewriteNewest(StoredState.resultsDirectory(directory));
+            }
             NewestResult newest =
                     NewestResult.in(StoredState.resultsDirectory(directory)).orElse(new NewestResult(0, -1));
             Watermark released = new Watermark(0, newest.index(), newest.sequence());
             boolean isAlone = config.members().size() == 1;
-            return new LogRecovery(group, synced, snapshots, released, isAlone, CleanShutdownFile.exists(directory))
-                    .run();
+            return new LogRecovery(group, synced, snapshots, released, isAlone, hasCleanShutdown).run();
         } catch (DamagedLogException e) {
             throw damaged(config, group, String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
@@ -83,7 +88,9 @@ final class RaftStarter {
 
     /** Translates a failure to start the replica or to restore the stored state. */
     static NodeStartException explain(RaftDirectory group, NodeConfig config, Throwable e) {
-        if (DiskFault.isEnvironmental(e)) {
+        // Such an error may pass, and a supervisor does not restart a node whose data is damaged.
+        boolean isDiskError = DiskFault.isDeviceError(e) || DiskFault.causes(e).anyMatch(StorageFaults::isOne);
+        if (DiskFault.isEnvironmental(e) || (isDiskError && findDamage(group, e).isEmpty())) {
             return new NodeStartException(
                     Kind.FAILED,
                     DiskFault.explain("the Raft server failed to start: directory=" + group.storage(), e),
@@ -101,16 +108,20 @@ final class RaftStarter {
         if (find(e, RefusedSnapshotException.class) != null) {
             return new NodeStartException(Kind.DAMAGED, describe(e), e);
         }
-        List<String> damaged = List.of();
-        try {
-            damaged = group.findDamage(group.newestSnapshot().index());
-        } catch (IOException another) {
-            e.addSuppressed(another);
-        }
+        List<String> damaged = findDamage(group, e);
         if (damaged.isEmpty() && find(e, IOException.class) == null) {
             return new NodeStartException(Kind.FAILED, "the Raft server failed to start: " + describe(e), e);
         }
         return damaged(config, group, describe(e) + (damaged.isEmpty() ? "" : ", " + String.join(", ", damaged)), e);
+    }
+
+    private static List<String> findDamage(RaftDirectory group, Throwable failure) {
+        try {
+            return group.findDamage(group.newestSnapshot().index());
+        } catch (IOException another) {
+            failure.addSuppressed(another);
+            return List.of();
+        }
     }
 
     private static NodeStartException damaged(

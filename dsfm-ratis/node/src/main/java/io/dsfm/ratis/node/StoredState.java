@@ -24,6 +24,7 @@ import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.ratis.stored.directory.EarlierVotes;
 import io.dsfm.ratis.stored.directory.SkipFile;
 import io.dsfm.ratis.stored.results.ResultFormat;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.support.disk.DiskFault;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -66,6 +67,8 @@ record StoredState(
             NodeConfig configured, Path directory, boolean asksToJoin, PeerNetwork network, VersionArchive versions)
             throws DamagedDataException, NodeStartException {
         try {
+            RaftDirectory raft = RaftDirectory.of(directory, configured.group());
+            SnapshotStore.deleteLeftovers(raft); // first, because the repairs need room
             Members members =
                     new Members(configured.members(), MemberListFile.readOrRepair(directory, configured.members()));
             String difference = members.difference(configured.node());
@@ -73,7 +76,6 @@ record StoredState(
                 LOG.warn("{}: node={}, group={}", difference, configured.node(), configured.group());
             }
             NodeConfig config = withVoters(configured, members.list());
-            RaftDirectory raft = RaftDirectory.of(directory, config.group());
             List<String> nodes = config.members().stream().map(Member::node).toList();
             CheckedData checked = CheckedData.of(config, directory, members.list());
             JoinState joinState = checked.joinState();

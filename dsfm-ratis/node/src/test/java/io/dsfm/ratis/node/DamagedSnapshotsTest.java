@@ -145,6 +145,25 @@ final class DamagedSnapshotsTest {
         }
     }
 
+    /** Ratis moves the old directory away, and then the received one in. */
+    @Test
+    void anInstallationSucceedsAfterOneThatFailedBetweenItsRenames() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+            group.lead("n1");
+            submit(group);
+            group.compact("n3");
+            group.isolate("n3");
+            Path snapshots = group.snapshotStore("n3").directory().snapshots();
+            Files.move(snapshots, snapshots.resolveSibling("sm.tmp1"));
+            submit(group);
+            group.compact("n1");
+
+            group.heal();
+
+            assertHealthy(group);
+        }
+    }
+
     private static long indexOf(Path snapshot) {
         return Long.parseLong(snapshot.getFileName().toString().replaceFirst(".*_", ""));
     }

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.support.disk.FileTree;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -47,6 +50,9 @@ final class UnsyncedSegmentTest {
             group.stop("n1");
             Path open = group.raftFiles("n1", "current", "log_inprogress_.*").get(0);
             Path suspect = Files.createLink(directory.resolve("suspect"), open);
+            Path results = FileTree.list(directory.resolve("n1").resolve("stream"), "*.results")
+                    .get(0);
+            Path suspectResults = Files.createLink(directory.resolve("suspect-results"), results);
             Files.delete(directory.resolve("n1").resolve("stopped-in-order"));
 
             group.start("n1");
@@ -58,6 +64,23 @@ final class UnsyncedSegmentTest {
                         .as("the log keeps a file whose fsync may have failed")
                         .isFalse();
             }
+            assertThat(Files.isSameFile(results, suspectResults))
+                    .as("the results keep a file whose fsync may have failed")
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void aDiskErrorDuringTheStartIsNotReportedAsDamage() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain").start()) {
+            group.awaitLeader();
+            NodeConfig config = group.config("n1");
+            group.stop("n1");
+            RaftDirectory raft = RaftDirectory.of(directory.resolve("n1"), config.group());
+
+            NodeStartException failure = RaftStarter.explain(raft, config, new IOException("Input/output error"));
+
+            assertThat(failure.kind()).isEqualTo(NodeStartException.Kind.FAILED);
         }
     }
 }

@@ -77,7 +77,9 @@ public final class Housekeeping implements Runnable {
             transferLeadership(node -> executedIndex.applyAsLong(node) >= stuck.index());
         } else if ((!execution.isFit() || execution.isRepairing()) && !awaitsSettledResult()) {
             // A node without a healthy instance reports index 0, and a caretaker gains nothing from another.
-            boolean isCaretaker = execution.release().dissents().hasLostAll() || execution.isStuck();
+            // Before the first input, the healthy ones report 0 too.
+            boolean isCaretaker = execution.release().dissents().hasLostAll()
+                    || (execution.isStuck() && execution.feed().lastIndex() > 0);
             transferLeadership(node -> !isCaretaker || executedIndex.applyAsLong(node) > 0);
         } else if (isHung) {
             reportHang();

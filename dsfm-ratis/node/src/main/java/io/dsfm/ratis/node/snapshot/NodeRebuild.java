@@ -282,11 +282,13 @@ public final class NodeRebuild {
     private void unloadIfDamaged() throws IOException {
         boolean areAllStopped = execution.instances().stream().allMatch(each -> each.state() == State.STOPPED);
         if (areAllStopped && !execution.isUnloaded() && store.isLatestDamaged() && ownIndex() == NO_STATE) {
-            try {
-                var unused = store.findNewest();
-            } catch (DamagedSnapshotsException e) {
-                execution.onUnloaded();
-            }
+            loader.reload(() -> isStopped, restore -> {
+                try {
+                    var unused = store.findNewest();
+                } catch (DamagedSnapshotsException e) {
+                    execution.onUnloaded();
+                }
+            });
         }
     }
 

@@ -10,6 +10,7 @@ import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.stored.results.Gap;
 import io.dsfm.ratis.stored.snapshot.SnapshotFile;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.util.HashMap;
@@ -115,6 +116,9 @@ public final class ResultReplay {
             } catch (IOException | RuntimeException e) {
                 problem = "the replay has failed: " + e.getMessage();
                 rest(RETRY_NANOS);
+                if (DiskFault.isFull(e)) {
+                    attempt--; // it says nothing about the next one
+                }
             }
         }
         JobSteps.await(stream.giveUp(whole, problem), () -> isStopped);

@@ -294,6 +294,7 @@ public final class SnapshotLoader {
 
     /** Cancels the restore and suspends execution, because a snapshot from the leader is about to replace the files. */
     public void onInstalling() throws IOException {
+        store.undoFailedInstallation();
         store.forceTransfers();
         execution.stream().onInstalling();
         replaced.close();

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +111,11 @@ public final class SyncedEntryFile {
     /** Returns an index through which the log was durable in the previous run, or -1. */
     public long syncedIndex() {
         return read().syncedIndex();
+    }
+
+    /** Reads twice, because a running node may be writing the record. */
+    public boolean isDamaged() {
+        return Stream.generate(this::read).limit(2).allMatch(Found.DAMAGED::equals);
     }
 
     /** Whether the node has dropped a torn write, and has not caught up since. */

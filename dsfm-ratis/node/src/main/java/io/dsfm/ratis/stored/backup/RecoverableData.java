@@ -80,6 +80,9 @@ public record RecoverableData(
                 damage = "entries " + (reading.last.index() + 1) + " to " + syncedIndex
                         + " are missing at the end of the log, although they were stored, according to the file 'log-synced'";
             }
+            if (damage.isEmpty() && JoinStateFile.isIntact(directory) && new SyncedEntryFile(directory).isDamaged()) {
+                damage = "the file 'log-synced' is damaged, so entries may be missing at the end of the log";
+            }
             return new RecoverableData(
                     directory,
                     owner,

@@ -3,6 +3,7 @@ package io.dsfm.ratis.stored.results;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.ratis.stream.ResultCodec;
+import io.dsfm.ratis.support.disk.FileCopy;
 import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -79,6 +80,7 @@ final class DiskLog {
         Files.createDirectories(directory);
         FileTree.delete(directory.resolve(REFILL));
         FileTree.delete(directory.resolve(SALVAGE));
+        Files.deleteIfExists(directory.resolve(FileCopy.TEMPORARY));
         DiskLog log = new DiskLog(directory, format, limits, sealer, setAside);
         log.load(files(directory));
         return log;

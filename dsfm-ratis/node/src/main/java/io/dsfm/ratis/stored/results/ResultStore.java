@@ -364,7 +364,9 @@ public final class ResultStore {
     /** Retries a failed disk from time to time, and fills gaps from memory. */
     public void maintain(long nowNanos) {
         boolean wasFailed = isFailed;
-        if (isFailed && Math.abs(nowNanos - retriedNanos) >= RETRY_NANOS) {
+        if (!isFailed) {
+            retriedNanos = nowNanos; // so that the next failure lasts long enough for a replay to notice it
+        } else if (Math.abs(nowNanos - retriedNanos) >= RETRY_NANOS) {
             retriedNanos = nowNanos;
             recover();
         }

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.dsfm.ratis.support.disk.DiskFault;
+import io.dsfm.ratis.support.disk.FileCopy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -50,6 +51,8 @@ final class Segment {
     private long writtenSequence;
     /** Whether a write or an fsync has failed. The page cache may then have data that the disk will never get. */
     private volatile boolean isSuspect;
+    /** Whether it was an fsync, after which the file's blocks cannot be trusted either. */
+    private volatile boolean hasSyncFailed;
 
     private final Runnable onSyncFailed = this::distrust;
     /** Open while the file is being written. */
@@ -136,7 +139,7 @@ final class Segment {
             return;
         }
         abandon();
-        distrust();
+        isSuspect = true;
         sizeBytes = writtenBytes;
         lastSequence = writtenSequence;
         while (!offsets.isEmpty() && offsets.getLong(offsets.size() - 1) >= sizeBytes) {
@@ -145,26 +148,19 @@ final class Segment {
         }
     }
 
-    /** Has the file {@linkplain #rewriteIfSuspect written again}. Any thread. */
+    /** Has the file {@linkplain #rewriteIfSuspect written again}, after a failed fsync. Any thread. */
     void distrust() {
+        hasSyncFailed = true;
         isSuspect = true;
     }
 
-    /** Writes the same bytes again, since a second fsync alone would report success without writing them. It needs no free space. */
+    /** Writes the same bytes again, since a second fsync alone would report success without writing them. Only a failed fsync makes it need free space. */
     void rewriteIfSuspect() throws IOException {
         if (!isSuspect || isDamaged) {
             return;
         }
-        try (FileChannel open = FileChannel.open(file, READ, WRITE)) {
-            open.truncate(sizeBytes);
-            ByteBuffer chunk = FrameCursor.newChunk();
-            for (long at = 0; open.read(chunk.clear(), at) > 0; at += chunk.limit()) {
-                chunk.flip();
-                while (chunk.hasRemaining()) {
-                    open.write(chunk, at + chunk.position());
-                }
-            }
-            open.force(true);
+        try {
+            rewrite();
         } catch (NoSuchFileException e) {
             // The check below finds it.
         } catch (IOException e) {
@@ -176,6 +172,33 @@ final class Segment {
         }
         check();
         isSuspect = false;
+    }
+
+    private void rewrite() throws IOException {
+        if (hasSyncFailed) {
+            try (FileChannel open = FileChannel.open(file, WRITE)) {
+                open.truncate(sizeBytes);
+            }
+            FileCopy.rewrite(file);
+        } else {
+            rewriteInPlace();
+        }
+        hasSyncFailed = false;
+    }
+
+    private void rewriteInPlace() throws IOException {
+        try (FileChannel open = FileChannel.open(file, READ, WRITE)) {
+            open.truncate(sizeBytes);
+            ByteBuffer chunk = FrameCursor.newChunk();
+            for (long at = 0; open.read(chunk.clear(), at) > 0; at += chunk.limit()) {
+                chunk.flip();
+                while (chunk.hasRemaining()) {
+                    open.write(chunk, at + chunk.position());
+                }
+            }
+            hasSyncFailed = true; // unless this one succeeds
+            open.force(true);
+        }
     }
 
     /** Scans a file that is no longer written. It may turn out to end early, or to be {@linkplain #isDamaged damaged}. */

@@ -3,8 +3,10 @@ package io.dsfm.ratis.stored.results;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.stored.results.ResultsEnd.Rest;
 import io.dsfm.ratis.stream.ResultCodec;
+import io.dsfm.ratis.support.disk.FileCopy;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,10 +40,36 @@ public record StoredResults(long oldestSequence, long newestSequence, List<Path>
         if (files.isEmpty()) {
             return;
         }
-        for (Path file : files.subList(Math.max(0, files.size() - FORCED_FILES), files.size())) {
+        for (Path file : newest(files)) {
             DurableFile.force(file);
         }
         DurableFile.force(directory);
+    }
+
+    /** Copies the files whose fsync may have failed before a crash. Call it before they are opened. */
+    public static void rewriteNewest(Path directory) throws IOException {
+        for (Path file : newest(DiskLog.files(directory))) {
+            try {
+                FileCopy.rewrite(file);
+            } catch (IOException e) {
+                if (isReadable(file)) { // otherwise the store sets it aside
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static List<Path> newest(List<Path> files) {
+        return files.subList(Math.max(0, files.size() - FORCED_FILES), files.size());
+    }
+
+    private static boolean isReadable(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /**

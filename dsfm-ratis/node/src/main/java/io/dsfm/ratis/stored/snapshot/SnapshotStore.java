@@ -92,8 +92,23 @@ public final class SnapshotStore {
         Files.createDirectories(directory.snapshots());
         Files.createDirectories(directory.temporary());
         InterruptedInstallation.undo(directory.snapshots());
-        new IncomingSnapshots(directory).deleteAll();
-        KeyFile.deleteAll(directory.temporary());
+        deleteLeftovers(directory);
+    }
+
+    /** Deletes the partial snapshots and working files of an earlier run, which may be what has filled the disk. */
+    public static void deleteLeftovers(RaftDirectory directory) throws IOException {
+        if (Files.isDirectory(directory.temporary())) {
+            new IncomingSnapshots(directory).deleteAll();
+            KeyFile.deleteAll(directory.temporary());
+        }
+    }
+
+    /** Brings back the snapshots that Ratis has moved away, if it then failed to move the received one in. */
+    public void undoFailedInstallation() throws IOException {
+        if (!Files.isDirectory(directory.snapshots())) {
+            Files.createDirectories(directory.snapshots());
+            InterruptedInstallation.undo(directory.snapshots());
+        }
     }
 
     /** Fsyncs what has arrived of incoming snapshots. */

@@ -13,11 +13,22 @@ public final class DiskFault {
     private static final List<String> FULL =
             List.of("No space left on device", "Disk quota exceeded", "There is not enough space on the disk");
 
+    private static final List<String> DEVICE = List.of("Input/output error", "Read-only file system");
+
     private DiskFault() {}
 
     /** Whether the disk is full or the user's quota is exhausted. */
     public static boolean isFull(Throwable failure) {
-        return causes(failure).anyMatch(cause -> FULL.stream().anyMatch(String.valueOf(cause.getMessage())::contains));
+        return mentions(failure, FULL);
+    }
+
+    /** Whether the disk has failed a read or a write. That does not show whether a file is damaged. */
+    public static boolean isDeviceError(Throwable failure) {
+        return mentions(failure, DEVICE);
+    }
+
+    private static boolean mentions(Throwable failure, List<String> texts) {
+        return causes(failure).anyMatch(cause -> texts.stream().anyMatch(String.valueOf(cause.getMessage())::contains));
     }
 
     /** Whether the failure was caused by the environment rather than by a file's content. */

@@ -351,6 +351,22 @@ final class ResultStoreTest {
     }
 
     @Test
+    void movesAFileToNewBlocksAfterAFailedFsync(@TempDir Path elsewhere) throws IOException {
+        ResultStore store = open(SMALL);
+        fill(store, 1, 5);
+        Path file = store.files().get(0).path();
+        Path suspect = Files.createLink(elsewhere.resolve("suspect"), file);
+
+        store.onSyncFailed(new IOException("Input/output error"));
+        store.maintain(TimeUnit.SECONDS.toNanos(1));
+
+        assertThat(store.isFailed()).isFalse();
+        assertThat(Files.isSameFile(file, suspect)).isFalse();
+        fill(store, 6, 100);
+        reopened(store, SMALL);
+    }
+
+    @Test
     void theStoredResultAfterAGapDoesNotConfirmAReplay() {
         ResultStore store = open(SMALL);
         fill(store, 1, 100);

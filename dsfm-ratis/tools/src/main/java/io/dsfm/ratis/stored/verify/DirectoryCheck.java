@@ -180,6 +180,10 @@ public final class DirectoryCheck {
         Optional<NewestResult> newest = NewestResult.in(directory.resolve("stream"));
         // An earlier version writes neither the join state's checksum nor this record.
         long syncedIndex = JoinStateFile.isIntact(directory) ? new SyncedEntryFile(directory).syncedIndex() : -1;
+        if (!isSingleNode() && JoinStateFile.isIntact(directory) && new SyncedEntryFile(directory).isDamaged()) {
+            damage.add(new Finding(
+                    directory.resolve("log-synced") + " (checksum mismatch)", "start the node: it rejoins its group"));
+        }
         SegmentSurvey log = SegmentSurvey.of(segments, snapshots.newestIndex());
         log.damage().forEach(found -> damage.add(new Finding(found, resyncRemedy())));
         long reached = Math.max(log.lastIndex(), snapshots.newestIndex());
