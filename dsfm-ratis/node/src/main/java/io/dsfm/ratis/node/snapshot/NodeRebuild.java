@@ -9,7 +9,6 @@ import io.dsfm.ratis.node.release.CheckpointAgent;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.raft.storage.SnapshotName;
-import io.dsfm.ratis.stored.snapshot.DamagedSnapshotsException;
 import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.stored.snapshot.WriteControl;
@@ -282,13 +281,7 @@ public final class NodeRebuild {
     private void unloadIfDamaged() throws IOException {
         boolean areAllStopped = execution.instances().stream().allMatch(each -> each.state() == State.STOPPED);
         if (areAllStopped && !execution.isUnloaded() && store.isLatestDamaged() && ownIndex() == NO_STATE) {
-            loader.reload(() -> isStopped, restore -> {
-                try {
-                    var unused = store.findNewest();
-                } catch (DamagedSnapshotsException e) {
-                    execution.onUnloaded();
-                }
-            });
+            loader.unloadIfNoneIntact();
         }
     }
 

@@ -34,6 +34,9 @@ public final class ResultReplay {
     private static final Logger LOG = LoggerFactory.getLogger(ResultReplay.class);
 
     private static final int ATTEMPTS = 3;
+    /** So many failures on a full disk do not count as attempts. The replay itself may be what fills it. */
+    private static final int FULL_DISKS_MAX = 6;
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long STOP_MILLIS = 2_000;
     private static final long INITIAL_STATE = -1;
@@ -100,6 +103,7 @@ public final class ResultReplay {
 
     private void refill(Gap whole) throws IOException {
         String problem = "";
+        int fullDisks = 0;
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             Gap gap = openGaps().stream().filter(whole::contains).findFirst().orElse(null);
             if (gap == null) {
@@ -115,10 +119,11 @@ public final class ResultReplay {
                 problem = "a replay does not lead to the stored results";
             } catch (IOException | RuntimeException e) {
                 problem = "the replay has failed: " + e.getMessage();
-                rest(RETRY_NANOS);
-                if (DiskFault.isFull(e)) {
-                    attempt--; // it says nothing about the next one
+                if (DiskFault.isFull(e) && fullDisks < FULL_DISKS_MAX) {
+                    fullDisks++;
+                    attempt--;
                 }
+                rest(RETRY_NANOS << fullDisks);
             }
         }
         JobSteps.await(stream.giveUp(whole, problem), () -> isStopped);

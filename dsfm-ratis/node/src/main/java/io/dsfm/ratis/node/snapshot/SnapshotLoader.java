@@ -292,6 +292,17 @@ public final class SnapshotLoader {
         }
     }
 
+    /** Unlike {@link #reload}, it keeps the local snapshot, which may be the last good copy. */
+    synchronized void unloadIfNoneIntact() throws IOException {
+        try {
+            if (!isInstalling) {
+                var unused = store.findNewest();
+            }
+        } catch (DamagedSnapshotsException e) {
+            execution.onUnloaded();
+        }
+    }
+
     /** Cancels the restore and suspends execution, because a snapshot from the leader is about to replace the files. */
     public void onInstalling() throws IOException {
         store.undoFailedInstallation();

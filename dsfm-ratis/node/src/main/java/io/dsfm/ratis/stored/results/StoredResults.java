@@ -3,6 +3,7 @@ package io.dsfm.ratis.stored.results;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.stored.results.ResultsEnd.Rest;
 import io.dsfm.ratis.stream.ResultCodec;
+import io.dsfm.ratis.support.disk.DiskFault;
 import io.dsfm.ratis.support.disk.FileCopy;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The result of scanning all results that a node has stored.
@@ -21,6 +24,8 @@ import java.util.List;
  * @param gaps the results that are missing after intact files
  */
 public record StoredResults(long oldestSequence, long newestSequence, List<Path> damaged, List<Gap> gaps) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoredResults.class);
 
     /** The fsync of a finished file runs in the background, and may still be pending for the last one. */
     static final int FORCED_FILES = 2;
@@ -52,7 +57,12 @@ public record StoredResults(long oldestSequence, long newestSequence, List<Path>
             try {
                 FileCopy.rewrite(file);
             } catch (IOException e) {
-                if (isReadable(file)) { // otherwise the store sets it aside
+                if (DiskFault.isEnvironmental(e)) { // the node can serve without storing results
+                    LOG.warn(
+                            "cannot copy a result file after a crash, so it is used as it is: file={}, {}",
+                            file,
+                            e.toString());
+                } else if (isReadable(file)) { // otherwise the store sets it aside
                     throw e;
                 }
             }
