@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 public record ConfigurationFile(RaftDirectory group, long membersIndex, List<Member> voters, List<Member> observers) {
     private static final String FILE = "raft-meta.conf";
 
+    public static boolean exists(RaftDirectory group) {
+        return Files.exists(group.segments().resolve(FILE));
+    }
+
     /** Returns the members in the file, unverified. Returns null unless it holds a completed membership change. */
     public static @Nullable ConfigurationFile read(RaftDirectory group) throws IOException {
         LogEntryProto entry = readEntry(group);

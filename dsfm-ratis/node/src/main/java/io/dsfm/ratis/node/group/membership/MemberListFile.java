@@ -87,12 +87,20 @@ public final class MemberListFile {
     private static @Nullable MemberList replace(
             Path directory, DataIdentity identity, List<Member> configured, DamagedDataException damage)
             throws IOException, DamagedDataException {
-        ConfigurationFile copy = ConfigurationFile.read(RaftDirectory.of(directory, identity.group()));
+        RaftDirectory raft = RaftDirectory.of(directory, identity.group());
+        ConfigurationFile copy = ConfigurationFile.read(raft);
         MemberList members = copy == null ? null : new MemberList(copy.membersIndex(), copy.voters(), copy.observers());
         if (members != null && identity.hasVoters(members.voterIds())) {
             new DamagedFiles(directory).keepCopy(damage.file());
             write(directory, members);
             return members;
+        }
+
+        // A healthy node has no file if it stopped just after it was added, or during its first membership change.
+        boolean isKnownToRatis =
+                ConfigurationFile.exists(raft) || raft.newestSnapshot().index() < 0;
+        if (!Files.exists(damage.file()) && isKnownToRatis) {
+            return null;
         }
 
         if (!identity.hasVoters(MemberList.ofConfiguration(configured).voterIds())) {

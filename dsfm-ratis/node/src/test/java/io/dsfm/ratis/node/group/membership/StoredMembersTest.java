@@ -78,6 +78,14 @@ final class StoredMembersTest {
     }
 
     @Test
+    void aNodeThatStoppedBeforeItWroteTheListStartsFromItsLog() throws Exception {
+        Files.delete(directory.resolve("members"));
+        new ConfigurationFile(raft, MEMBERS.index(), List.of(member(4, Role.VOTER)), List.of()).repair(false);
+
+        assertThat(MemberListFile.readOrRepair(directory, OUTDATED)).isNull();
+    }
+
+    @Test
     void withoutEitherFileTheConfigurationMustListTheVoters() throws Exception {
         Files.delete(directory.resolve("members"));
         Files.delete(raft.segments().resolve("raft-meta.conf"));
