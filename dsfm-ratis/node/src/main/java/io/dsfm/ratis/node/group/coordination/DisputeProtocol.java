@@ -223,7 +223,7 @@ public final class DisputeProtocol {
                     Level.WARN,
                     "outvoted",
                     "this node's output lacks agreement, transferring leadership: to=" + successor);
-            begin("cannot transfer leadership", leadership.transfer(successor));
+            begin("cannot transfer leadership", leadership.transferDespitePause(successor));
         }
     }
 

@@ -145,14 +145,22 @@ public record Leadership(
 
     /** Transfers leadership with a timeout. The node accepts no inputs during the transfer. */
     public CompletableFuture<Void> transfer(String node, long timeoutMillis) {
-        return transfer(node, timeoutMillis, BUSY_CHECKS);
+        return transfer(node, timeoutMillis, BUSY_CHECKS, false);
     }
 
-    private CompletableFuture<Void> transfer(String node, long timeoutMillis, int checksLeft) {
+    /**
+     * For a leader that cannot release results. The target may be paused for a snapshot, whose confirmation waits for those
+     * results in turn. It cancels that snapshot when it loses this leader.
+     */
+    public CompletableFuture<Void> transferDespitePause(String node) {
+        return transfer(node, TRANSFER_TIMEOUT_MILLIS, BUSY_CHECKS, true);
+    }
+
+    private CompletableFuture<Void> transfer(String node, long timeoutMillis, int checksLeft, boolean mayBePaused) {
         if (checksLeft > 0 && followers.isBusy(node)) {
             return CompletableFuture.runAsync(
                             () -> {}, CompletableFuture.delayedExecutor(BUSY_CHECK_MILLIS, TimeUnit.MILLISECONDS))
-                    .thenCompose(passed -> transfer(node, timeoutMillis, checksLeft - 1));
+                    .thenCompose(passed -> transfer(node, timeoutMillis, checksLeft - 1, mayBePaused));
         }
         if (!members.contains(node)) {
             return CompletableFuture.failedFuture(new RefusedException(
@@ -161,7 +169,7 @@ public record Leadership(
         if (log.role() != RaftStatus.Role.LEADER) {
             return CompletableFuture.failedFuture(new RefusedException(refusal()));
         }
-        RefusedException refused = followers.refusalOfTransfer(node);
+        RefusedException refused = mayBePaused ? followers.refusalOfTransferDespitePause(node) : followers.refusalOfTransfer(node);
         if (refused != null) {
             // This node would step down, and the target could not win the election.
             return CompletableFuture.failedFuture(refused);

@@ -156,6 +156,12 @@ public final class FollowerTracker {
                 "cannot transfer leadership to " + node + ": " + whyNot);
     }
 
+    /** Like {@link #refusalOfTransfer}, but accepts a node that is only busy with a snapshot. */
+    public synchronized @Nullable RefusedException refusalOfTransferDespitePause(String node) {
+        boolean isAble = votes(node) && !restoring.contains(node) && whyNotCaughtUp(node) == null;
+        return isAble ? null : refusalOfTransfer(node);
+    }
+
     private boolean isConnected(String node) {
         return !disconnected.contains(node) && !neverConnected.contains(node);
     }
