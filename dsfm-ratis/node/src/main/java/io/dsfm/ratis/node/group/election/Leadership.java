@@ -169,7 +169,8 @@ public record Leadership(
         if (log.role() != RaftStatus.Role.LEADER) {
             return CompletableFuture.failedFuture(new RefusedException(refusal()));
         }
-        RefusedException refused = mayBePaused ? followers.refusalOfTransferDespitePause(node) : followers.refusalOfTransfer(node);
+        RefusedException refused =
+                mayBePaused ? followers.refusalOfTransferDespitePause(node) : followers.refusalOfTransfer(node);
         if (refused != null) {
             // This node would step down, and the target could not win the election.
             return CompletableFuture.failedFuture(refused);

@@ -36,6 +36,18 @@ final class FollowerTrackerTest {
     }
 
     @Test
+    void anOutvotedLeaderMayTransferToAPausedFollowerButNotToOneThatIsRestoring() {
+        successors.onExecuted("n1", 9, false);
+        successors.onExecuted("n2", 9, false);
+
+        successors.onSnapshots(Set.of("n1", "n2"), Set.of("n2"));
+
+        assertThat(successors.refusalOfTransfer("n1")).hasMessageContaining("busy with a snapshot");
+        assertThat(successors.refusalOfTransferDespitePause("n1")).isNull();
+        assertThat(successors.refusalOfTransferDespitePause("n2")).hasMessageContaining("restoring");
+    }
+
+    @Test
     void whoMayHaveForgottenSomethingIsNoSuccessorUntilItIsWhole() {
         successors.onExecuted("n1", 9, true);
         successors.onExecuted("n2", 7, false);
