@@ -30,6 +30,13 @@ public record ResultFilter(
     /** Passes the events for the subscriber or for everybody. It does not need the right {@code follow}. */
     public static final ResultFilter OWN = ALL.forRecipient(Recipient.ANONYMOUS);
 
+    /**
+     * Passes the events for everybody, for the subscriber, and for every caller that the subscriber may act for. An
+     * event's audience names only these recipients. It needs the right {@code delegate}, but not {@code follow}. Its
+     * {@link #recipient()} is a placeholder that only a node can resolve.
+     */
+    public static final ResultFilter DELEGATED = ALL.forRecipient(Recipient.named("\0delegated"));
+
     /** The maximum number of clients, and of event types, in a filter. */
     public static final int NAMES_MAX = 1_024;
 
@@ -55,6 +62,16 @@ public record ResultFilter(
     /** Returns a copy that passes only what this recipient may see. */
     public ResultFilter forRecipient(Recipient wanted) {
         return new ResultFilter(clients, eventTypes, Objects.requireNonNull(wanted));
+    }
+
+    /** Returns a copy that passes only the events of these types; empty matches all. */
+    public ResultFilter withEventTypes(Set<Integer> wanted) {
+        return new ResultFilter(clients, wanted, recipient);
+    }
+
+    /** Whether this filter is {@link #DELEGATED}, with any event types. */
+    public boolean isDelegated() {
+        return Objects.equals(recipient, DELEGATED.recipient);
     }
 
     /** Whether this filter passes everything. */
