@@ -81,6 +81,23 @@ public interface Outputs {
     void cancelTimer(long timerId);
 
     /**
+     * Returns how many more bytes this output can take. A call succeeds if it costs at most that many:
+     *
+     * <ul>
+     *   <li>The reply costs its length.
+     *   <li>An event costs 8 bytes plus its length.
+     *   <li>An audience other than {@link Audience#EVERYBODY} adds 4 bytes, plus the cost of each distinct recipient.
+     *   <li>A recipient costs 4 bytes plus its caller's length in UTF-8, or 12 bytes if it has no caller.
+     *   <li>Scheduling a timer costs 17 bytes, and cancelling one 9.
+     * </ul>
+     *
+     * <p>The default stands for no limit, so an implementation that wraps another must forward this method.
+     */
+    default int remainingBytes() {
+        return Integer.MAX_VALUE;
+    }
+
+    /**
      * Marks this output as a fallback: the state machine has hit a bug, has undone the input, and replies with an error.
      * DSFM logs and counts the failure. If another instance executes the input without failing, that instance's output
      * is released, and this instance is quarantined as if it had thrown.

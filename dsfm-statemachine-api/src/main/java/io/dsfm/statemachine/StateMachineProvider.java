@@ -88,6 +88,17 @@ public interface StateMachineProvider {
     }
 
     /**
+     * The room that a version needs for one input's output, up to 16 MiB. While that version is active, the limit is the
+     * larger of this and {@code limits.output-bytes}. It is part of the specification: all variants and all builds must
+     * declare the same for a version. The default, 0, leaves the limit to the configuration.
+     *
+     * @param version a version that this build executes
+     */
+    default int outputBytes(int version) {
+        return 0;
+    }
+
+    /**
      * The smallest {@code limits.output-bytes} that this variant needs. A node with a lower limit does not start. The
      * default, 0, accepts any limit.
      */

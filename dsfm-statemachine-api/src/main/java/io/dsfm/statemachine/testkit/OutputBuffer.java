@@ -143,6 +143,12 @@ final class OutputBuffer implements Outputs {
     }
 
     @Override
+    public int remainingBytes() {
+        requireOpen();
+        return (int) (bytesMax - bytes);
+    }
+
+    @Override
     public void describeSentCalls(byte[] description) {
         sentCalls = description;
     }

@@ -334,6 +334,11 @@ public final class Output implements Outputs {
         return at + Integer.BYTES + length;
     }
 
+    @Override
+    public int remainingBytes() {
+        return bytesMax - Math.max(replyLength, 0) - events.position() - timerOperations.position();
+    }
+
     private void requireWithinLimit(long more) {
         long total = more + Math.max(replyLength, 0) + events.position() + timerOperations.position();
         if (total > bytesMax) {
