@@ -87,7 +87,7 @@ public interface Outputs {
      *   <li>The reply costs its length.
      *   <li>An event costs 8 bytes plus its length.
      *   <li>An audience other than {@link Audience#EVERYBODY} adds 4 bytes, plus the cost of each distinct recipient.
-     *   <li>A recipient costs 4 bytes plus its caller's length in UTF-8, or 12 bytes if it has no caller.
+     *   <li>A recipient costs 4 bytes plus 2 for each {@code char} of its caller, or 12 bytes if it has no caller.
      *   <li>Scheduling a timer costs 17 bytes, and cancelling one 9.
      * </ul>
      *
