@@ -28,10 +28,12 @@ public enum FeatureLevel {
     /** Calls between groups, and shards. */
     CALLS(7),
     /** A checkpoint before each release, decisions about disputes and calls, and events with an audience. */
-    DISPUTES(8);
+    DISPUTES(8),
+    /** Downtime in the log, and the memory of expired client ids. */
+    LOGGED_LIMITS(9);
 
     /** The feature level of this build. */
-    public static final FeatureLevel LATEST = DISPUTES;
+    public static final FeatureLevel LATEST = LOGGED_LIMITS;
 
     private final int number;
 
