@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientSession {
 
-    static final String NO_VOUCHERS =
-            "the leader runs an earlier version of dsfm that does not support callers: upgrade it first";
     private static final String NO_KEYS =
             "the leader runs an earlier version of dsfm that does not support idempotency keys: upgrade it first";
 
@@ -181,8 +179,9 @@ final class ClientSession {
                 fail(request, request.failure(RefusedException.Reason.TOO_LARGE, tooLong(request)));
             } else if (!leader.getSupportsKeys() && !request.key.isEmpty() && !request.hasFailed()) {
                 fail(request, request.failure(RefusedException.Reason.KEYS_UNSUPPORTED, NO_KEYS));
-            } else if (!leader.getSupportsVouchers() && !request.voucher.isEmpty() && !request.hasFailed()) {
-                fail(request, request.failure(RefusedException.Reason.KEYS_UNSUPPORTED, NO_VOUCHERS));
+            } else if (!Refusals.understands(leader, request.voucher) && !request.hasFailed()) {
+                String why = Refusals.tooOldFor(request.voucher);
+                fail(request, request.failure(RefusedException.Reason.KEYS_UNSUPPORTED, why));
             }
             if (!batch.tryAdd(request)) {
                 break;
@@ -344,10 +343,10 @@ final class ClientSession {
 
     private void onRefusedPermanently(Request request, Refusal refusal) {
         String what = "request refused: reason=" + refusal.getReason() + ", detail=" + refusal.getDetail();
-        if (refusal.getMissingRight() != MissingRight.MISSING_RIGHT_UNSPECIFIED) {
+        if (refusal.getMissingRight() != MissingRight.MISSING_RIGHT_UNSPECIFIED && !refusal.getMethodDenied()) {
             lose(SessionLoss.of(what, Refusals.right(refusal.getMissingRight()))); // every other request would fail too
         } else if (refusal.getMethodDenied() && !request.hasFailed() && !request.mayBeExecuted()) {
-            fail(request, new NotPermittedException(request.describe(what), Right.SUBMIT));
+            fail(request, new NotPermittedException(request.describe(what), Refusals.deniedRight(refusal, Right.SUBMIT)));
         } else if (!request.hasFailed()) {
             fail(request, request.failure(Refusals.reason(refusal), what));
         } else if (request.isSkipSent && refusal.getReason() == RefusalReason.INVALID) {

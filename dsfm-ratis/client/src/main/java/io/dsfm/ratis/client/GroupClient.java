@@ -3,6 +3,7 @@ package io.dsfm.ratis.client;
 import io.dsfm.ratis.proto.InputTiming;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
+import io.dsfm.ratis.wire.Delegation;
 import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.ratis.wire.Transport;
 import java.time.Duration;
@@ -111,6 +112,14 @@ public interface GroupClient extends AutoCloseable {
 
     /** Like {@link #query(byte[])}, but times out after {@code deadline}. */
     CompletableFuture<byte[]> query(byte[] query, Duration deadline);
+
+    /**
+     * Like {@link #query(byte[], Duration)}, for a gateway that acts for another caller. The rules of
+     * {@link SubmitOptions#onBehalfOf} apply.
+     */
+    default CompletableFuture<byte[]> queryOnBehalfOf(String caller, byte[] query, Duration deadline) {
+        return query(query, deadline, Delegation.voucher(caller));
+    }
 
     /** Internal: sends one request of a {@link TableView}. A null deadline means the default. */
     default CompletableFuture<TablePage> readTables(TableRequest request, @Nullable Duration deadline) {

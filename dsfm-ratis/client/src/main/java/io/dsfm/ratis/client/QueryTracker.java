@@ -88,10 +88,10 @@ final class QueryTracker {
                         RefusedException.Reason.TOO_LARGE,
                         "query too long: sizeBytes=" + pending.query.length + ", accepted: up to "
                                 + leader.getMaxInputBytes()));
-            } else if (pending != null && !leader.getSupportsVouchers() && !pending.voucher.isEmpty()) {
+            } else if (pending != null && !Refusals.understands(leader, pending.voucher)) {
                 unanswered.remove(id);
-                pending.completeExceptionally(
-                        new RefusedException(RefusedException.Reason.KEYS_UNSUPPORTED, ClientSession.NO_VOUCHERS));
+                pending.completeExceptionally(new RefusedException(
+                        RefusedException.Reason.KEYS_UNSUPPORTED, Refusals.tooOldFor(pending.voucher)));
             } else if (pending != null) {
                 Query.Builder query = Query.newBuilder();
                 if (pending.tables != null) {

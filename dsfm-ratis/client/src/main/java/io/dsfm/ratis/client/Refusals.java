@@ -1,9 +1,13 @@
 package io.dsfm.ratis.client;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.proto.MissingRight;
 import io.dsfm.ratis.proto.OutcomeKind;
 import io.dsfm.ratis.proto.Refusal;
+import io.dsfm.ratis.proto.Welcome;
+import io.dsfm.ratis.wire.Delegation;
 import org.jspecify.annotations.Nullable;
 
 /** Maps a node's refusals to client exceptions. */
@@ -13,12 +17,29 @@ final class Refusals {
 
     /** Returns a {@link NotPermittedException} if a right is missing, otherwise a plain {@link RefusedException}. */
     static RefusedException exception(Refusal refusal, String message) {
-        Right right = refusal.getMethodDenied() ? Right.QUERY : right(refusal.getMissingRight());
+        Right right = refusal.getMethodDenied() ? deniedRight(refusal, Right.QUERY) : right(refusal.getMissingRight());
         RefusedException refused = right == null
                 ? new RefusedException(reason(refusal), message)
                 : new NotPermittedException(message, right);
         refused.refusal = refusal;
         return refused;
+    }
+
+    /** Returns the right for which a single call is denied: the one in the refusal, or else the call's own. */
+    static Right deniedRight(Refusal refusal, Right ofCall) {
+        return requireNonNullElse(right(refusal.getMissingRight()), ofCall);
+    }
+
+    /** Whether a call with this voucher, which may be empty, can be sent to a leader. */
+    static boolean understands(Welcome leader, String voucher) {
+        return voucher.isEmpty()
+                || (Delegation.isVoucher(voucher) ? leader.getSupportsDelegation() : leader.getSupportsVouchers());
+    }
+
+    /** Returns the message for a voucher that the leader does not understand. */
+    static String tooOldFor(String voucher) {
+        return "the leader runs an earlier version of dsfm that does not support "
+                + (Delegation.isVoucher(voucher) ? "the right 'delegate'" : "callers") + ": upgrade it first";
     }
 
     static RefusedException.Reason reason(Refusal refusal) {
@@ -66,6 +87,7 @@ final class Refusals {
             case MISSING_ADMINISTER -> Right.ADMINISTER;
             case MISSING_INSPECT -> Right.INSPECT;
             case MISSING_DEPLOY -> Right.DEPLOY;
+            case MISSING_DELEGATE -> Right.DELEGATE;
             // no grantable right allows using another name's client id
             case MISSING_CLIENT_ID, MISSING_RIGHT_UNSPECIFIED, UNRECOGNIZED -> null;
         };

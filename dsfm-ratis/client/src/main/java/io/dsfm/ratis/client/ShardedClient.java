@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.dsfm.ratis.config.ShardMap;
+import io.dsfm.ratis.wire.Delegation;
 import io.dsfm.ratis.wire.SharedLoops;
 import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.ratis.wire.Transport;
@@ -129,7 +130,17 @@ public final class ShardedClient implements AutoCloseable {
 
     /** Like {@link #query(byte[])}, but times out after {@code deadline}. */
     public CompletableFuture<byte[]> query(byte[] query, Duration deadline) {
-        PendingQuery question = new PendingQuery(requireNonNull(query, "query"), "", null, ClientClock.after(deadline));
+        return query(query, deadline, "");
+    }
+
+    /** Runs a query on its shard, as {@link GroupClient#queryOnBehalfOf} does. */
+    public CompletableFuture<byte[]> queryOnBehalfOf(String caller, byte[] query, Duration deadline) {
+        return query(query, deadline, Delegation.voucher(caller));
+    }
+
+    private CompletableFuture<byte[]> query(byte[] query, Duration deadline, String voucher) {
+        PendingQuery question =
+                new PendingQuery(requireNonNull(query, "query"), voucher, null, ClientClock.after(deadline));
         router.find(query, question.deadlineNanos, shard -> router.client(shard).ask(question), question);
         return question;
     }

@@ -299,7 +299,11 @@ public final class NodeConfigWriter {
             lines.add(
                     "    may", permission.may().stream().map(Right::text).collect(Collectors.joining(", ", "[", "]")));
             if (!permission.methods().isEmpty()) {
-                lines.add("    methods", "['" + String.join("', '", permission.methods()) + "']");
+                lines.add(
+                        permission.isDelegation() ? "    for" : "    methods",
+                        permission.methods().stream()
+                                .map(NodeConfigWriter::quoted)
+                                .collect(Collectors.joining(", ", "[", "]")));
             }
         }
     }

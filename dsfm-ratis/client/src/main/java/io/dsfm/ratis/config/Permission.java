@@ -12,9 +12,9 @@ import java.util.Set;
  *
  * @param name a DNS name or URI. {@code *} matches any run of characters, and a name of just {@code *} matches both
  *     kinds. DNS names are case-insensitive. Only a name that starts with {@code token:} matches tokens
- * @param may the granted rights; at least one
+ * @param may the granted rights; at least one. {@link Right#DELEGATE} stands alone, see {@link #delegate}
  * @param methods the only methods of a service to which {@code submit} and {@code query} apply; empty for all methods
- *     that no permission names
+ *     that no permission names. The right {@code delegate} applies to callers instead, whose patterns are then here
  */
 public record Permission(String name, Set<Right> may, List<String> methods) {
 
@@ -28,11 +28,36 @@ public record Permission(String name, Set<Right> may, List<String> methods) {
         }
         may = Collections.unmodifiableSet(EnumSet.copyOf(may));
         methods = List.copyOf(methods);
+        if (may.contains(Right.DELEGATE) && (may.size() > 1 || methods.isEmpty() || methods.contains(""))) {
+            throw new IllegalArgumentException("the right 'delegate' needs a permission of its own, with callers: name="
+                    + name + ", may=" + may + ", for=" + methods + "; use Permission.delegate");
+        }
     }
 
     /** Creates a permission that names no methods. */
     public Permission(String name, Set<Right> may) {
         this(name, may, List.of());
+    }
+
+    /**
+     * Creates a permission to act for other callers, as {@code may: [delegate]} with {@code for} does in a file.
+     *
+     * @param callers at least one name or pattern, as for {@link #name}
+     */
+    public static Permission delegate(String name, List<String> callers) {
+        return new Permission(name, Set.of(Right.DELEGATE), callers);
+    }
+
+    /** Whether this permission grants {@code delegate}, and so names callers instead of methods. */
+    public boolean isDelegation() {
+        return may.contains(Right.DELEGATE);
+    }
+
+    /** Whether this permission lets its holder act for a caller. */
+    public boolean delegatesFor(String caller) {
+        boolean isToken = caller.startsWith(Tokens.PREFIX);
+        return isDelegation()
+                && methods.stream().anyMatch(each -> each.startsWith(Tokens.PREFIX) == isToken && isFor(each, caller));
     }
 
     /** Returns the union of the rights that the permissions grant to a certificate name. */
@@ -48,13 +73,17 @@ public record Permission(String name, Set<Right> may, List<String> methods) {
 
     /** Whether the name matches. The caller keeps the permissions of certificates and tokens apart. */
     public boolean isFor(String certificateName) {
-        if (name.equals(EVERYBODY)) {
+        return isFor(name, certificateName);
+    }
+
+    private static boolean isFor(String pattern, String caller) {
+        if (pattern.equals(EVERYBODY)) {
             return true;
         }
-        if (isUri(certificateName)) {
-            return isUri(name) && matches(name, certificateName);
+        if (isUri(caller)) {
+            return isUri(pattern) && matches(pattern, caller);
         }
-        return !isUri(name) && matches(name.toLowerCase(Locale.ROOT), certificateName.toLowerCase(Locale.ROOT));
+        return !isUri(pattern) && matches(pattern.toLowerCase(Locale.ROOT), caller.toLowerCase(Locale.ROOT));
     }
 
     private static boolean isUri(String name) {

@@ -3,6 +3,7 @@ package io.dsfm.ratis.config;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -14,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class PermissionReader {
 
     private static final String KEY = "permissions";
+    private static final String FOR = "for";
     private static final int PERMISSIONS_MAX = 1_000;
     private static final int CLIENTS_MAX = 100;
     private static final String ACCEPTED = "a list of 1 to " + PERMISSIONS_MAX + " permissions, each with name and may";
     private static final Pattern NAME = Pattern.compile("[!-~]{1,255}|token:\\P{Cc}{1,255}");
+    private static final Pattern CALLER = Pattern.compile("(?!dsfm:)(" + NAME.pattern() + ")");
     private static final Pattern METHOD = Pattern.compile("\\w+");
     private static final Pattern ANY = Pattern.compile(".+");
     /** A path, an https address, or an http address on loopback. */
@@ -27,6 +30,7 @@ final class PermissionReader {
     private static final String KEYS_RULE = "the path of a JWKS or PEM file, or the https address of a JWKS";
     private static final String NAME_RULE =
             "the name in a client's certificate, 1 to 255 visible ASCII characters, or a pattern with '*', or 'token:' and a subject";
+    private static final String CALLER_RULE = "a name or pattern as in 'name', but not that of a node or group";
     private static final Pattern RIGHT =
             Pattern.compile(Arrays.stream(Right.values()).map(Right::text).collect(Collectors.joining("|")));
     private static final String RIGHT_RULE =
@@ -42,15 +46,7 @@ final class PermissionReader {
 
         List<Permission> permissions = new ArrayList<>();
         for (YamlSection section : root.sections(KEY, PERMISSIONS_MAX, ACCEPTED)) {
-            String name = section.text("name", NAME, NAME_RULE);
-            Set<Right> may = rights(section);
-            List<String> methods = section.isGiven("methods") || section.has("methods")
-                    ? section.requiredTexts("methods", PERMISSIONS_MAX, METHOD, "the name of an rpc, such as Cancel")
-                    : List.of();
-            section.end();
-            if (name != null && !may.isEmpty()) {
-                permissions.add(new Permission(name, may, methods));
-            }
+            permissions.addAll(entry(section));
         }
         if (!root.isGiven("tls") && !select(permissions, false).isEmpty()) {
             root.reportMissing(
@@ -60,6 +56,35 @@ final class PermissionReader {
         }
         if (!root.isGiven("tokens") && !select(permissions, true).isEmpty()) {
             root.reportMissing("tokens", "a section with issuer, audience and keys, because permissions name tokens");
+        }
+        return permissions;
+    }
+
+    /** Returns the permissions of one entry, in which {@code delegate} becomes a permission of its own. */
+    private static List<Permission> entry(YamlSection section) {
+        String name = section.text("name", NAME, NAME_RULE);
+        Set<Right> may = rights(section);
+        List<String> methods = section.isGiven("methods") || section.has("methods")
+                ? section.requiredTexts("methods", PERMISSIONS_MAX, METHOD, "the name of an rpc, such as Cancel")
+                : List.of();
+        boolean delegates = may.remove(Right.DELEGATE);
+        List<String> callers = delegates || section.isGiven(FOR) || section.has(FOR)
+                ? section.requiredTexts(FOR, PERMISSIONS_MAX, CALLER, CALLER_RULE)
+                : List.of();
+        if (!delegates && !callers.isEmpty()) {
+            section.reject(FOR, callers, "this key only in an entry whose 'may' has delegate");
+        }
+        if (delegates && may.isEmpty() && !methods.isEmpty()) {
+            section.reject("methods", methods, "this key only in an entry whose 'may' has submit or query");
+        }
+        section.end();
+
+        List<Permission> permissions = new ArrayList<>();
+        if (name != null && !may.isEmpty()) {
+            permissions.add(new Permission(name, may, methods));
+        }
+        if (name != null && delegates && !callers.isEmpty()) {
+            permissions.add(Permission.delegate(name, callers));
         }
         return permissions;
     }
@@ -102,6 +127,6 @@ final class PermissionReader {
         List<String> texts = section.requiredTexts("may", Right.values().length, RIGHT, RIGHT_RULE);
         return Arrays.stream(Right.values())
                 .filter(right -> texts.contains(right.text()))
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(() -> EnumSet.noneOf(Right.class)));
     }
 }

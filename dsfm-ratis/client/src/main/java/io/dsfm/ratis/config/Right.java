@@ -13,7 +13,9 @@ public enum Right {
     /** Read a service's tables and pending timers, and the requests behind results. */
     INSPECT,
     /** Send a jar to the nodes, which then run its code. */
-    DEPLOY;
+    DEPLOY,
+    /** Submit, query and receive events on behalf of the callers that {@link Permission#delegate} names. */
+    DELEGATE;
 
     /** Returns the name used in configurations, messages and metrics, such as {@code submit}. */
     public String text() {

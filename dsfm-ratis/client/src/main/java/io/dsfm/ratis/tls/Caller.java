@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     for a node or a client without a certificate: those share their keys, and may name another owner
  * @param identity the name that state machines see; empty if anonymous
  * @param methods whether a right of the client applies to a method; null if its rights apply to all
+ * @param actsFor whether the client may act for the caller with a name
  */
 public record Caller(
         String name,
@@ -24,13 +26,27 @@ public record Caller(
         String description,
         String keyOwner,
         String identity,
-        @Nullable BiPredicate<Right, String> methods) {
+        @Nullable BiPredicate<Right, String> methods,
+        Predicate<String> actsFor) {
 
-    /** The caller on a node without permissions; has all rights. */
-    public static final Caller ANYBODY = new Caller("", EnumSet.allOf(Right.class), "");
+    private static final Predicate<String> NOBODY = name -> false;
+
+    /** The caller on a node without permissions. It has all rights but {@code delegate}, which only a permission grants. */
+    public static final Caller ANYBODY = new Caller("", EnumSet.complementOf(EnumSet.of(Right.DELEGATE)), "");
 
     public Caller {
         rights = Collections.unmodifiableSet(rights.isEmpty() ? EnumSet.noneOf(Right.class) : EnumSet.copyOf(rights));
+    }
+
+    /** Creates a caller that acts only for itself. */
+    public Caller(
+            String name,
+            Set<Right> rights,
+            String description,
+            String keyOwner,
+            String identity,
+            @Nullable BiPredicate<Right, String> methods) {
+        this(name, rights, description, keyOwner, identity, methods, NOBODY);
     }
 
     /** Creates a caller whose idempotency keys belong to its name. */
@@ -40,6 +56,14 @@ public record Caller(
 
     public boolean may(Right right) {
         return rights.contains(right);
+    }
+
+    /**
+     * Whether the client may act for a caller, and so receive its events. That needs the right {@code delegate} for the
+     * name, and a permission that lets the caller receive its own events.
+     */
+    public boolean mayActFor(String caller) {
+        return may(Right.DELEGATE) && actsFor.test(caller);
     }
 
     /** Whether the client may subscribe to the events that are for it or for everybody. */

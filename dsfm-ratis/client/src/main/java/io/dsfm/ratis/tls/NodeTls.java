@@ -17,7 +17,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -322,9 +321,8 @@ public final class NodeTls {
         }
         String node = AlternativeNames.ofNodeLike(certificate, identities.apply(""));
         if (node != null) {
-            // A node's key already allows writing anything to the log, so it has all rights.
-            return new Caller(
-                    permissions.isEmpty() ? "" : node, EnumSet.allOf(Right.class), "name=" + node, "", node, null);
+            // A node's key already allows writing anything to the log, so it needs no permission.
+            return new Caller(permissions.isEmpty() ? "" : node, Caller.ANYBODY.rights(), "name=" + node, "", node, null);
         }
         String name = AlternativeNames.ofClient(certificate);
         if (permissions.isEmpty()) {

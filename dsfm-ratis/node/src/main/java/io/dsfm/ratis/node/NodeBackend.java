@@ -158,6 +158,7 @@ final class NodeBackend implements NodeService {
                 .setSupportsAudiences(true)
                 .setSupportsKeys(true)
                 .setSupportsVouchers(true)
+                .setSupportsDelegation(true)
                 .setSupportsHistory(true)
                 .setSupportsDeploy(true)
                 .setSupportsArchive(true)

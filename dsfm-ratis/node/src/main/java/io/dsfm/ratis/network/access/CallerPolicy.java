@@ -7,10 +7,13 @@ import io.dsfm.ratis.config.Permission;
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.config.Tokens;
 import io.dsfm.ratis.tls.Caller;
+import io.dsfm.ratis.wire.Delegation;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -19,15 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives authenticated clients their identity and their methods. Also makes and checks vouchers, of which there are
- * three kinds.
+ * four kinds.
  *
  * <pre>
  * SECRET CALLER   an API port tells its leader whose call it forwards, and has authorized
  * shard CALLER    the same for another shard, which must not learn the secret; it checks the node's certificate instead
+ * for CALLER      a gateway acts for a caller; the node checks the permissions of both
  * SECRET!         the proof that an input is the node's own
  * </pre>
  *
- * <p>Threading: immutable.
+ * <p>Threading: thread-safe.
  */
 public final class CallerPolicy {
 
@@ -37,6 +41,9 @@ public final class CallerPolicy {
     private static final String SHARD = "shard ";
     private static final String PROOF = "!";
 
+    /** A cache of names is cleared when it reaches this size. */
+    private static final int NAMES_KEPT_MAX = 10_000;
+
     private final GroupPolicy groups;
     private final String proof;
     private final List<Permission> ofCertificates;
@@ -45,6 +52,8 @@ public final class CallerPolicy {
     private final boolean isOn;
     private final String secret;
     private final Predicate<String> isSecret;
+    /** Cached, because a gateway names a caller in each call, and matching it with all permissions is slow. */
+    private final Map<String, Caller> delegated = new ConcurrentHashMap<>();
 
     /** Creates the policy of a node with this secret; {@code isSecret} recognizes those of all nodes. */
     public CallerPolicy(NodeConfig config, String secret, Predicate<String> isSecret) {
@@ -52,9 +61,13 @@ public final class CallerPolicy {
         ofCertificates = config.tls() == null ? List.of() : config.tls().permissions();
         ofTokens = tokens == null ? List.of() : tokens.permissions();
         reserved = Stream.concat(ofCertificates.stream(), ofTokens.stream())
+                .filter(permission -> !permission.isDelegation())
                 .flatMap(permission -> permission.methods().stream())
                 .collect(Collectors.toUnmodifiableSet());
-        isOn = config.network().callers() || tokens != null || !reserved.isEmpty();
+        isOn = config.network().callers()
+                || tokens != null
+                || !reserved.isEmpty()
+                || ofCertificates.stream().anyMatch(Permission::isDelegation);
         this.secret = secret;
         this.isSecret = isSecret;
         groups = new GroupPolicy(config);
@@ -87,14 +100,58 @@ public final class CallerPolicy {
         boolean isNode = client.keyOwner().isEmpty() && !name.isEmpty();
         List<Permission> permissions = ofCertificates.isEmpty() ? UNRESTRICTED : ofCertificates;
         BiPredicate<Right, String> methods = isNode ? null : methods(name, permissions);
-        return new Caller(client.name(), client.rights(), client.description(), client.keyOwner(), name, methods);
+        return new Caller(
+                client.name(),
+                client.rights(),
+                client.description(),
+                client.keyOwner(),
+                name,
+                methods,
+                actsFor(name, permissions));
     }
 
     public Caller ofToken(String subject) {
         String name = Tokens.PREFIX + subject;
         List<Permission> permissions = ofTokens.isEmpty() && ofCertificates.isEmpty() ? UNRESTRICTED : ofTokens;
+        return of(name, permissions);
+    }
+
+    private Caller of(String name, List<Permission> permissions) {
         return new Caller(
-                name, Permission.of(name, permissions), "name=" + name, name, name, methods(name, permissions));
+                name,
+                Permission.of(name, permissions),
+                "name=" + name,
+                name,
+                name,
+                methods(name, permissions),
+                actsFor(name, permissions));
+    }
+
+    /** Returns a caller that a gateway names. It has no rights if it is malformed, or if no permission lists it. */
+    public Caller ofDelegated(String name) {
+        Caller known = delegated.get(name);
+        if (known != null) {
+            return known;
+        }
+        String problem = Delegation.problem(name);
+        if (problem != null) {
+            return new Caller("", Set.of(), problem);
+        }
+        if (delegated.size() >= NAMES_KEPT_MAX) {
+            delegated.clear();
+        }
+        Caller caller = of(name, name.startsWith(Tokens.PREFIX) ? ofTokens : ofCertificates);
+        delegated.put(name, caller);
+        return caller;
+    }
+
+    /** Returns for which callers a gateway may act. */
+    private Predicate<String> actsFor(String gateway, List<Permission> all) {
+        List<Permission> own = all.stream()
+                .filter(each -> each.isDelegation() && each.isFor(gateway))
+                .toList();
+        return name -> own.stream().anyMatch(each -> each.delegatesFor(name))
+                && ofDelegated(name).mayReceive();
     }
 
     /** Returns the caller of the calls from a group with this name. */

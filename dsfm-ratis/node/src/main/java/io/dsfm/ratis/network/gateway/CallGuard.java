@@ -10,6 +10,7 @@ import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.tls.Caller;
+import io.dsfm.ratis.wire.Delegation;
 import io.dsfm.ratis.wire.Envelopes;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -82,13 +83,20 @@ final class CallGuard implements SubmitGate.Guard {
     @Override
     public Refusal explain(SubmitReader request, Refusal predecessorRefused) {
         // The refusal must not reveal whether another caller's key exists.
-        boolean isForged = request.hasVoucher() && !isOwn(request.voucher()) && !isFromShard(request);
+        boolean isForged = request.hasVoucher() && !mayVouch(request);
         boolean mayLookUp = !isForged && (!request.hasKey() || checkKey(request) == null);
         // Most reserved inputs are admitted while a heap is full.
         Refusal.Builder full = mayLookUp && !isReserved(request) ? node.refusalForHeap(request, guard.caller()) : null;
         return full == null || !full.getHeapFull()
                 ? predecessorRefused
                 : full.mergeFrom(predecessorRefused).build();
+    }
+
+    private boolean mayVouch(SubmitReader request) {
+        String voucher = request.voucher();
+        return Delegation.isVoucher(voucher)
+                ? guard.caller().mayActFor(Delegation.caller(voucher))
+                : isOwn(voucher) || isFromShard(request);
     }
 
     @Nullable
@@ -108,20 +116,16 @@ final class CallGuard implements SubmitGate.Guard {
         if (!isForOthers && !guard.caller().may(Right.QUERY)) {
             return guard.lacks(Right.QUERY);
         }
-        Refusal.Builder refusal = null;
-        if (voucher.isEmpty()) {
-            refusal = checkMethod(guard.caller(), Right.QUERY, query);
-        } else if (!isOwn(voucher)) {
-            refusal = checkShardVoucher(voucher, Right.QUERY, query);
-        }
+        Refusal.Builder refusal = voucher.isEmpty()
+                ? checkMethod(guard.caller(), Right.QUERY, query)
+                : checkVoucher(voucher, Right.QUERY, query);
         return refusal == null ? node.refusalOfShard() : refusal;
     }
 
     private Refusal.@Nullable Builder checkCaller(SubmitReader request) {
         Refusal.Builder refusal = null;
         if (request.hasVoucher()) {
-            String voucher = request.voucher();
-            refusal = isOwn(voucher) ? null : checkShardVoucher(voucher, Right.SUBMIT, request.input());
+            refusal = checkVoucher(request.voucher(), Right.SUBMIT, request.input());
         } else if (guard.isPeer() && !guard.caller().may(Right.SUBMIT)) {
             refusal = guard.lacks(Right.SUBMIT);
         } else if (node.methodGuard().checksInputsOf(guard.caller())) {
@@ -129,6 +133,35 @@ final class CallGuard implements SubmitGate.Guard {
         }
         boolean hasCaller = request.hasVoucher() || !guard.caller().identity().isEmpty();
         return refusal == null && hasCaller ? node.refusalOfCallers() : refusal;
+    }
+
+    private Refusal.@Nullable Builder checkVoucher(String voucher, Right right, ByteBuffer call) {
+        if (Delegation.isVoucher(voucher)) {
+            return checkDelegated(Delegation.caller(voucher), right, call);
+        }
+        return isOwn(voucher) ? null : checkShardVoucher(voucher, right, call);
+    }
+
+    /** A delegated call needs the permissions of both the gateway and the caller that it names. */
+    private Refusal.@Nullable Builder checkDelegated(String name, Right right, ByteBuffer call) {
+        Caller gateway = guard.caller();
+        if (callers == null || !gateway.mayActFor(name)) {
+            return refusalOfCall(denials.add(gateway, Right.DELEGATE, whyNotFor(gateway, name)))
+                    .setMissingRight(Denials.missing(Right.DELEGATE));
+        }
+        Refusal.Builder refusal = checkShared(gateway, right, call);
+        return refusal == null ? checkShared(callers.ofDelegated(name), right, call) : refusal;
+    }
+
+    private static String whyNotFor(Caller gateway, String name) {
+        String problem = Delegation.problem(name);
+        if (problem != null) {
+            return problem;
+        }
+        String client = gateway.description().isEmpty() ? "" : gateway.description() + ", ";
+        return "the right 'delegate' is missing for this caller: " + client + "onBehalfOf=" + name
+                + "; under 'permissions', the nodes' configuration must match the caller in the client's 'for', and give"
+                + " the caller rights of its own";
     }
 
     /** Whether a node of this group has made the voucher, and so has authorized the call. */
@@ -142,13 +175,20 @@ final class CallGuard implements SubmitGate.Guard {
         if (original == null) {
             return refusal(RefusalReason.BUSY, "only a node that is connected to this one may name a caller");
         }
-        // A missing right would end the session that all callers of the forwarding node share.
-        return original.may(right)
-                ? checkMethod(original, right, call)
-                : Refusal.newBuilder()
-                        .setReason(RefusalReason.INVALID)
-                        .setDetail(denials.add(original, right))
-                        .setMethodDenied(true);
+        return checkShared(original, right, call);
+    }
+
+    /** Checks a call in a session that many callers share. The usual refusal for a missing right would end that session. */
+    private Refusal.@Nullable Builder checkShared(Caller caller, Right right, ByteBuffer call) {
+        return caller.may(right) ? checkMethod(caller, right, call) : refusalOfCall(denials.add(caller, right));
+    }
+
+    /** Returns a denial that does not affect the client's other requests. */
+    private static Refusal.Builder refusalOfCall(String detail) {
+        return Refusal.newBuilder()
+                .setReason(RefusalReason.INVALID)
+                .setDetail(detail)
+                .setMethodDenied(true);
     }
 
     private Refusal.@Nullable Builder checkMethod(Caller caller, Right right, ByteBuffer call) {
@@ -159,8 +199,7 @@ final class CallGuard implements SubmitGate.Guard {
     static Refusal.@Nullable Builder refusalOfMethod(
             NodeService node, Denials denials, Caller caller, MethodGuard.@Nullable Denial denial) {
         if (denial != null) {
-            return refusal(RefusalReason.INVALID, denials.add(caller, denial.right(), denial.message()))
-                    .setMethodDenied(true);
+            return refusalOfCall(denials.add(caller, denial.right(), denial.message()));
         }
         return caller.methods() == null
                 ? null
@@ -169,13 +208,15 @@ final class CallGuard implements SubmitGate.Guard {
 
     private Refusal.@Nullable Builder checkKey(SubmitReader request) {
         String owner = request.keyOwner();
-        String own = guard.caller().keyOwner();
+        String voucher = request.voucher();
+        boolean isDelegated = Delegation.isVoucher(voucher);
+        String own = isDelegated ? Delegation.caller(voucher) : guard.caller().keyOwner();
         boolean isOfAnotherToken = owner.startsWith(Tokens.PREFIX) && !owner.equals(own);
         if (isOfAnotherToken && !request.hasVoucher() && node.hasCallers()) {
             return refusal(RefusalReason.INVALID, "the idempotency keys of a token can be used only with that token");
         }
         boolean namesAnotherOwner = !owner.isEmpty() && !owner.equals(own);
-        boolean mayUseAnyKey = own.isEmpty() || isFromShard(request);
+        boolean mayUseAnyKey = own.isEmpty() || (!isDelegated && isFromShard(request));
         if (namesAnotherOwner && !mayUseAnyKey) {
             return refusal(
                     RefusalReason.INVALID,

@@ -55,6 +55,7 @@ public final class Denials {
             case ADMINISTER -> MissingRight.MISSING_ADMINISTER;
             case INSPECT -> MissingRight.MISSING_INSPECT;
             case DEPLOY -> MissingRight.MISSING_DEPLOY;
+            case DELEGATE -> MissingRight.MISSING_DELEGATE;
         };
     }
 

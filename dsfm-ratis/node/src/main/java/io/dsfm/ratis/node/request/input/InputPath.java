@@ -20,6 +20,7 @@ import io.dsfm.ratis.support.memory.HeapShare;
 import io.dsfm.ratis.support.thread.DutyThread;
 import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.ratis.tls.Caller;
+import io.dsfm.ratis.wire.Delegation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,7 +168,8 @@ public final class InputPath {
 
     /** Takes the key's text, so that it is not decoded twice. */
     static RequestKey key(String text, SubmitReader request, Caller caller) {
-        String owner = request.keyOwner();
+        String voucher = request.voucher();
+        String owner = Delegation.isVoucher(voucher) ? Delegation.caller(voucher) : request.keyOwner();
         // A forwarded key must not belong to the forwarding node, since its retry may come through another.
         return RequestKey.of(owner.isEmpty() && !request.hasVoucher() ? caller.keyOwner() : owner, text);
     }
