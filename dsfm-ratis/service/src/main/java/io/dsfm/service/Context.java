@@ -37,7 +37,7 @@ public interface Context {
         if (name.isEmpty()) {
             throw new Rejection(
                     Code.PERMISSION_DENIED,
-                    "the call is anonymous: use a bearer token, or a client certificate and 'callers: on' on the nodes");
+                    "the call is anonymous: use a bearer token, or a client certificate that the nodes require");
         }
         return name;
     }

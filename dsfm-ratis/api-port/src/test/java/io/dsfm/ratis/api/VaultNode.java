@@ -16,6 +16,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.node.DsfmNode;
+import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.service.Services;
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ final class VaultNode implements AutoCloseable {
         Files.writeString(directory.resolve("keys.json"), new JWKSet(key).toString());
         StringBuilder text =
                 new StringBuilder(CONFIG.formatted(FreePorts.find(4).toArray()));
-        for (Right right : Right.values()) {
+        for (Right right : Caller.ANYBODY.rights()) { // 'delegate' allows nothing on its own
             for (String name : List.of(right.text(), "token:" + right.text())) {
                 text.append("  - {name: '%s', may: [%s]}\n".formatted(name, right.text()));
             }
@@ -78,7 +79,7 @@ final class VaultNode implements AutoCloseable {
 
     static List<String> callers() {
         List<String> names = new ArrayList<>(List.of(NOBODY));
-        for (Right right : Right.values()) {
+        for (Right right : Caller.ANYBODY.rights()) {
             names.add(right.text());
         }
         return names;

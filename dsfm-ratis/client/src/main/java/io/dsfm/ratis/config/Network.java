@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param external the members' addresses for clients outside the group's network, by node id
  * @param api the API port; null (default) for none
  * @param deploy whether the node accepts and runs jars from {@code dsfm deploy}
- * @param callers whether state machines learn their callers, even without tokens or permissions that name methods
+ * @param callers whether state machines learn their callers, even if clients have neither certificates nor tokens
  * @param tokens the bearer tokens that the API port requires; null (default) for none
  * @param priorities which members should lead. They are not part of a member, since the log does not record them
  * @param shards the shards of the service, which include this group; null (default) if it is not sharded

@@ -59,6 +59,14 @@ public record Caller(
     }
 
     /**
+     * Returns the name that the client's ids belong to; empty if it may use any. Without permissions, that is so for a node,
+     * because a command may be resumed with another node's certificate.
+     */
+    public String sessionOwner() {
+        return name.isEmpty() && !keyOwner.isEmpty() ? identity : name;
+    }
+
+    /**
      * Whether the client may act for a caller, and so receive its events. That needs the right {@code delegate} for the
      * name, and a permission that lets the caller receive its own events.
      */

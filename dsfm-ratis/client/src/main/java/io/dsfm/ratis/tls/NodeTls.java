@@ -1,5 +1,7 @@
 package io.dsfm.ratis.tls;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.Permission;
@@ -13,10 +15,13 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -60,6 +65,7 @@ public final class NodeTls {
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long WARNING_NANOS = TimeUnit.DAYS.toNanos(1);
     private static final long IDLE_SECONDS = 5;
+    private static final int DIGEST_NAME_BYTES = 16;
     /** An upper bound; the peer transport applies its own timeouts too. */
     private static final Duration PEER_HANDSHAKE = Duration.ofSeconds(3);
 
@@ -330,7 +336,7 @@ public final class NodeTls {
             String keyOwner = name != null
                     ? name
                     : "subject " + Credentials.name(certificate) + " with " + AlternativeNames.describe(certificate);
-            return new Caller("", Caller.ANYBODY.rights(), "", keyOwner, name == null ? "" : name, null);
+            return new Caller("", Caller.ANYBODY.rights(), "", keyOwner, name == null ? digestName(keyOwner) : name, null);
         }
         return name == null
                 ? new Caller(
@@ -341,6 +347,16 @@ public final class NodeTls {
                                 + AlternativeNames.describe(certificate)
                                 + "; accepted: one URI among its subject alternative names, or no URI and one DNS name")
                 : new Caller(name, Permission.of(name, permissions), "name=" + name);
+    }
+
+    /** Returns the identity of a certificate without a name. Its subject could be too long for a log entry. */
+    private static String digestName(String subject) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(subject.getBytes(UTF_8));
+            return "subject " + HexFormat.of().formatHex(digest, 0, DIGEST_NAME_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
     }
 
     private static X509Certificate certificate(Channel channel) throws IOException {

@@ -179,7 +179,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public int submit(Requests requests, OutcomeSink sink) {
-        return sessions.submit(requests, sink);
+        return sessions.submit(requests, identityOf(sink.caller()), sink);
     }
 
     @Override
@@ -189,7 +189,9 @@ final class NodeBackend implements NodeService {
 
     @Override
     public Refusal.@Nullable Builder refusalOfCallers() {
-        if (requestParts.features().supportsCallers()) {
+        // Nobody has asked for implied callers, so a member that has never connected must not stop the group.
+        boolean isImplied = access.callers().isImplied() && requestParts.features().mayImplyCallers();
+        if (isImplied || requestParts.features().supportsCallers()) {
             return null;
         }
         String why = log.isLeaderReady() ? requestParts.features().refusalOfCallers() : null;
@@ -240,6 +242,13 @@ final class NodeBackend implements NodeService {
     @Override
     public boolean hasCallers() {
         return access.callers().isOn();
+    }
+
+    /** Until the upgrade ends, a client would otherwise be named or anonymous depending on which node leads. */
+    @Override
+    public String identityOf(Caller client) {
+        boolean isDeferred = access.callers().isImplied() && !requestParts.features().mayImplyCallers();
+        return isDeferred ? "" : client.identity();
     }
 
     @Override

@@ -49,6 +49,7 @@ public final class CallerPolicy {
     private final List<Permission> ofCertificates;
     private final List<Permission> ofTokens;
     private final Set<String> reserved;
+    private final boolean isConfigured;
     private final boolean isOn;
     private final String secret;
     private final Predicate<String> isSecret;
@@ -64,13 +65,14 @@ public final class CallerPolicy {
                 .filter(permission -> !permission.isDelegation())
                 .flatMap(permission -> permission.methods().stream())
                 .collect(Collectors.toUnmodifiableSet());
-        isOn = config.network().callers()
+        isConfigured = config.network().callers()
                 || tokens != null
                 || !reserved.isEmpty()
                 || ofCertificates.stream().anyMatch(Permission::isDelegation);
         this.secret = secret;
         this.isSecret = isSecret;
         groups = new GroupPolicy(config);
+        isOn = isConfigured || groups.seesCertificates();
         // A custom network may have no secrets. The leader then still knows its own proof.
         proof = (secret.isEmpty() ? UUID.randomUUID().toString() : secret) + PROOF;
     }
@@ -79,8 +81,14 @@ public final class CallerPolicy {
         return groups;
     }
 
+    /** Whether callers are recorded, as they are wherever clients authenticate. */
     public boolean isOn() {
         return isOn;
+    }
+
+    /** Whether only certificates turn callers on. With the same file, a node up to version 1.1 records no callers. */
+    public boolean isImplied() {
+        return isOn && !isConfigured;
     }
 
     /** Returns the methods that any permission names. */
@@ -94,7 +102,7 @@ public final class CallerPolicy {
         if (name.startsWith(Tokens.PREFIX)) {
             return new Caller("", Set.of(), "a certificate cannot have the name of a token: name=" + name);
         }
-        if (GroupPolicy.isNameOfGroup(client.keyOwner()) && (isOn || !ofCertificates.isEmpty())) {
+        if (GroupPolicy.isNameOfGroup(client.keyOwner()) && isOn) {
             return new Caller("", Set.of(), "a certificate cannot have the name of a group: name=" + client.keyOwner());
         }
         boolean isNode = client.keyOwner().isEmpty() && !name.isEmpty();
@@ -197,11 +205,7 @@ public final class CallerPolicy {
 
     /** Returns the voucher for a call that this node forwards to another shard; empty if no client there has a name. */
     public String shardVoucher(Caller caller) {
-        if (!groups.seesCertificates()) {
-            return "";
-        }
-        // With callers off, only permissions give a client a name.
-        return SHARD + (caller.identity().isEmpty() ? caller.name() : caller.identity());
+        return groups.seesCertificates() ? SHARD + caller.identity() : "";
     }
 
     /** Returns the caller for whom another shard's node vouches, with this node's permissions; null for any other client or voucher. */
@@ -236,15 +240,18 @@ public final class CallerPolicy {
         return isSecret.test(voucher.substring(0, Math.max(0, voucher.indexOf(' '))));
     }
 
-    /** Returns the caller of an authorized request, whose voucher may be empty. */
-    public static String callerOf(String voucher, Caller client) {
+    /**
+     * Returns the caller of an authorized request, whose voucher may be empty.
+     *
+     * @param client the identity of the client that has sent it; empty if that is anonymous
+     */
+    public static String callerOf(String voucher, String client) {
         if (voucher.isEmpty()) {
-            return client.identity();
+            return client;
         }
         int space = voucher.indexOf(' ');
-        // A shard's node has no identity if callers are off here.
-        boolean isAnonymous =
-                space < 0 || (voucher.startsWith(SHARD) && client.identity().isEmpty());
+        // A shard's node has no identity while this node records no callers.
+        boolean isAnonymous = space < 0 || (voucher.startsWith(SHARD) && client.isEmpty());
         return isAnonymous ? "" : voucher.substring(space + 1);
     }
 }

@@ -22,7 +22,7 @@ final class AccessGuard {
 
     private static final String OWN_EVENTS_HINT =
             "; without 'follow', a client can subscribe only to its own events, which needs 'submit' or 'query',"
-                    + " and 'callers: on' on the nodes";
+                    + " and a token or a client certificate";
 
     private final Denials denials;
     private volatile Caller caller = Caller.ANYBODY;

@@ -100,6 +100,11 @@ public interface NodeService {
         return false;
     }
 
+    /** Returns the caller that state machines see for a client's own calls; empty if it is anonymous. */
+    default String identityOf(Caller client) {
+        return client.identity();
+    }
+
     /** See {@link CallerPolicy#isGenuine}. */
     boolean isGenuine(String voucher);
 

@@ -207,7 +207,7 @@ final class RequestAdapter {
         if (hasClients()) {
             long[] clientIds = gate.clients();
             for (long clientId : clientIds) {
-                gateway.owners().remove(new ClientKey(clientId, sink.caller().name()), sink);
+                gateway.owners().remove(new ClientKey(clientId, sink.caller().sessionOwner()), sink);
             }
             node.detach(clientIds, sink);
         }
@@ -294,7 +294,7 @@ final class RequestAdapter {
         }
         gateway.metrics().queries.mark();
         byte[] bytes = query.getQuery().toByteArray();
-        String caller = CallerPolicy.callerOf(query.getVoucher(), sink.caller());
+        String caller = CallerPolicy.callerOf(query.getVoucher(), node.identityOf(sink.caller()));
         if (query.hasTables()) {
             onTables(id, query.getTables());
         } else if (query.getHere()) {
@@ -388,7 +388,7 @@ final class RequestAdapter {
     private @Nullable Refusal addClient(long clientId) {
         if (clientId > 0 && gate.tryAdd(clientId)) {
             Connection before =
-                    gateway.owners().put(new ClientKey(clientId, sink.caller().name()), sink);
+                    gateway.owners().put(new ClientKey(clientId, sink.caller().sessionOwner()), sink);
             if (before != null && before != sink) {
                 before.onReplaced(clientId);
             }

@@ -30,10 +30,14 @@ public final class GroupFeatures {
     private final FeatureSupport keyText;
     private final FeatureSupport calls;
     private final FeatureSupport decisions;
+    private final FeatureSupport loggedLimits;
     private final UsedFeatures used;
 
     /** Cached, because the leader asks for each entry. */
     private volatile boolean supportsInlineCheckpoints;
+
+    /** Stays true, so that a member that is added or goes back does not make clients anonymous again. */
+    private volatile boolean mayImplyCallers;
 
     /**
      * Reads what the members supported when they last connected.
@@ -53,6 +57,7 @@ public final class GroupFeatures {
         keyText = support(FeatureLevel.KEY_TEXT, used::hasKeyText);
         calls = support(FeatureLevel.CALLS, used.calls()::get);
         decisions = support(FeatureLevel.DISPUTES, used.decisions());
+        loggedLimits = support(FeatureLevel.LOGGED_LIMITS, () -> false);
         supportsInlineCheckpoints = decisions.isSupported();
     }
 
@@ -83,6 +88,19 @@ public final class GroupFeatures {
 
     public boolean supportsCallers() {
         return jarsAndCallers.isSupported();
+    }
+
+    /** Whether certificates alone name callers: no member was last seen with a version up to 1.1, which would not name them. */
+    public boolean mayImplyCallers() {
+        if (!mayImplyCallers && others.get().stream().noneMatch(this::wasSeenWithoutImpliedCallers)) {
+            mayImplyCallers = true;
+        }
+        return mayImplyCallers;
+    }
+
+    private boolean wasSeenWithoutImpliedCallers(String node) {
+        boolean wasSeen = network.featureLevel(node).isPresent() || jarsAndCallers.supports(node);
+        return wasSeen && !loggedLimits.supports(node);
     }
 
     /** Like {@link #refusalOfKeys}, for callers. */
@@ -154,6 +172,7 @@ public final class GroupFeatures {
      * @param expiresReplies whether erasure is configured; other nodes need no file for it
      */
     public void remember(boolean expiresReplies) {
+        loggedLimits.remember(); // first, because a member that only the other files list counts as an earlier version
         keys.remember();
         compactKeys.remember();
         jarsAndCallers.remember();

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.request;
 
+import io.dsfm.ratis.core.base.log.Owner;
 import io.dsfm.ratis.core.base.log.RequestKey;
 import io.dsfm.ratis.network.gateway.SubmitReader;
 import io.dsfm.ratis.node.group.coordination.HeapProtocol;
@@ -44,8 +45,9 @@ public final class HeapAdmission {
             return null;
         }
         RequestKey key = request.hasKey() ? InputPath.key(request, caller) : null;
-        RetryLookup.Verdict verdict = retries.take(new RetryLookup.Request(
-                request.clientId(), request.sessionId(), owners.of(caller.name()), request.requestNumber(), key));
+        Owner sender = owners.of(caller.sessionOwner());
+        RetryLookup.Verdict verdict = retries.take(
+                new RetryLookup.Request(request.clientId(), request.sessionId(), sender, request.requestNumber(), key));
         if (verdict == RetryLookup.Verdict.NOT_NEW) {
             return null;
         }

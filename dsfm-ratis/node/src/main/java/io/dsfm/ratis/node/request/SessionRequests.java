@@ -45,11 +45,12 @@ public final class SessionRequests {
         this.compatibility = compatibility;
     }
 
-    public int submit(Requests requests, OutcomeSink sink) {
+    /** Queues a client's requests, and returns how many. {@code identity} is the caller of those without a voucher. */
+    public int submit(Requests requests, String identity, OutcomeSink sink) {
         if (!leadership.acceptsRequests()) {
             return 0;
         }
-        int taken = inputPath.offer(requests, acceptable(requests), sender(sink), sink);
+        int taken = inputPath.offer(requests, acceptable(requests), sender(sink), identity, sink);
         inputPath.drain();
         return taken;
     }
@@ -70,7 +71,7 @@ public final class SessionRequests {
 
     /** The connection's sender as recorded in the log; omitted until every member can read it. */
     private Owner sender(OutcomeSink sink) {
-        Owner sender = owners.of(sink.caller().name());
+        Owner sender = owners.of(sink.caller().sessionOwner());
         return sender.isNone() || compatibility.supportsOwners() ? sender : Owner.NONE;
     }
 
@@ -78,7 +79,7 @@ public final class SessionRequests {
         if (!leadership.acceptsRequests()) {
             return leadership.refusal();
         }
-        if (!owners.of(sink.caller().name()).isNone() && compatibility.isOwnerSupportPending()) {
+        if (!owners.of(sink.caller().sessionOwner()).isNone() && compatibility.isOwnerSupportPending()) {
             // The client id would have no owner. The client retries, and the leader appends the first entry unprompted.
             return leadership.refusal(RefusalReason.BUSY, "the group is new, and its first entry is not committed yet");
         }
@@ -87,7 +88,7 @@ public final class SessionRequests {
                 .attachOpening(
                         request.getClientId(),
                         request.getCorrelationId(),
-                        owners.of(sink.caller().name()),
+                        owners.of(sink.caller().sessionOwner()),
                         sink);
         Input.OpenSession open = new Input.OpenSession(request.getClientId(), request.getCorrelationId(), sender(sink));
         if (!inputPath.offer(open, sink)) {
@@ -98,7 +99,7 @@ public final class SessionRequests {
     }
 
     public void attach(long clientId, long sessionId, OutcomeSink sink) {
-        execution.release().attach(clientId, sessionId, owners.of(sink.caller().name()), sink);
+        execution.release().attach(clientId, sessionId, owners.of(sink.caller().sessionOwner()), sink);
     }
 
     public void keepAlive(long clientId, long sessionId, OutcomeSink sink) {

@@ -53,16 +53,58 @@ final class CallerPolicyTest {
     }
 
     @Test
-    void aClientIsAnonymousUnlessCallersTokensOrMethodsAreConfigured() {
-        Permission withMethod = new Permission("ann", CALLS, List.of("Close"));
-        Caller ann = certificate("ann");
+    void aCertifiedClientHasItsNameWhateverIsConfigured() {
+        CallerPolicy implied = policy(Network.DEFAULT);
+        Caller ann = implied.ofConnection(certificate("ann"));
 
-        assertThat(policy(Network.DEFAULT).ofConnection(ann).identity()).isEmpty();
-        assertThat(policy(Network.DEFAULT).voucher(ann)).isEmpty();
-        assertThat(policy(withCallers()).ofConnection(ann).identity()).isEqualTo("ann");
-        assertThat(policy(withTokens()).ofConnection(ann).identity()).isEqualTo("ann");
-        assertThat(policy(Network.DEFAULT, withMethod).ofConnection(ann).identity())
-                .isEqualTo("ann");
+        assertThat(ann.identity()).isEqualTo("ann");
+        assertThat(CallerPolicy.callerOf(implied.voucher(ann), "n2")).isEqualTo("ann");
+        assertThat(CallerPolicy.callerOf(implied.shardVoucher(ann), "n2")).isEqualTo("ann");
+        assertThat(implied.isImplied()).isTrue();
+        assertThat(policy(withCallers()).isImplied()).isFalse();
+        assertThat(policy(withTokens()).isImplied()).isFalse();
+        assertThat(policy(Network.DEFAULT, new Permission("ann", CALLS, List.of("Close")))
+                        .isImplied())
+                .isFalse();
+    }
+
+    @Test
+    void aGatewayActsOnlyForListedCallersThatItsPatternsMatch() {
+        CallerPolicy policy = policy(
+                withTokens(
+                        new Permission("token:trader-*", CALLS),
+                        new Permission("token:admin", CALLS),
+                        Permission.delegate("token:gateway", List.of("token:trader-*", "token:unlisted"))),
+                new Permission("*.example.org", CALLS),
+                new Permission("dsfm:*", CALLS),
+                Permission.delegate("gateway", List.of("*")));
+        Caller byCertificate = policy.ofConnection(new Caller("gateway", Set.of(Right.DELEGATE), ""));
+        List<String> names = List.of(
+                "a.example.org",
+                "A.example.org",
+                "a b.example.org",
+                "unlisted",
+                "",
+                "dsfm:test/n1",
+                "dsfm:shop",
+                "token:trader-1",
+                "token:trader-\n",
+                "token:admin",
+                "token:unlisted");
+
+        assertThat(names.stream().filter(byCertificate::mayActFor)).containsExactly("a.example.org");
+        assertThat(names.stream().filter(policy.ofToken("gateway")::mayActFor)).containsExactly("token:trader-1");
+        assertThat(names).noneMatch(policy.ofToken("admin")::mayActFor);
+        assertThat(policy.reserved()).isEmpty();
+    }
+
+    @Test
+    void withoutPermissionsNobodyMayDelegate() {
+        CallerPolicy policy = policy(withTokens());
+
+        assertThat(policy.ofConnection(Caller.ANYBODY).may(Right.DELEGATE)).isFalse();
+        assertThat(policy.ofToken("ann").may(Right.DELEGATE)).isFalse();
+        assertThat(policy.ofDelegated("token:ann").rights()).isEmpty();
     }
 
     @Test
@@ -128,8 +170,8 @@ final class CallerPolicyTest {
         String voucher = policy.voucher(policy.ofToken("ann lee"));
 
         assertThat(policy.isGenuine(voucher)).isTrue();
-        assertThat(CallerPolicy.callerOf(voucher, certificate("n2"))).isEqualTo("token:ann lee");
-        assertThat(CallerPolicy.callerOf("", certificate("n2"))).isEqualTo("n2");
+        assertThat(CallerPolicy.callerOf(voucher, "n2")).isEqualTo("token:ann lee");
+        assertThat(CallerPolicy.callerOf("", "n2")).isEqualTo("n2");
         assertThat(List.of("guess token:ann", " token:ann", "token:ann", SECRET, ""))
                 .noneMatch(policy::isGenuine);
     }

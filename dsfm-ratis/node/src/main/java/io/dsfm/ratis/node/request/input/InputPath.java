@@ -128,11 +128,12 @@ public final class InputPath {
     /**
      * Queues copies of the first {@code count} requests, until the queue is full.
      *
+     * @param identity the caller of the requests without a voucher
      * @param sink notified if a queued request is refused
      * @return the number of queued requests
      */
-    public int offer(Requests requests, int count, Owner sender, OutcomeSink sink) {
-        int taken = waiting.offer(requests, count, sender, sink);
+    public int offer(Requests requests, int count, Owner sender, String identity, OutcomeSink sink) {
+        int taken = waiting.offer(requests, count, sender, identity, sink);
         if (taken < count) {
             refusedOffers.inc();
         }

@@ -54,7 +54,7 @@ final class InputQueue {
     }
 
     /** Queues the first {@code count} requests, or as many of them as fit, and returns their number. */
-    synchronized int offer(Requests requests, int count, Owner sender, OutcomeSink sink) {
+    synchronized int offer(Requests requests, int count, Owner sender, String identity, OutcomeSink sink) {
         int waiting = size;
         int wanted = Math.min(count, inputsMax - waiting);
         int taken = 0;
@@ -63,7 +63,7 @@ final class InputQueue {
             while (taken < wanted && request.next() && payloadBytes + request.inputBytes() <= payloadBytesMax) {
                 String keyText = request.hasKey() ? request.idempotencyKey() : "";
                 RequestKey key = request.hasKey() ? InputPath.key(keyText, request, sink.caller()) : null;
-                String caller = request.skip() ? "" : CallerPolicy.callerOf(request.voucher(), sink.caller());
+                String caller = request.skip() ? "" : CallerPolicy.callerOf(request.voucher(), identity);
                 entryFor(InputBatchCodec.submitBytes(sender, key, keyText, caller, request.inputBytes()))
                         .add(request, sender, key, keyText, caller, sink);
                 payloadBytes += request.inputBytes();

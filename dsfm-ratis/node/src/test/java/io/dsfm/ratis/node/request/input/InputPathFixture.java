@@ -181,7 +181,7 @@ abstract class InputPathFixture implements LogWriter {
     }
 
     void offer(InputPath path, Submit request) {
-        path.offer(Submits.requests(request), 1, Owner.NONE, sink);
+        path.offer(Submits.requests(request), 1, Owner.NONE, "", sink);
     }
 
     static Submit input(long number) {

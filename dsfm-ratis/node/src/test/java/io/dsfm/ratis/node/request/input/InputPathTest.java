@@ -217,7 +217,7 @@ final class InputPathTest extends InputPathFixture {
         Submit skipped =
                 keyed.toBuilder().clearInput().setSkip(true).setReleaseValue(77).build();
 
-        path.offer(Submits.requests(keyed, skipped), 2, owner, sink);
+        path.offer(Submits.requests(keyed, skipped), 2, owner, "", sink);
         path.doWork();
 
         List<Input> expected = List.of(
@@ -242,7 +242,7 @@ final class InputPathTest extends InputPathFixture {
                 .mapToObj(number -> input(number, number <= 7 ? 1 : 600))
                 .toArray(Submit[]::new);
 
-        assertThat(path.offer(Submits.requests(read), read.length, Owner.NONE, sink))
+        assertThat(path.offer(Submits.requests(read), read.length, Owner.NONE, "", sink))
                 .isEqualTo(16);
         assertThat(path.offer(new Input.KeepAlive(1, 1, Owner.NONE), null)).isFalse();
         assertThat(path.waiting()).isEqualTo(16);
@@ -279,13 +279,13 @@ final class InputPathTest extends InputPathFixture {
         Submit[] read = new Submit[16];
         Arrays.fill(read, input(1));
         Requests requests = Submits.requests(read);
-        while (path.offer(requests, read.length, Owner.NONE, sink) > 0) {
+        while (path.offer(requests, read.length, Owner.NONE, "", sink) > 0) {
             assertThat((long) path.waiting() * INPUT_BYTES).isLessThanOrEqualTo(64L << 20);
         }
 
         path.doWork();
 
-        assertThat(path.offer(requests, 1, Owner.NONE, sink)).isEqualTo(1);
+        assertThat(path.offer(requests, 1, Owner.NONE, "", sink)).isEqualTo(1);
     }
 
     @Test
@@ -298,7 +298,7 @@ final class InputPathTest extends InputPathFixture {
 
         bytesByHeap.forEach((heapBytes, bytes) -> {
             InputQueue queue = new InputQueue(limits, heapBytes);
-            while (queue.offer(requests, read.length, Owner.NONE, sink) > 0) {
+            while (queue.offer(requests, read.length, Owner.NONE, "", sink) > 0) {
                 assertThat(queue.payloadBytes()).isLessThanOrEqualTo(bytes);
             }
             assertThat(queue.payloadBytes()).isGreaterThan(bytes - INPUT_BYTES);
@@ -310,12 +310,12 @@ final class InputPathTest extends InputPathFixture {
         InputPath path = path();
         RecordingSink other = new RecordingSink();
         level = progress(lastIndex, 1); // puts one of the leader's inputs first
-        path.offer(Submits.requests(input(1, 1), input(2, 1)), 2, Owner.NONE, sink);
+        path.offer(Submits.requests(input(1, 1), input(2, 1)), 2, Owner.NONE, "", sink);
         path.offer(new Input.KeepAlive(3, 1, Owner.NONE), null);
         path.offer(new Input.OpenSession(2, 9), other);
         offer(path, input(3, 1));
         path.doWork();
-        path.offer(Submits.requests(input(8, 1)), 1, Owner.NONE, other);
+        path.offer(Submits.requests(input(8, 1)), 1, Owner.NONE, "", other);
         offer(path, input(4, 1));
 
         underWay.remove().complete(new Appended(Fate.REFUSED, 0));
