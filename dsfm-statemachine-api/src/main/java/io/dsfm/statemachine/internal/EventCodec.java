@@ -77,24 +77,23 @@ public final class EventCodec {
         if ((tag & RESTRICTED) == 0) {
             return (tag & EVERYBODY) == 0 ? null : Audience.EVERYBODY;
         }
-        List<Recipient> recipients = new ArrayList<>();
-        for (ByteBuffer in = recipients(body); in.hasRemaining(); ) {
-            recipients.add(nextRecipient(in));
-        }
-        return Audience.of(recipients);
+        return Audience.of(recipientsOf(tag, body));
     }
 
-    /** Whether an event has an audience that includes this client. */
-    public static boolean isFor(Recipient client, int tag, ByteBuffer body) {
-        if ((tag & RESTRICTED) == 0) {
-            return (tag & EVERYBODY) != 0;
-        }
-        for (ByteBuffer in = recipients(body); in.hasRemaining(); ) {
-            if (nextRecipient(in).equals(client)) {
-                return true;
+    /** Whether an event is for everybody. */
+    public static boolean isForEverybody(int tag) {
+        return (tag & (RESTRICTED | EVERYBODY)) == EVERYBODY;
+    }
+
+    /** Returns a new list of the recipients that an event names. */
+    public static List<Recipient> recipientsOf(int tag, ByteBuffer body) {
+        List<Recipient> recipients = new ArrayList<>();
+        if ((tag & RESTRICTED) != 0) {
+            for (ByteBuffer in = recipients(body); in.hasRemaining(); ) {
+                recipients.add(nextRecipient(in));
             }
         }
-        return false;
+        return recipients;
     }
 
     private static ByteBuffer recipients(ByteBuffer body) {

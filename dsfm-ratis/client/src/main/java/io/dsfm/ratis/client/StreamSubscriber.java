@@ -8,6 +8,7 @@ import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.StreamCredit;
 import io.dsfm.ratis.proto.StreamEnded;
+import io.dsfm.ratis.proto.StreamRecipient;
 import io.dsfm.ratis.proto.StreamResults;
 import io.dsfm.ratis.proto.Subscribe;
 import io.dsfm.ratis.proto.Subscribed;
@@ -230,6 +231,10 @@ final class StreamSubscriber implements NodeLink.Listener {
             from.close("runs a version without audiences; upgrade dsfm on it");
             return;
         }
+        if (options.filter().isDelegated() && !welcome.getSupportsDelegation()) {
+            from.close("runs a version without the right 'delegate'; upgrade dsfm on it");
+            return;
+        }
         boolean leads = welcome.getLeader().getNode().equals(welcome.getNode());
         Source source = options.source();
         boolean isWanted = source == Source.ANY || (source == Source.LEADER ? leads : !leads && hasLeader);
@@ -258,7 +263,9 @@ final class StreamSubscriber implements NodeLink.Listener {
             subscribe.setOpenedNanos(openedEpochNanos);
         }
         Recipient recipient = options.filter().recipient();
-        if (recipient != null) {
+        if (options.filter().isDelegated()) {
+            subscribe.setDelegated(true).setRecipient(StreamRecipient.getDefaultInstance());
+        } else if (recipient != null) {
             subscribe.getRecipientBuilder().setCaller(recipient.caller()).setClientId(recipient.clientId());
         }
         if (chain != null) {
@@ -428,7 +435,8 @@ final class StreamSubscriber implements NodeLink.Listener {
             if (from.isTokenRefused()) {
                 endpoints.onTokenRefused();
                 if (endpoints.haveAllRefusedToken()) {
-                    end(Reason.REFUSED, 0, "no node accepts the token: " + lastFailure, Right.FOLLOW);
+                    Right needed = options.filter().isDelegated() ? Right.DELEGATE : Right.FOLLOW;
+                    end(Reason.REFUSED, 0, "no node accepts the token: " + lastFailure, needed);
                 }
             }
             boolean hasRouteFailed = from.welcome() == null && !from.isTokenRefused();

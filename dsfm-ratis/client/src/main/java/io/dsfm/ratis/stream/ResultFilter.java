@@ -82,7 +82,7 @@ public record ResultFilter(
     /** Filters a valid record. Returns the record itself, a copy with fewer events, or null if it does not pass. */
     public byte @Nullable [] apply(byte[] record) {
         if (recipient != null) {
-            return ResultViews.forRecipient(record, recipient, eventTypes);
+            return ResultViews.forRecipients(record, recipient::equals, eventTypes);
         }
         if (!clients.isEmpty() && !clients.contains(ResultCodec.clientId(record))) {
             return null;

@@ -3,7 +3,10 @@ package io.dsfm.ratis.stream;
 import io.dsfm.statemachine.Recipient;
 import io.dsfm.statemachine.internal.EventCodec;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,8 +18,11 @@ public final class ResultViews {
 
     private ResultViews() {}
 
-    /** Returns what a recipient may see of a record, or null if no event of these types is for it. No types means all. */
-    static byte @Nullable [] forRecipient(byte[] record, Recipient recipient, Set<Integer> types) {
+    /**
+     * Returns what some recipients may see of a record, or null if no event of these types is for any of them. No types
+     * means all.
+     */
+    public static byte @Nullable [] forRecipients(byte[] record, Predicate<Recipient> isWanted, Set<Integer> types) {
         ByteBuffer in = ByteBuffer.wrap(record);
         in.position(countAt(in));
         int countAt = ResultCodec.REPLY_AT + Integer.BYTES;
@@ -25,12 +31,17 @@ public final class ResultViews {
         for (int left = in.getInt(); left > 0; left--) {
             int tag = in.getInt();
             ByteBuffer body = nextBody(in);
-            if ((types.isEmpty() || types.contains(EventCodec.type(tag))) && EventCodec.isFor(recipient, tag, body)) {
+            if (!types.isEmpty() && !types.contains(EventCodec.type(tag))) {
+                continue;
+            }
+            List<Recipient> shown = EventCodec.recipientsOf(tag, body);
+            shown.removeIf(isWanted.negate());
+            if (EventCodec.isForEverybody(tag) || !shown.isEmpty()) {
                 if (out == null) {
                     out = ByteBuffer.allocate(record.length).put(record, 0, ResultCodec.CLIENT_AT);
                     out.position(countAt + Integer.BYTES);
                 }
-                putFor(recipient, tag, body, out);
+                putFor(shown, tag, body, out);
                 count++;
             }
         }
@@ -38,17 +49,29 @@ public final class ResultViews {
     }
 
     /** Copies an event without its other recipients, and without the flag that says whether the sender is one. */
-    private static void putFor(Recipient recipient, int tag, ByteBuffer body, ByteBuffer out) {
+    private static void putFor(List<Recipient> shown, int tag, ByteBuffer body, ByteBuffer out) {
         ByteBuffer payload = EventCodec.payload(tag, body);
         out.putInt(tag & ~EventCodec.HIDDEN_FROM_SENDER);
         if ((tag & EventCodec.RESTRICTED) == 0) {
             out.putInt(payload.remaining());
         } else {
-            int recipientBytes = EventCodec.recipientBytes(recipient.caller());
+            int recipientBytes = 0;
+            for (Recipient each : shown) {
+                recipientBytes += EventCodec.recipientBytes(each.caller());
+            }
             out.putInt(Integer.BYTES + recipientBytes + payload.remaining()).putInt(recipientBytes);
-            EventCodec.putRecipient(out, recipient.caller(), recipient.clientId());
+            shown.forEach(each -> EventCodec.putRecipient(out, each.caller(), each.clientId()));
         }
         out.put(payload);
+    }
+
+    /** Passes the body and the tag of each event to the action; see {@link EventCodec}. */
+    public static void forEachEvent(byte[] record, ObjIntConsumer<ByteBuffer> action) {
+        ByteBuffer in = ByteBuffer.wrap(record);
+        for (int left = in.position(countAt(in)).getInt(); left > 0; left--) {
+            int tag = in.getInt();
+            action.accept(nextBody(in), tag);
+        }
     }
 
     /** Returns a record with all its events, but not their audiences, which a client of version 1.0 cannot decode. */

@@ -43,7 +43,8 @@ final class AudienceTest {
 
     private static final List<Permission> PERMISSIONS = List.of(
             new Permission("ann", Set.of(Right.SUBMIT)), new Permission("bob", Set.of(Right.SUBMIT)),
-            new Permission("reader", Set.of(Right.QUERY)), new Permission("auditor", Set.of(Right.FOLLOW)));
+            new Permission("reader", Set.of(Right.QUERY)), new Permission("auditor", Set.of(Right.FOLLOW)),
+            Permission.delegate("gateway", List.of("bob", "reader")));
 
     @TempDir
     private static Path directory;
@@ -63,7 +64,7 @@ final class AudienceTest {
                             .node("test", node, NodeConfig.ClientCertificates.REQUIRED)
                             .with(PERMISSIONS));
         }
-        for (String name : List.of("ann", "bob", "reader", "auditor", "stranger")) {
+        for (String name : List.of("ann", "bob", "reader", "auditor", "gateway", "stranger")) {
             certificates.client(name);
         }
         group = new TestGroup(directory, "plain", "plain", "plain")
@@ -108,6 +109,43 @@ final class AudienceTest {
                         "both [ann,bob]",
                         "everybody everybody",
                         "followers followers");
+    }
+
+    @Test
+    void aGatewayGetsOnlyWhatItsCallersMaySee() throws Exception {
+        assertThat(firstEvents("gateway", ResultFilter.DELEGATED))
+                .containsExactly("other [bob]", "both [bob]", "everybody everybody");
+        assertThat(firstEvents("gateway", ResultFilter.DELEGATED.withEventTypes(Set.of(3, 5, 7))))
+                .containsExactly("both [bob]");
+        assertDenied("gateway", ResultFilter.ALL);
+        for (String name : List.of("ann", "auditor")) {
+            StreamEndedException ended =
+                    catchThrowableOfType(StreamEndedException.class, () -> firstEvents(name, ResultFilter.DELEGATED));
+            assertThat(ended.missing()).isEqualTo(Right.DELEGATE);
+        }
+    }
+
+    @Test
+    void aGatewayResumesAfterAFailoverAndGetsAnEventOnceForAllItsCallers() throws Exception {
+        String leader = group.awaitLeader();
+        StreamOptions options = StreamOptions.builder(List.of(address(leader)))
+                .tls(tls("gateway"))
+                .from(submit("ann", "tell bob", null).sequence())
+                .filter(ResultFilter.DELEGATED.withEventTypes(Set.of(5)))
+                .build();
+        try (ResultStream stream = ResultStream.open(options)) {
+            assertThat(stream.take().reply()).isEmpty();
+
+            group.stop(leader);
+            group.awaitLeaderOtherThan(leader);
+            submit("ann", "tell auditor", null);
+            submit("bob", "tell reader", null);
+
+            assertThat(stream.take().events())
+                    .extracting(event -> String.valueOf(event.audience()))
+                    .containsExactly("[bob,reader]");
+        }
+        group.start(leader);
     }
 
     @Test

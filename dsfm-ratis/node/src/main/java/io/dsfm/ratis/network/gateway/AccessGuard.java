@@ -64,13 +64,13 @@ final class AccessGuard {
     }
 
     /** Returns the right that a frame requires, or null for none. */
-    private static @Nullable Right needed(ClientFrame.KindCase kind) {
-        return switch (kind) {
+    private static @Nullable Right needed(ClientFrame frame) {
+        return switch (frame.getKindCase()) {
             case OPEN_SESSION, SUBMIT, KEEP_ALIVE -> Right.SUBMIT;
             case QUERY -> Right.QUERY;
             case DEPLOY -> Right.DEPLOY;
             case INPUTS -> Right.INSPECT;
-            case SUBSCRIBE -> Right.FOLLOW;
+            case SUBSCRIBE -> frame.getSubscribe().getDelegated() ? Right.DELEGATE : Right.FOLLOW;
             case SNAPSHOT,
                     TRANSFER,
                     BACKUP,
@@ -92,7 +92,7 @@ final class AccessGuard {
     /** Returns the frames that reject the request, or null if it is permitted. */
     @Nullable
     List<NodeFrame> refusal(ClientFrame frame) {
-        Right needed = frame.getQuery().hasTables() ? Right.INSPECT : needed(frame.getKindCase());
+        Right needed = frame.getQuery().hasTables() ? Right.INSPECT : needed(frame);
         boolean isPartOfDeploy = frame.hasDifferences() || frame.hasTryVersion() || frame.hasActivate();
         boolean isAllowedAsDeploy = isPartOfDeploy && caller.may(Right.DEPLOY);
         boolean isForOthers = isPeer && needed == Right.SUBMIT;
@@ -101,11 +101,12 @@ final class AccessGuard {
         }
         Refusal refusal = lacks(needed).build();
         if (frame.hasSubscribe()) {
+            boolean needsHint = needed == Right.FOLLOW && frame.getSubscribe().hasRecipient();
             StreamEnded ended = StreamEnded.newBuilder()
                     .setSubscriptionId(frame.getSubscribe().getSubscriptionId())
                     .setReason(StreamEndReason.STREAM_INVALID)
                     .setResumeSequence(frame.getSubscribe().getFromSequence())
-                    .setDetail(refusal.getDetail() + (frame.getSubscribe().hasRecipient() ? OWN_EVENTS_HINT : ""))
+                    .setDetail(refusal.getDetail() + (needsHint ? OWN_EVENTS_HINT : ""))
                     .setMissingRight(refusal.getMissingRight())
                     .build();
             return List.of(NodeFrame.newBuilder().setStreamEnded(ended).build());
@@ -128,6 +129,7 @@ final class AccessGuard {
     private boolean isForOwnEvents(ClientFrame frame) {
         StreamRecipient wanted = frame.getSubscribe().getRecipient();
         return frame.getSubscribe().hasRecipient()
+                && !frame.getSubscribe().getDelegated()
                 && caller.mayReceive()
                 && resolve(wanted, caller).getCaller().equals(caller.identity());
     }

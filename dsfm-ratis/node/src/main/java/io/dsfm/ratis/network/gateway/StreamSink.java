@@ -3,6 +3,7 @@ package io.dsfm.ratis.network.gateway;
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribed;
+import io.dsfm.ratis.tls.Caller;
 
 /**
  * Receives the result stream for the subscriptions of one connection.
@@ -10,6 +11,11 @@ import io.dsfm.ratis.proto.Subscribed;
  * <p>Threading: called by one thread of the node. No method blocks.
  */
 public interface StreamSink {
+
+    /** Returns the client, as it was when its subscriptions were authorized. */
+    default Caller subscriber() {
+        return Caller.ANYBODY;
+    }
 
     void onSubscribed(Subscribed subscribed);
 

@@ -9,6 +9,7 @@ import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.StreamResults;
 import io.dsfm.ratis.proto.Subscribe;
 import io.dsfm.ratis.proto.Subscribed;
+import io.dsfm.ratis.tls.Caller;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -28,6 +29,7 @@ final class Subscriptions implements StreamSink {
     private final ConnectionPublisher publisher;
     private final Connection connection;
     private final Set<Long> open = new HashSet<>();
+    private volatile Caller subscriber = Caller.ANYBODY;
 
     Subscriptions(GatewayContext gateway, ConnectionPublisher publisher, Connection connection) {
         this.gateway = gateway;
@@ -77,9 +79,10 @@ final class Subscriptions implements StreamSink {
             return;
         }
         open.add(id);
+        subscriber = connection.caller();
         Subscribe.Builder granted = subscribe.toBuilder().setCreditBytes(bounded(subscribe.getCreditBytes()));
         if (subscribe.hasRecipient()) {
-            granted.setRecipient(AccessGuard.resolve(subscribe.getRecipient(), connection.caller()));
+            granted.setRecipient(AccessGuard.resolve(subscribe.getRecipient(), subscriber));
         }
         gateway.node().subscribe(granted.build(), this);
     }
@@ -97,6 +100,11 @@ final class Subscriptions implements StreamSink {
 
     private long creditMax() {
         return gateway.limits().connectionBytes() / (2 * SUBSCRIPTIONS_MAX);
+    }
+
+    @Override
+    public Caller subscriber() {
+        return subscriber;
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.dsfm.ratis.stored.results.StoredResults;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.support.thread.Wake;
+import io.dsfm.ratis.tls.Caller;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -671,7 +672,7 @@ public final class StreamAgent implements Runnable {
                 .count();
         boolean isFull = ofSameKind == SUBSCRIPTIONS_MAX;
         String problem =
-                isFull ? "too many subscriptions on this node: accepted: " + SUBSCRIPTIONS_MAX : validate(request);
+                isFull ? "too many subscriptions on this node: accepted: " + SUBSCRIPTIONS_MAX : validate(request, sink.subscriber());
         if (!problem.isEmpty()) {
             StreamEndReason reason = isFull ? StreamEndReason.STREAM_TOO_MANY : StreamEndReason.STREAM_INVALID;
             reject(request, sink, reason, problem);
@@ -694,7 +695,7 @@ public final class StreamAgent implements Runnable {
         Subscription subscription = new Subscription(
                 request.getSubscriptionId(),
                 sink,
-                StreamView.of(request, revocation::choices),
+                StreamView.of(request, sink.subscriber(), revocation::choices),
                 from,
                 request.hasPreviousChainDigest() ? request.getPreviousChainDigest() : null,
                 request.getCreditBytes(),
@@ -708,13 +709,17 @@ public final class StreamAgent implements Runnable {
         subscription.begin(store);
     }
 
-    private static String validate(Subscribe request) {
+    private static String validate(Subscribe request, Caller subscriber) {
         if (request.getFromSequence() < 0) {
             return "invalid sequence: fromSequence=" + Long.toUnsignedString(request.getFromSequence())
                     + ", accepted: 0 to " + Long.MAX_VALUE;
         }
         if (request.hasRecipient() && request.getClientsCount() > 0) {
             return "a recipient cannot filter by the sender of an input";
+        }
+        boolean isOwn = request.hasRecipient() && request.getRecipient().getCaller().equals(subscriber.identity());
+        if (request.getDelegated() && !isOwn) {
+            return "invalid recipient of a delegated subscription: accepted: an empty one";
         }
         boolean isTooLarge = request.getClientsCount() > ResultFilter.NAMES_MAX
                 || request.getEventTypesCount() > ResultFilter.NAMES_MAX;

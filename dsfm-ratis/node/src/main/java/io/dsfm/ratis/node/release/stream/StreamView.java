@@ -7,11 +7,13 @@ import io.dsfm.ratis.stored.results.ResultStore;
 import io.dsfm.ratis.stream.ResultCodec;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.ResultViews;
+import io.dsfm.ratis.tls.Caller;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.Recipient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,18 +25,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the stream thread.
  *
+ * @param actsFor the callers whose events the filter's recipient gets as well; null for none
  * @param readsAudiences whether the client decodes audiences, which one of version 1.0 does not
  * @param choices supplies the operators' choices in disputes, newest first
  */
-record StreamView(ResultFilter filter, boolean readsAudiences, Supplier<List<Decisions.Choice>> choices) {
+record StreamView(
+        ResultFilter filter,
+        @Nullable Predicate<String> actsFor,
+        boolean readsAudiences,
+        Supplier<List<Decisions.Choice>> choices) {
 
-    static StreamView of(Subscribe request, Supplier<List<Decisions.Choice>> choices) {
+    static StreamView of(Subscribe request, Caller subscriber, Supplier<List<Decisions.Choice>> choices) {
         StreamRecipient wanted = request.getRecipient();
         ResultFilter filter = new ResultFilter(
                 Set.copyOf(request.getClientsList()),
                 Set.copyOf(request.getEventTypesList()),
                 request.hasRecipient() ? new Recipient(wanted.getCaller(), wanted.getClientId()) : null);
-        return new StreamView(filter, request.getReadsAudiences(), choices);
+        Predicate<String> actsFor = request.getDelegated() ? subscriber::mayActFor : null;
+        return new StreamView(filter, actsFor, request.getReadsAudiences(), choices);
     }
 
     boolean isOfRecipient() {
@@ -43,11 +51,17 @@ record StreamView(ResultFilter filter, boolean readsAudiences, Supplier<List<Dec
 
     /** Returns the record to send, or null if the subscriber gets nothing of it. */
     byte @Nullable [] apply(byte[] record) {
-        byte[] wanted = filter.apply(record);
+        byte[] wanted =
+                actsFor == null ? filter.apply(record) : ResultViews.forRecipients(record, this::isShown, filter.eventTypes());
         if (wanted != null && isOfRecipient()) {
             ResultCodec.setChainDigest(wanted, digest(record)); // a recipient's record is always a copy
         }
         return wanted == null || readsAudiences ? wanted : ResultViews.withoutAudiences(wanted);
+    }
+
+    private boolean isShown(Recipient recipient) {
+        String name = recipient.caller();
+        return recipient.equals(filter.recipient()) || (actsFor != null && !name.isEmpty() && actsFor.test(name));
     }
 
     /** Returns the digest with which the subscriber resumes after this record. */

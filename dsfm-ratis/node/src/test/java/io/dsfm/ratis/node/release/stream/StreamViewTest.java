@@ -13,6 +13,7 @@ import io.dsfm.ratis.stored.results.StoreLimits;
 import io.dsfm.ratis.stream.Records;
 import io.dsfm.ratis.stream.ResultCodec;
 import io.dsfm.ratis.stream.ResultFilter;
+import io.dsfm.ratis.tls.Caller;
 import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.Recipient;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ final class StreamViewTest {
 
     private final List<Decisions.Choice> choices = new ArrayList<>();
     private final StreamView ofAnn =
-            new StreamView(ResultFilter.ALL.forRecipient(Recipient.named("ann")), true, () -> choices);
+            new StreamView(ResultFilter.ALL.forRecipient(Recipient.named("ann")), null, true, () -> choices);
 
     /** Returns a result with one event for Ann. Everything else in it depends on the secret. */
     private static byte[] record(int secret) {
@@ -45,6 +46,13 @@ final class StreamViewTest {
     }
 
     @Test
+    void nothingThatADelegateGetsDependsOnOtherCallers() {
+        StreamView view = new StreamView(ResultFilter.OWN, "ann"::equals, true, () -> choices);
+
+        assertThat(view.apply(record(1))).isNotNull().isEqualTo(ofAnn.apply(record(2)));
+    }
+
+    @Test
     void aRecipientsDigestChangesIfItsResultIsRevoked() {
         ResultStore store = new ResultStore(new StoreLimits(50, 1 << 20, 50, 0));
         store.append(record(1));
@@ -61,7 +69,8 @@ final class StreamViewTest {
 
     @Test
     void anOlderClientGetsPlainEvents() {
-        StreamView view = StreamView.of(Subscribe.newBuilder().addEventTypes(3).build(), () -> choices);
+        StreamView view =
+                StreamView.of(Subscribe.newBuilder().addEventTypes(3).build(), Caller.ANYBODY, () -> choices);
 
         assertThat(view.apply(record(1)))
                 .matches(ResultCodec::isWhole)

@@ -67,7 +67,7 @@ final class SubscriptionTest implements StreamSink {
     }
 
     private StreamView view(ResultFilter filter) {
-        return new StreamView(filter, true, () -> choices);
+        return new StreamView(filter, null, true, () -> choices);
     }
 
     private Served serve(Subscription subscription) {
