@@ -255,6 +255,18 @@ final class NodeConfigReaderTest {
                         new Permission("spiffe://example.org/ops", Set.of(Right.ADMINISTER)));
     }
 
+    @Test
+    void readsAndWritesForWhomAGatewayActs() throws ConfigException {
+        String entry = "permissions: [{name: gw, may: [submit, delegate], methods: [Buy], for: ['*.org', 'token:*']}]";
+        NodeConfig config = NodeConfigReader.parse(MINIMAL + TLS + "\n" + entry, FILE);
+
+        assertThat(config.tls().permissions())
+                .containsExactly(
+                        new Permission("gw", Set.of(Right.SUBMIT), List.of("Buy")),
+                        Permission.delegate("gw", List.of("*.org", "token:*")));
+        assertThat(NodeConfigReader.parse(NodeConfigWriter.format(config), FILE)).isEqualTo(config);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     [{name: a, may: [submt]}]           | permissions[0].may[0] | 'submt'        | submit or query or follow or administer
@@ -263,6 +275,9 @@ final class NodeConfigReaderTest {
                     [{may: [submit]}]                   | permissions[0].name   | is missing     | the name in a client
                     [{name: 'a b', may: [submit]}]      | permissions[0].name   | a b            | visible ASCII characters
                     [{name: a, may: [query], can: 1}]   | permissions[0].can    | unknown key    | name, may
+                    [{name: a, may: [delegate]}]        | permissions[0].for    | is missing     | a name or pattern
+                    [{name: a, may: [query], for: [b]}] | permissions[0].for    | [b]            | has delegate
+                    [{name: a, may: [delegate], for: ['dsfm:*']}] | permissions[0].for[0] | dsfm:* | not that of a node
                     []                                  | permissions           | an empty list  | a list of 1 to 1000
                     """)
     void refusesPermissionsThatAreNone(String yaml, String key, String found, String accepted) {

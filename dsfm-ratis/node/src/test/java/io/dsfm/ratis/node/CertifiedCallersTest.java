@@ -1,0 +1,173 @@
+package io.dsfm.ratis.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NotPermittedException;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.cluster.Certificates;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.Permission;
+import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.tls.ClientTls;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which caller a state machine sees when clients have certificates, and when a gateway acts for them. */
+@Tag("slow")
+@Timeout(120)
+final class CertifiedCallersTest {
+
+    private static final byte[] CALL = {1};
+    private static final Set<Right> CALLS = Set.of(Right.SUBMIT, Right.QUERY);
+    private static final List<Permission> WITH_GATEWAY = List.of(
+            new Permission("gateway", CALLS),
+            Permission.delegate("gateway", List.of("*.trading")),
+            new Permission("ann.trading", CALLS),
+            new Permission("bob.trading", Set.of(Right.SUBMIT)),
+            new Permission("reader.trading", Set.of(Right.QUERY)),
+            new Permission("ops", CALLS));
+
+    private static final Map<String, NodeConfig.Tls> NODES = new HashMap<>();
+    private static Certificates certificates;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    static void issueCertificates(@TempDir Path tls) throws Exception {
+        certificates = Certificates.in(tls);
+        for (String node : List.of("n1", "n2", "n3")) {
+            NODES.put(node, certificates.node("test", node, NodeConfig.ClientCertificates.REQUIRED));
+        }
+        List.of("gateway", "ann.trading", "bob.trading").forEach(certificates::client);
+        certificates.make("unnamed-1", List.of("email:one@example.org"), 0, 10);
+        certificates.make("unnamed-2", List.of("email:two@example.org"), 0, 10);
+    }
+
+    @Test
+    void withoutPermissionsEachCertificateIsAnotherCallerAndOwnsItsClientId() throws Exception {
+        try (TestGroup group = group(1, List.of()).start();
+                GroupClient ann = client(group, "ann.trading", 1);
+                GroupClient first = client(group, "unnamed-1", 2);
+                GroupClient second = client(group, "unnamed-2", 3)) {
+            assertThat(caller(ann.submit(CALL))).isEqualTo("ann.trading");
+            assertThat(ann.query(CALL).join()).asString(UTF_8).isEqualTo("ann.trading");
+            assertThat(caller(first.submit(CALL))).startsWith("subject ").isNotEqualTo(caller(second.submit(CALL)));
+            assertDenied(Right.DELEGATE, ann.submit(CALL, onBehalfOf("bob.trading")));
+
+            try (GroupClient bob = client(group, "bob.trading", 1)) {
+                assertThatThrownBy(bob.ready()::join).hasMessageContaining("clientId=1");
+            }
+            assertThat(caller(ann.submit(CALL))).isEqualTo("ann.trading");
+        }
+    }
+
+    @Test
+    void aClientStaysAnonymousUntilTheLastMemberIsUpgraded() throws Exception {
+        try (TestGroup group = group(3, List.of())) {
+            group.partition().withoutAudiences.addAll(List.of("n1", "n2", "n3"));
+            group.start().awaitCaughtUp();
+            try (GroupClient ann = client(group, "ann.trading", 1)) {
+                assertThat(caller(ann.submit(CALL))).isEmpty();
+                assertThat(ann.query(CALL).join()).isEmpty();
+
+                group.partition().withoutAudiences.clear();
+
+                assertThat(caller(ann.submit(CALL))).isEqualTo("ann.trading");
+            }
+        }
+    }
+
+    @Test
+    void aRefusedCallerFailsNoOtherCallOfItsGateway() throws Exception {
+        try (TestGroup group = group(1, WITH_GATEWAY).start();
+                GroupClient gateway = client(group, "gateway", 1)) {
+            List<String> names = List.of("ann.trading", "ops", "bob.trading", "unlisted.trading", "reader.trading");
+            List<CompletableFuture<Result>> results = new ArrayList<>();
+            for (int i = 0; i < 20 * names.size(); i++) {
+                results.add(gateway.submit(CALL, onBehalfOf(names.get(i % names.size()))));
+            }
+
+            for (int i = 0; i < results.size(); i += names.size()) {
+                assertThat(caller(results.get(i))).isEqualTo("ann.trading");
+                assertDenied(Right.DELEGATE, results.get(i + 1));
+                assertThat(caller(results.get(i + 2))).isEqualTo("bob.trading");
+                assertDenied(Right.DELEGATE, results.get(i + 3));
+                assertDenied(Right.SUBMIT, results.get(i + 4));
+            }
+            assertDenied(Right.QUERY, gateway.queryOnBehalfOf("bob.trading", CALL, TestGroup.TIMEOUT));
+            assertDenied(Right.DELEGATE, gateway.queryOnBehalfOf("ops", CALL, TestGroup.TIMEOUT));
+            assertThat(gateway.queryOnBehalfOf("reader.trading", CALL, TestGroup.TIMEOUT)
+                            .join())
+                    .asString(UTF_8)
+                    .isEqualTo("reader.trading");
+            assertThat(caller(gateway.submit(CALL))).isEqualTo("gateway");
+        }
+    }
+
+    @Test
+    void theKeyOfADelegatedInputBelongsToItsCaller() throws Exception {
+        SubmitOptions keyed = SubmitOptions.DEFAULT.withIdempotencyKey("k");
+        try (TestGroup group = group(1, WITH_GATEWAY).start();
+                GroupClient gateway = client(group, "gateway", 1);
+                GroupClient ann = client(group, "ann.trading", 2)) {
+            Result first = gateway.submit(CALL, keyed.onBehalfOf("ann.trading")).join();
+
+            assertThat(ann.submit(CALL, keyed).join().sequence()).isEqualTo(first.sequence());
+            assertThat(caller(gateway.submit(CALL, keyed.onBehalfOf("bob.trading"))))
+                    .isEqualTo("bob.trading");
+            assertThat(caller(gateway.submit(CALL, keyed))).isEqualTo("gateway");
+        }
+    }
+
+    private TestGroup group(int nodes, List<Permission> permissions) {
+        return new TestGroup(directory, Collections.nCopies(nodes, "echo").toArray(String[]::new))
+                .with(new StateMachineCatalog(List.of(new CallerEcho())))
+                .withTls(node -> NODES.get(node).with(permissions));
+    }
+
+    private static GroupClient client(TestGroup group, String name, long clientId) throws Exception {
+        ClientTls tls = ClientTls.builder(certificates.trust())
+                .certificate(certificates.certificate(name))
+                .key(certificates.key(name))
+                .build();
+        return GroupClient.connect(
+                ClientOptions.builder(List.of(group.config("n1").self().clientAddress()))
+                        .clientId(clientId)
+                        .deadline(TestGroup.TIMEOUT)
+                        .tls(tls)
+                        .build());
+    }
+
+    private static SubmitOptions onBehalfOf(String name) {
+        return SubmitOptions.DEFAULT.onBehalfOf(name);
+    }
+
+    private static String caller(CompletableFuture<Result> result) {
+        return new String(result.join().reply(), UTF_8);
+    }
+
+    private static void assertDenied(Right missing, CompletableFuture<?> call) {
+        assertThatThrownBy(call::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        NotPermittedException.class,
+                        denied -> assertThat(denied.missing()).isEqualTo(missing));
+    }
+}
