@@ -35,7 +35,7 @@ final class ClientAgent implements NodeLink.Listener {
     private final LeaderSearch search;
     private final Backoff pause = new Backoff(LONGEST_PAUSE_NANOS);
     private final LeaderWatch watch = new LeaderWatch();
-    private final PendingOpenTracker openings = new PendingOpenTracker();
+    private final PendingOpenTracker openings;
     private final Alarm alarm;
     /** The link that requests are sent on; null while no leader is known. */
     private @Nullable NodeLink leader;
@@ -73,6 +73,7 @@ final class ClientAgent implements NodeLink.Listener {
         this.eventLoop = eventLoop;
         this.queue = queue;
         session = new ClientSession(options.clientId(), correlationId, options.window(), queue);
+        openings = new PendingOpenTracker(RandomId.of(options) != null);
         alarm = new Alarm(eventLoop, this::onTimer);
         routes = new Routes(options.addresses());
         pin = new GroupPin(options.groupId());

@@ -5,7 +5,6 @@ import io.dsfm.ratis.tls.ClientTls;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param addresses client addresses of some or all nodes; the other nodes are discovered from these
  * @param group the expected group name, which the nodes check; empty accepts any group
- * @param clientId a positive client id; a process that restarts with the same id takes over the session
+ * @param clientId a positive client id; a process that restarts with the same id takes over the session. If the
+ *     builder chose it, only the first client gets it, and each later one has its own: see {@link GroupClient#clientId}
  * @param window the maximum requests in flight, 1 to 65,536; the group may grant fewer
  * @param deadline the default timeout of a request; positive
  * @param tls the TLS settings; null for a group without TLS
@@ -87,7 +87,20 @@ public record ClientOptions(
 
     /** Returns a copy with the given TLS settings; null disables TLS. */
     public ClientOptions with(@Nullable ClientTls other) {
-        return new ClientOptions(addresses, group, clientId, window, deadline, other, groupId, token);
+        return RandomId.link(
+                new ClientOptions(addresses, group, clientId, window, deadline, other, groupId, token),
+                RandomId.of(this));
+    }
+
+    /** Returns the options of a new client. Two clients with one id would take over each other's session. */
+    ClientOptions forNewClient() {
+        RandomId random = RandomId.of(this);
+        if (random == null || random.tryTake()) {
+            return this;
+        }
+        RandomId another = new RandomId();
+        return RandomId.link(
+                new ClientOptions(addresses, group, another.value, window, deadline, tls, groupId, token), another);
     }
 
     private static void require(boolean holds, String name, Object value, String accepted) {
@@ -110,6 +123,9 @@ public record ClientOptions(
         private final List<HostPort> addresses;
         private String group = "";
         private String groupId = "";
+        /** Null once the id is fixed. */
+        private @Nullable RandomId randomId;
+
         private long clientId;
         private int window = DEFAULT_WINDOW;
         private Duration deadline = DEFAULT_DEADLINE;
@@ -118,7 +134,8 @@ public record ClientOptions(
 
         private Builder(List<HostPort> addresses) {
             this.addresses = addresses;
-            this.clientId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+            this.randomId = new RandomId();
+            this.clientId = randomId.value;
         }
 
         /** Sets the expected group name, which the nodes check. By default any group is accepted. */
@@ -137,11 +154,12 @@ public record ClientOptions(
         }
 
         /**
-         * Sets the client id, which must be positive. The default is a random id. Use a fixed id if the client must
-         * find out after a restart which of its requests were executed.
+         * Sets the client id, which must be positive. By default each client gets its own random id. Use a small fixed
+         * id if the client must find out after a restart which of its requests were executed.
          */
         public Builder clientId(long id) {
             clientId = id;
+            randomId = null;
             return this;
         }
 
@@ -175,7 +193,8 @@ public record ClientOptions(
          * @throws IllegalArgumentException if a value is out of range; the message names it and the accepted range
          */
         public ClientOptions build() {
-            return new ClientOptions(addresses, group, clientId, window, deadline, tls, groupId, token);
+            return RandomId.link(
+                    new ClientOptions(addresses, group, clientId, window, deadline, tls, groupId, token), randomId);
         }
     }
 }

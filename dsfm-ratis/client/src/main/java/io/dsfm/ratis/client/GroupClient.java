@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface GroupClient extends AutoCloseable {
 
+    /** The result of {@link #ready} if the group may have forgotten the requests of this client id. */
+    long UNKNOWN_NUMBER = -1;
+
     /**
      * Starts a client. It connects, finds the leader and opens a session in the background, and reconnects as needed.
      * Requests wait for the session until their deadline.
@@ -51,7 +54,11 @@ public interface GroupClient extends AutoCloseable {
 
     /**
      * Completes when the session is open, with the highest request number ever executed for this client id. That number
-     * is 0 unless an earlier process used the id. Fails in the same ways as a request.
+     * is 0 unless an earlier process used the id, and survives the expiry of that process's session. Fails in the same
+     * ways as a request.
+     *
+     * <p>The group remembers the 65,536 lowest expired ids. If it may have forgotten a fixed id, the result is
+     * {@link #UNKNOWN_NUMBER}. The client then works as usual, and numbers its requests from 1.
      */
     CompletableFuture<Long> ready();
 
@@ -136,8 +143,7 @@ public interface GroupClient extends AutoCloseable {
      * {@link RefusedException} if they were never sent.
      *
      * <p>A closed session no longer counts towards the group's limit. The group remembers the client's highest request
-     * number until the session would have expired, and {@link #ready} reports it to a process that returns with the
-     * same id. It does so only for the most recently closed clients, up to the session limit.
+     * number, and {@link #ready} reports it to a process that returns with the same id.
      */
     @Override
     void close();

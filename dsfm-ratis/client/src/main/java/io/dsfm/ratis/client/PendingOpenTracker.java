@@ -15,7 +15,13 @@ final class PendingOpenTracker {
     /** One call, whose deadline is in {@link ClientClock} time. */
     private record PendingOpen(CompletableFuture<Long> ready, long deadlineNanos) {}
 
+    private final boolean isIdNew;
     private List<PendingOpen> waiting = new ArrayList<>();
+
+    /** {@code isIdNew} says that no earlier client had this id, so that the group cannot have forgotten it. */
+    PendingOpenTracker(boolean isIdNew) {
+        this.isIdNew = isIdNew;
+    }
 
     void add(CompletableFuture<Long> ready, long deadlineNanos) {
         waiting.add(new PendingOpen(ready, deadlineNanos));
@@ -39,7 +45,8 @@ final class PendingOpenTracker {
             if (loss != null) {
                 opening.ready.completeExceptionally(loss.exception(loss.what()));
             } else if (opened != null) {
-                opening.ready.complete(opened.getLastRequestNumber());
+                boolean isUnknown = opened.getMayBeForgotten() && !isIdNew;
+                opening.ready.complete(isUnknown ? GroupClient.UNKNOWN_NUMBER : opened.getLastRequestNumber());
             } else if (opening.deadlineNanos <= nowNanos) {
                 opening.ready.completeExceptionally(state.expired("deadline passed before the session was open"));
             } else {

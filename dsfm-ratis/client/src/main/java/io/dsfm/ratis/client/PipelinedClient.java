@@ -55,12 +55,12 @@ final class PipelinedClient implements GroupClient {
     }
 
     static PipelinedClient start(ClientOptions options, Transport transport) {
-        PipelinedClient client = new PipelinedClient(options, transport);
+        PipelinedClient client = new PipelinedClient(options.forNewClient(), transport);
         client.eventLoop.execute(client.agent::start);
         return client;
     }
 
-    /** Starts a client that sends only probes until its agent is released. */
+    /** Starts a client that sends only probes until its agent is released. It keeps a random id, which all shards share. */
     static PipelinedClient startHeld(ClientOptions options, Transport transport, String why) {
         PipelinedClient client = new PipelinedClient(options, transport);
         client.agent.hold(why);

@@ -98,6 +98,7 @@ public final class ShardLink {
                 options.tls(),
                 "",
                 options.token());
+        RandomId.link(own, RandomId.of(options));
         client = PipelinedClient.startHeld(own, transport, waitingFor("has not been verified yet"));
     }
 

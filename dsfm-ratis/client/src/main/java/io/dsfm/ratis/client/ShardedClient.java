@@ -69,7 +69,7 @@ public final class ShardedClient implements AutoCloseable {
             throw new IllegalArgumentException("invalid client option: group=" + common.group() + ", groupId="
                     + common.groupId() + ", accepted: neither, because the shard map names the groups");
         }
-        return new ShardedClient(map, common);
+        return new ShardedClient(map, common.forNewClient());
     }
 
     /** Returns the map that this client routes by. */

@@ -76,7 +76,8 @@ final class RequestParts {
                 () -> view.progress().hasOwners(),
                 new AtomicBoolean(),
                 () -> execution.feed().decisions().lastIndex() > 0,
-                () -> view.progress().hasAudiences());
+                () -> view.progress().hasAudiences(),
+                () -> view.progress().hasDowntime());
         features = new GroupFeatures(stored.directory(), network, group.changes()::othersAndNewcomer, usedFeatures);
         LeaderInputs leaderInputs = new LeaderInputs(
                 ExecutionParts.settings(config), () -> keyLimits(view.progress().keys()), view, clock::now);
@@ -92,6 +93,11 @@ final class RequestParts {
         inputPath.pauseTimersWhile(() -> group.peers().heapNotices.mustTimersWait()
                 || execution.release().problem() != null);
         inputPath.inlineCheckpointsWhile(features::supportsInlineCheckpoints);
+        inputPath.recordDowntime(
+                features::supportsDowntime,
+                () -> group.leadership().acceptsRequests()
+                        && group.peers().heapNotices.shortage() == null
+                        && !storage.disk().isBlocked());
         group.disputes().connect(this::decide);
         group.calls().connect(features::whyNoDecisions);
         compatibility = new LogCompatibility(

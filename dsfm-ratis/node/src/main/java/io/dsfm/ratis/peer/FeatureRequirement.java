@@ -15,7 +15,8 @@ public enum FeatureRequirement {
     KEY_TEXT(FeatureLevel.KEY_TEXT, Harm.STOPS, "records the text of idempotency keys"),
     CALLS(FeatureLevel.CALLS, Harm.IGNORES, "is a shard, or has calls with other groups"),
     DECISIONS(FeatureLevel.DISPUTES, Harm.STOPS, "has recorded a dispute, or a decision about a call"),
-    AUDIENCES(FeatureLevel.DISPUTES, Harm.STOPS, "has events with an audience");
+    AUDIENCES(FeatureLevel.DISPUTES, Harm.STOPS, "has events with an audience"),
+    DOWNTIME(FeatureLevel.LOGGED_LIMITS, Harm.STOPS, "records downtime and expired client ids");
 
     /** What would happen to a node below the feature level if it received the data. */
     private enum Harm {

@@ -76,6 +76,7 @@ public final class TestGroup implements AutoCloseable {
     private UnaryOperator<NodeConfig> configure = UnaryOperator.identity();
     private StateMachineCatalog catalog = LedgerMachine.catalog();
     private long nextClientId = 1;
+    private volatile long clockAheadNanos;
 
     public TestGroup(Path directory, String... variantsOfNodes) {
         this.directory = directory;
@@ -242,9 +243,19 @@ public final class TestGroup implements AutoCloseable {
         });
     }
 
-    /** Adds the partition. */
+    /** Moves the wall clock of all nodes forward. A group that is stopped has then been down for that long. */
+    void advanceClocks(Duration time) {
+        clockAheadNanos = Math.addExact(clockAheadNanos, time.toNanos());
+    }
+
+    /** Adds the partition and the wall clock. */
     private Surroundings adapt(String node, Surroundings real) {
-        return real.with(partition.around(node, real.network()));
+        return new Surroundings(
+                partition.around(node, real.network()),
+                real.clients(),
+                real.tls(),
+                () -> real.epochNanos().getAsLong() + clockAheadNanos,
+                real.entryBytesMax());
     }
 
     private DsfmNode add(String node, Callable<DsfmNode> starter) throws Exception {

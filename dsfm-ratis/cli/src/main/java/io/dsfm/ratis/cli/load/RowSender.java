@@ -84,7 +84,8 @@ final class RowSender {
         // With no row in flight, resuming needs neither the session nor the stream.
         ShutdownHook drain = new ShutdownHook(() -> isStopping = true, DRAIN_SECONDS, isDrained -> {});
         try (GroupClient client = GroupClient.connect(session)) {
-            long lastNumber = GroupAnswers.await(client.ready(), group, "no leader opened a session");
+            long reported = GroupAnswers.await(client.ready(), group, "no leader opened a session");
+            long lastNumber = reported == GroupClient.UNKNOWN_NUMBER ? 0 : reported;
             resume(group, session, lastNumber);
             at.format = LoadStore.FORMAT;
             at.requestNumber = lastNumber;
@@ -112,7 +113,7 @@ final class RowSender {
         }
     }
 
-    /** Moves past the rows that were executed. {@code lastNumber} is 0 if the session has expired. */
+    /** Moves past the rows that were executed. {@code lastNumber} is 0 if the group has forgotten the client id. */
     private void resume(GroupOptions group, ClientOptions session, long lastNumber) throws Exception {
         Status leader = GroupLeader.status(group);
         if (!leader.getLeaderReady()) {

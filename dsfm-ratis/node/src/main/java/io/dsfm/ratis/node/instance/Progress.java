@@ -25,6 +25,8 @@ import io.dsfm.ratis.core.base.replica.StatePoint;
  * @param keys the size and limits of the table of idempotency keys
  * @param oldestReplyNanos see {@link Replica#oldestReplyNanos}
  * @param version the application's specification version
+ * @param hasDowntime whether the log has recorded downtime
+ * @param nearExpiryNanos see {@link Replica#nearExpiryNanos}
  */
 public record Progress(
         long index,
@@ -41,7 +43,9 @@ public record Progress(
         boolean hasAudiences,
         KeyUsage keys,
         long oldestReplyNanos,
-        int version) {
+        int version,
+        boolean hasDowntime,
+        long nearExpiryNanos) {
 
     static Progress of(Replica replica) {
         return new Progress(
@@ -59,7 +63,9 @@ public record Progress(
                 replica.hasEmittedAudiences(),
                 replica.keyUsage(),
                 replica.oldestReplyNanos(),
-                replica.version());
+                replica.version(),
+                replica.hasDowntime(),
+                replica.nearExpiryNanos());
     }
 
     /**
@@ -83,7 +89,9 @@ public record Progress(
                 false,
                 KeyUsage.NONE,
                 Long.MAX_VALUE,
-                version);
+                version,
+                false,
+                Long.MAX_VALUE);
     }
 
     public StatePoint point() {

@@ -167,6 +167,7 @@ public final class ResultPublisher implements ReleaseEffects {
                         .setClientId(outcome.clientId())
                         .setSessionId(outcome.sessionId())
                         .setLastRequestNumber(outcome.number())
+                        .setMayBeForgotten(outcome.detail() == Outcome.MAY_BE_FORGOTTEN)
                         .setWindow(settings.answersKept())
                         .setTimeoutNanos(settings.sessionTimeoutNanos())
                         .build());

@@ -31,6 +31,7 @@ public final class GroupFeatures {
     private final FeatureSupport calls;
     private final FeatureSupport decisions;
     private final FeatureSupport loggedLimits;
+    private final FeatureSupport downtime;
     private final UsedFeatures used;
 
     /** Cached, because the leader asks for each entry. */
@@ -57,6 +58,7 @@ public final class GroupFeatures {
         keyText = support(FeatureLevel.KEY_TEXT, used::hasKeyText);
         calls = support(FeatureLevel.CALLS, used.calls()::get);
         decisions = support(FeatureLevel.DISPUTES, used.decisions());
+        downtime = support(FeatureLevel.LOGGED_LIMITS, used.downtime());
         loggedLimits = support(FeatureLevel.LOGGED_LIMITS, () -> false);
         supportsInlineCheckpoints = decisions.isSupported();
     }
@@ -162,6 +164,10 @@ public final class GroupFeatures {
         used.calls().set(true);
     }
 
+    public boolean supportsDowntime() {
+        return downtime.isSupported();
+    }
+
     public boolean supportsReplyExpiry() {
         return replyExpiry.isSupported();
     }
@@ -179,6 +185,7 @@ public final class GroupFeatures {
         keyText.remember();
         calls.remember();
         decisions.remember();
+        downtime.remember();
         supportsInlineCheckpoints = decisions.isSupported();
         if (expiresReplies) {
             replyExpiry.remember();

@@ -25,6 +25,7 @@ import java.util.function.Supplier;
  * @param calls whether the service is founded, as a shard or for calls
  * @param decisions whether the log has a decision about a dispute or a call
  * @param audiences whether an event has had an audience
+ * @param downtime whether the log has recorded downtime
  */
 public record UsedFeatures(
         LongSupplier term,
@@ -35,7 +36,8 @@ public record UsedFeatures(
         BooleanSupplier owners,
         AtomicBoolean calls,
         BooleanSupplier decisions,
-        BooleanSupplier audiences) {
+        BooleanSupplier audiences,
+        BooleanSupplier downtime) {
 
     boolean hasKeys() {
         return keys.get().isUsed();
@@ -60,6 +62,9 @@ public record UsedFeatures(
      *     until every member supports them. The quorum may depend on the other members
      */
     FeatureRequirement requirement(BooleanSupplier membersSupportAudiences) {
+        if (downtime.getAsBoolean()) {
+            return FeatureRequirement.DOWNTIME;
+        }
         if (decisions.getAsBoolean()) {
             return FeatureRequirement.DECISIONS;
         }

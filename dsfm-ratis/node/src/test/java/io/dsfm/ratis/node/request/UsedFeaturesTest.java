@@ -33,7 +33,8 @@ final class UsedFeaturesTest {
             () -> hasOwners,
             new AtomicBoolean(),
             () -> false,
-            () -> hasAudiences);
+            () -> hasAudiences,
+            () -> false);
 
     @Test
     void anEventWithAnAudienceExcludesEarlierNodesOnceNoMemberIsOne() {

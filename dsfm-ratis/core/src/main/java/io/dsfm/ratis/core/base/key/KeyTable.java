@@ -15,12 +15,13 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The idempotency keys and the first result of each. Part of the replicated state.
  *
- * <p>A key is <em>protected</em> for its minimum retention. After that it is evicted, oldest first, when it exceeds the
+ * <p>A key is <em>protected</em> for its minimum retention, to which downtime does not count. After that it is evicted, oldest first, when it exceeds the
  * maximum retention or the table exceeds its soft limit. A new key is accepted while the protected keys are below the
  * hard limit. Eviction runs only before an entry, so a key does not disappear while the entry's inputs are announced.
  *
@@ -65,6 +66,7 @@ public final class KeyTable {
     private record Mark(long step, long oldestAddress) {}
 
     private final UndoLog undo;
+    private final LongUnaryOperator withDowntime;
     private final ByteLog log;
     private final KeyIndex index;
     private final KeyCodec lookups;
@@ -79,8 +81,15 @@ public final class KeyTable {
     private Position oldestProtected = oldest;
     private Position end = oldest;
 
+    /** Creates a table for a group without downtime. */
     public KeyTable(UndoLog undo, KeyStorage storage) {
+        this(undo, storage, LongUnaryOperator.identity());
+    }
+
+    /** {@code withDowntime} converts an age in uptime to the current age in log time. */
+    public KeyTable(UndoLog undo, KeyStorage storage, LongUnaryOperator withDowntime) {
         this.undo = undo;
+        this.withDowntime = withDowntime;
         log = new ByteLog(storage);
         index = new KeyIndex(undo, storage);
         lookups = new KeyCodec(log, KeyIndex.BLOCK_BYTES);
@@ -133,6 +142,11 @@ public final class KeyTable {
         expire(nowNanos);
     }
 
+    /** Downtime may protect keys again. {@link #expire} must follow. */
+    public void onDowntime() {
+        oldestProtected = oldest;
+    }
+
     public void expire(long nowNanos) {
         endProtection(nowNanos);
         oldest = skip(
@@ -145,8 +159,8 @@ public final class KeyTable {
     }
 
     private void endProtection(long nowNanos) {
-        oldestProtected =
-                skip(atProtected, oldestProtected, end, nowNanos - limits.minRetentionNanos(), Long.MAX_VALUE);
+        long sinceNanos = nowNanos - withDowntime.applyAsLong(limits.minRetentionNanos());
+        oldestProtected = skip(atProtected, oldestProtected, end, sinceNanos, Long.MAX_VALUE);
     }
 
     /** Returns the first position up to {@code to} from which the records are both recent and small enough. */

@@ -12,6 +12,7 @@ public sealed interface Input
                 Input.CloseSession,
                 Input.FireTimers,
                 Input.ExpireReplies,
+                Input.Downtime,
                 Input.ChangeSettings,
                 Input.ChangeKeyLimits,
                 Input.Checkpoint,
@@ -111,6 +112,14 @@ public sealed interface Input
 
     /** Drops the cached responses that are older than this, even those of a session that is kept alive. */
     record ExpireReplies(long ageNanos) implements Input {}
+
+    /**
+     * Adds to the {@link Outages} a period that ends at the entry's timestamp. Wherever it is in its entry, it takes effect
+     * before anything expires. From the first one on, the group also remembers expired client ids.
+     *
+     * @param lengthNanos in log time; may be 0
+     */
+    record Downtime(long lengthNanos) implements Input {}
 
     record ChangeSettings(Settings settings) implements Input {}
 

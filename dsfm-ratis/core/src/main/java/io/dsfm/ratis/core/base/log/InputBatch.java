@@ -3,6 +3,7 @@ package io.dsfm.ratis.core.base.log;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The inputs of one log entry, still encoded. Shared by all instances of a node and must not be modified. Create it with
@@ -11,9 +12,16 @@ import java.util.List;
  * @param timestampNanos the leader's clock when it created the entry, in nanoseconds since the epoch. Monotonic per
  *     leader; {@code Replica} makes it monotonic across leaders
  * @param needsCommit whether any result must be committed before its release, regardless of the group's level
+ * @param downtime the entry's downtime, which a replica needs before the other inputs; usually null
  * @param bytes the whole entry
  */
-public record InputBatch(long term, long index, long timestampNanos, boolean needsCommit, byte[] bytes) {
+public record InputBatch(
+        long term,
+        long index,
+        long timestampNanos,
+        boolean needsCommit,
+        Input.@Nullable Downtime downtime,
+        byte[] bytes) {
 
     public static final int ANY_VERSION = 0;
 

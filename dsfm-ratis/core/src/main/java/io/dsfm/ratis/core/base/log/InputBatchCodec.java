@@ -34,6 +34,7 @@ public final class InputBatchCodec {
     private static final int FIRE_TIMERS_BYTES = 1 + Integer.BYTES;
     private static final int CHANGE_SETTINGS_BYTES = 1 + Long.BYTES + 4 * Integer.BYTES;
     private static final int EXPIRE_REPLIES_BYTES = 1 + Long.BYTES;
+    private static final int DOWNTIME_BYTES = 1 + Long.BYTES;
     private static final int ACTIVATE_BYTES = 1 + 2 * Integer.BYTES;
     private static final int ACTIVATE_JAR_BYTES = ACTIVATE_BYTES + Long.BYTES;
     /** Every remaining kind has two 8-byte fields. */
@@ -66,6 +67,7 @@ public final class InputBatchCodec {
     /** The feature level (4), then both retentions and both size limits (8 each). */
     private static final int KEY_LIMITS_AT_LEVEL_BYTES = 1 + Integer.BYTES + 4 * Long.BYTES;
 
+    static final byte DOWNTIME = 21;
     static final byte DECISION = 18;
 
     /** Its own kind (1), then a sequence, a digest, and a call's term, index and position (8 each). Unused fields are 0. */
@@ -204,6 +206,8 @@ public final class InputBatchCodec {
             return activate.jar() == DeployedJars.CONFIGURED ? ACTIVATE_BYTES : ACTIVATE_JAR_BYTES;
         } else if (input instanceof Input.ExpireReplies) {
             return EXPIRE_REPLIES_BYTES;
+        } else if (input instanceof Input.Downtime) {
+            return DOWNTIME_BYTES;
         } else if (input instanceof Input.Skip) {
             return SKIP_BYTES;
         } else if (input instanceof Input.Decision) {
@@ -269,6 +273,8 @@ public final class InputBatchCodec {
             out.put(ACTIVATE).putInt(activate.from()).putInt(activate.to());
         } else if (input instanceof Input.ExpireReplies expire) {
             out.put(EXPIRE_REPLIES).putLong(expire.ageNanos());
+        } else if (input instanceof Input.Downtime downtime) {
+            out.put(DOWNTIME).putLong(downtime.lengthNanos());
         } else if (input instanceof Input.Skip skip) {
             out.put(skip.kind().code).putLong(skip.position());
         } else if (input instanceof Input.Running running) {
@@ -357,12 +363,16 @@ public final class InputBatchCodec {
     public static InputBatch decode(long term, long index, byte[] bytes) {
         InputReader reader = new InputReader(index, bytes);
         boolean needsCommit = false;
+        Input.Downtime downtime = null;
         while (reader.next()) {
             needsCommit |= reader.isSubmit()
                     ? reader.level() == ReleaseLevel.COMMITTED
                     : reader.input() instanceof Input.OpenSession;
+            if (!reader.isSubmit() && reader.input() instanceof Input.Downtime found) {
+                downtime = found;
+            }
         }
-        return new InputBatch(term, index, reader.timestampNanos(), needsCommit, bytes);
+        return new InputBatch(term, index, reader.timestampNanos(), needsCommit, downtime, bytes);
     }
 
     /** Encodes a per-request release level. 0 means no override, as in entries that predate this field. */

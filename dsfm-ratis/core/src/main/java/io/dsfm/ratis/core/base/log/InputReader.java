@@ -212,6 +212,7 @@ public final class InputReader {
             case CHECKPOINT -> checkpoint(in.getLong(), in.getLong());
             case InputBatchCodec.DECISION -> readDecision();
             case InputBatchCodec.EXPIRE_REPLIES -> new Input.ExpireReplies(in.getLong());
+            case InputBatchCodec.DOWNTIME -> readDowntime();
             case InputBatchCodec.SKIP_INPUT -> new Input.Skip(in.getLong(), SkipKind.SKIP);
             case InputBatchCodec.SKIP_INPUT_WITH_KEY -> new Input.Skip(in.getLong(), SkipKind.SKIP_WITH_KEY);
             case InputBatchCodec.FAIL_INPUT -> new Input.Skip(in.getLong(), SkipKind.FAIL);
@@ -223,6 +224,14 @@ public final class InputReader {
 
     private static Input checkpoint(long sequence, long digest) {
         return sequence < 0 ? new Input.StateCheckpoint(-sequence, digest) : new Input.Checkpoint(sequence, digest);
+    }
+
+    private Input readDowntime() {
+        long lengthNanos = in.getLong();
+        if (lengthNanos < 0) {
+            throw damaged("a downtime of " + lengthNanos + " ns");
+        }
+        return new Input.Downtime(lengthNanos);
     }
 
     private Input readDecision() {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param clientId 0 for a timer
  * @param sessionId the session that sent the input, or the newly opened session; 0 for a timer
  * @param number the request number, the timer id, or an opened session's last executed request number
- * @param detail the expected request number or the session limit, depending on {@code kind}; otherwise 0
+ * @param detail the expected request number, the session limit or {@link #MAY_BE_FORGOTTEN}, depending on {@code kind};
+ *     otherwise 0
  * @param correlationId from {@link Input.OpenSession}
  * @param response the new or cached response, or null
  * @param chainDigest the digest of all outputs up to and including this one
@@ -42,6 +43,9 @@ public record Outcome(
         Owner owner,
         boolean isFallback)
         implements OutcomeRun {
+
+    /** The detail of an opened session whose client id may have had requests that the group has forgotten. */
+    public static final long MAY_BE_FORGOTTEN = 1;
 
     @Override
     public long firstPosition() {

@@ -320,9 +320,11 @@ final class InputExecutor {
         }
         int sessionsMax = settings.get().sessionsMax();
         Session session = sessions.open(open, cursor.timestampNanos(), sessionsMax);
-        return session == null
-                ? ofOpening(OutcomeKind.SESSIONS_FULL, open, 0, 0, sessionsMax)
-                : ofOpening(OutcomeKind.SESSION_OPENED, open, session.sessionId, session.lastNumber, 0);
+        if (session == null) {
+            return ofOpening(OutcomeKind.SESSIONS_FULL, open, 0, 0, sessionsMax);
+        }
+        long detail = sessions.mayHaveForgotten(session) ? Outcome.MAY_BE_FORGOTTEN : 0;
+        return ofOpening(OutcomeKind.SESSION_OPENED, open, session.sessionId, session.lastNumber, detail);
     }
 
     private Outcome ofOpening(OutcomeKind kind, Input.OpenSession open, long sessionId, long number, long detail) {
@@ -497,7 +499,7 @@ final class InputExecutor {
         } else if (input instanceof Input.FireTimers fire) {
             fireTimers(fire.limit(), throughSequence, listener);
         } else if (input instanceof Input.ExpireReplies expire) {
-            sessions.expireResponses(cursor.timestampNanos(), expire.ageNanos());
+            sessions.expireResponses(cursor.timestampNanos(), cursor.withDowntime(expire.ageNanos()));
             keys.eraseEvicted();
         } else if (input instanceof Input.Skip skip) {
             skip(skip);

@@ -97,7 +97,7 @@ public final class Replica implements AutoCloseable {
         this.undo = undo;
         this.timers = new TimerTable(undo);
         this.sessions = sessions == null ? new SessionTable(undo) : sessions;
-        this.keys = new KeyTable(undo, storage);
+        this.keys = new KeyTable(undo, storage, cursor::withDowntime);
         this.keyStorage = storage;
         this.output = new Output(outputBytesMax, timers);
         this.inputs =
@@ -176,10 +176,22 @@ public final class Replica implements AutoCloseable {
             return executeInputs(batch, reader, throughSequence, listener);
         }
         slot.onEntry(batch, undo);
-        sessions.expire(cursor.timestampNanos(), settings.sessionTimeoutNanos());
+        Input.Downtime downtime = batch.downtime();
+        if (downtime != null) {
+            onDowntime(downtime);
+        }
+        sessions.expire(cursor.timestampNanos(), cursor.withDowntime(settings.sessionTimeoutNanos()));
         keys.expire(cursor.timestampNanos());
         inputs.onEntry();
         return executeInputs(batch, batch.reader(), throughSequence, listener);
+    }
+
+    private void onDowntime(Input.Downtime downtime) {
+        // Stored replies last longest.
+        long neededNanos = settings.sessionTimeoutNanos() + keys.limits().retentionNanos();
+        cursor.outages = cursor.outages.add(cursor.timestampNanos(), downtime.lengthNanos(), neededNanos);
+        sessions.expired.enable();
+        keys.onDowntime();
     }
 
     /** Continues the last entry, if its execution has stopped at a sequence. */
@@ -393,6 +405,9 @@ public final class Replica implements AutoCloseable {
         long digest = Digest64.append(resultDigest, sessions.digest());
         digest = Digest64.append(Digest64.append(digest, cursor.position()), cursor.timestampNanos());
         digest = Digest64.append(digest, settings.digest());
+        if (hasDowntime()) {
+            digest = Digest64.append(digest, cursor.outages.digest());
+        }
         return keys.isUsed() ? Digest64.append(digest, keys.digest()) : digest;
     }
 
@@ -428,6 +443,7 @@ public final class Replica implements AutoCloseable {
         out.writeLong(snapshotDigest());
         settings.writeTo(out);
         sessions.writeTo(out, format);
+        sessions.expired.writeTo(out);
         timers.writeTo(out);
     }
 
@@ -500,7 +516,7 @@ public final class Replica implements AutoCloseable {
     public static Replica withoutMachine(int version, InputStream snapshot, KeyStorage storage) throws IOException {
         try (Replica replica = new Replica(new ClosedMachine(), version, Versions.NONE, 1 << 10, storage)) {
             DataInputStream in = new DataInputStream(snapshot);
-            SnapshotFormat format = SnapshotFormat.readFrom(in);
+            SnapshotFormat format = SnapshotFormat.readFrom(in, jars -> {}, replica.cursor::flags);
             replica.readPreamble(in, format);
             replica.keys.readFrom(in, format, replica.timestampNanos());
             return replica;
@@ -516,6 +532,7 @@ public final class Replica implements AutoCloseable {
         long digest = in.readLong();
         settings = Settings.readFrom(in);
         sessions.readFrom(in, format);
+        sessions.expired.readFrom(in, hasDowntime());
         timers.readFrom(in);
         return digest;
     }
@@ -609,6 +626,16 @@ public final class Replica implements AutoCloseable {
     /** Returns the number of open sessions. */
     public int sessionCount() {
         return sessions.size();
+    }
+
+    /** Whether the log has had an {@link Input.Downtime}. */
+    public boolean hasDowntime() {
+        return cursor.outages.isRecorded();
+    }
+
+    /** Returns the log time from which a session may soon expire or be evicted, or {@link Long#MAX_VALUE}. */
+    public long nearExpiryNanos() {
+        return sessions.nearExpiryNanos(settings);
     }
 
     /** Whether any client id has ever had an owner. */

@@ -2,6 +2,7 @@ package io.dsfm.ratis.core.base.replica;
 
 import io.dsfm.ratis.core.base.log.Eras;
 import io.dsfm.ratis.core.base.log.InputBatch;
+import io.dsfm.ratis.core.base.log.Outages;
 import io.dsfm.ratis.core.base.outcome.Response;
 import io.dsfm.ratis.core.base.outcome.ResultWriter;
 import io.dsfm.ratis.core.base.state.SnapshotFormat;
@@ -42,6 +43,10 @@ final class ReplicaCursor implements InputContext, ResultWriter.Cursor {
 
     /** Whether any event so far had an audience. Snapshots record it, so that version 1.0 cannot open them. */
     boolean hasAudiences;
+
+    /** The parts of log time so far that were downtime. */
+    Outages outages = Outages.UNRECORDED;
+
     /** Not replicated state, so snapshots and rollbacks leave it alone. */
     boolean isReplay = true;
     /** Whether the current call is being attempted again, after it was aborted. Not replicated state either. */
@@ -57,6 +62,11 @@ final class ReplicaCursor implements InputContext, ResultWriter.Cursor {
         index = batch.index();
         term = batch.term();
         timestampNanos = Math.max(timestampNanos, batch.timestampNanos());
+    }
+
+    /** Returns the age in log time of something that has existed for {@code uptimeNanos} of uptime. */
+    long withDowntime(long uptimeNanos) {
+        return outages.extend(timestampNanos, uptimeNanos);
     }
 
     /** Counts the current entry as not executed. The one before it has the same term, since no term starts with inputs. */
@@ -94,12 +104,13 @@ final class ReplicaCursor implements InputContext, ResultWriter.Cursor {
     }
 
     SnapshotFormat.Flags flags() {
-        return new SnapshotFormat.Flags(isEraNew, hasAudiences);
+        return new SnapshotFormat.Flags(isEraNew, hasAudiences, outages);
     }
 
     void flags(SnapshotFormat.Flags flags) {
         isEraNew = flags.isEraNew();
         hasAudiences = flags.hasAudiences();
+        outages = flags.outages();
     }
 
     private void moveTo(SnapshotHeader target) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * last number. A lower number is a retry and gets the cached response. A higher number is out of order.
  *
  * <p>Sessions expire by log time, least recently active first; client clocks are irrelevant. A client without a session
- * is rejected, because its history is unknown.
+ * is rejected. If it opens another, its request numbers continue from {@link ExpiredClients}.
  *
  * <p>A closed session rejects requests and does not count towards the session limit. Only its last request number is
  * retained, for a process that reuses the client id. Closed sessions expire like open ones and have a separate limit of
@@ -43,6 +43,7 @@ class SessionTable {
     private final Long2ObjectHashMap<Session> byClient = new Long2ObjectHashMap<>();
     private final SessionList open = new SessionList();
     private final SessionList closed = new SessionList();
+    final ExpiredClients expired;
     private long nextSessionId = 1;
     private boolean hasOwners;
 
@@ -55,10 +56,12 @@ class SessionTable {
 
     SessionTable(UndoLog undo) {
         this.undo = undo;
+        this.expired = new ExpiredClients(undo);
     }
 
     /** Records the state to which a rollback to the new mark returns. */
     void onMarked() {
+        expired.onMarked();
         long marked = sum();
         boolean hadOwners = hasOwners;
         undo.record(() -> {
@@ -85,6 +88,20 @@ class SessionTable {
         }
     }
 
+    /** Returns the log time from which a session may soon be dropped, or {@link Long#MAX_VALUE} if there is none. */
+    long nearExpiryNanos(Settings settings) {
+        if (closed.size() >= settings.sessionsMax() / 2) {
+            return 0;
+        }
+        long heardNanos = Math.min(oldestHeardNanos(open), oldestHeardNanos(closed));
+        return heardNanos == Long.MAX_VALUE ? heardNanos : heardNanos + settings.sessionTimeoutNanos() / 2;
+    }
+
+    private static long oldestHeardNanos(SessionList list) {
+        Session oldest = list.oldest();
+        return oldest == null ? Long.MAX_VALUE : oldest.lastHeardNanos;
+    }
+
     void expireResponses(long nowNanos, long ageNanos) {
         oldestNanos = Long.MAX_VALUE;
         for (Session session = open.oldest(); session != null; session = session.later) {
@@ -106,6 +123,7 @@ class SessionTable {
         SessionList list = oldest.list;
         list.remove(oldest);
         byClient.remove(oldest.clientId);
+        expired.add(oldest);
         sum();
         summed -= oldest.summedDigest;
         if (undo.isRecording()) {
@@ -166,7 +184,7 @@ class SessionTable {
             return null;
         }
         if (session == null) {
-            session = new Session(opening.clientId(), undo);
+            session = newSession(opening.clientId());
             byClient.put(opening.clientId(), session);
             open.append(session);
             recordOpened(session);
@@ -182,6 +200,21 @@ class SessionTable {
         session.lastHeardNanos = nowNanos;
         open.moveToNewest(session);
         return session;
+    }
+
+    private Session newSession(long clientId) {
+        Session session = new Session(clientId, undo);
+        ExpiredClients.Client earlier = expired.remove(clientId);
+        if (earlier != null) {
+            session.lastNumber = earlier.lastNumber();
+            session.responses.startAt(earlier.lastNumber() + 1);
+        }
+        return session;
+    }
+
+    /** Whether the session has no requests, but its client id may have had some that are forgotten. */
+    boolean mayHaveForgotten(Session session) {
+        return session.lastNumber == 0 && expired.mayHaveForgotten(session.clientId);
     }
 
     /** Closes a session, and retains at most {@code closedMax} closed ones. */
@@ -353,7 +386,7 @@ class SessionTable {
     }
 
     long digest() {
-        return sum() + nextSessionId;
+        return sum() + nextSessionId + expired.digest();
     }
 
     /** Serializes the table. Owners are included only if there has ever been one. */

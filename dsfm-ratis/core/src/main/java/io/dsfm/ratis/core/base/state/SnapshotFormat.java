@@ -2,6 +2,7 @@ package io.dsfm.ratis.core.base.state;
 
 import io.dsfm.ratis.core.base.log.DeployedJars;
 import io.dsfm.ratis.core.base.log.KeyLimits;
+import io.dsfm.ratis.core.base.log.Outages;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -27,8 +28,11 @@ public enum SnapshotFormat {
     /** Precedes it once an event has had an audience. Version 1.0 would send a stored reply with all its events. */
     private static final int AUDIENCES = 102;
 
+    /** Precedes it, with the outages, once the log has had a downtime. The expired clients then follow the sessions. */
+    private static final int OUTAGES = 104;
+
     /** The state that is stored as optional numbers before the format number. */
-    public record Flags(boolean isEraNew, boolean hasAudiences) {}
+    public record Flags(boolean isEraNew, boolean hasAudiences, Outages outages) {}
 
     private final int number;
 
@@ -54,16 +58,16 @@ public enum SnapshotFormat {
         if (flags.hasAudiences()) {
             out.writeInt(AUDIENCES);
         }
+        if (flags.outages().isRecorded()) {
+            out.writeInt(OUTAGES);
+            flags.outages().writeTo(out);
+        }
         out.writeInt(number);
-    }
-
-    public static SnapshotFormat readFrom(DataInputStream in) throws IOException {
-        return readFrom(in, jars -> {}, flags -> {});
     }
 
     public static SnapshotFormat readFrom(DataInputStream in, Consumer<DeployedJars> onJars, Consumer<Flags> onFlags)
             throws IOException {
-        // Three optional parts precede the format number. Each starts with a number that no format has.
+        // Optional parts precede the format number. Each starts with a number that no format has.
         int number = in.readInt();
         if (number == DeployedJars.SNAPSHOT_FORMAT) {
             onJars.accept(DeployedJars.readFrom(in));
@@ -79,7 +83,12 @@ public enum SnapshotFormat {
         if (hasAudiences) {
             number = in.readInt();
         }
-        onFlags.accept(new Flags(isEraNew, hasAudiences));
+        Outages outages = Outages.UNRECORDED;
+        if (number == OUTAGES) {
+            outages = Outages.readFrom(in);
+            number = in.readInt();
+        }
+        onFlags.accept(new Flags(isEraNew, hasAudiences, outages));
         for (SnapshotFormat format : values()) {
             if (format.number == number) {
                 return format;

@@ -13,7 +13,7 @@ import java.util.Random;
 
 /**
  * Makes logs of all kinds of inputs, in half of them with senders, in most with idempotency keys: most of them what well-behaved clients send, with resent, reused, skipped, early and
- * late requests, takeovers, expired sessions, stale timer firings, a clock that jumps both ways. A {@link SequentialModel}
+ * late requests, takeovers, expired sessions, downtime, stale timer firings, a clock that jumps both ways. A {@link SequentialModel}
  * executes along, so that the next inputs make sense; it says what is expected.
  */
 public final class RandomLog {
@@ -25,6 +25,7 @@ public final class RandomLog {
     private final Random random;
     private final boolean hasOwners;
     private final boolean hasKeys;
+    private final boolean hasDowntime;
     private final SequentialModel model = new SequentialModel();
     private long index;
     private long term = 1;
@@ -34,6 +35,7 @@ public final class RandomLog {
         this.random = random;
         hasOwners = random.nextBoolean();
         hasKeys = random.nextInt(3) > 0;
+        hasDowntime = random.nextInt(3) > 0;
     }
 
     /** An entry, and what is to come of it. */
@@ -49,6 +51,9 @@ public final class RandomLog {
         Batches batch = new Batches();
         for (int i = random.nextInt(6); i > 0; i--) {
             addInput(batch);
+        }
+        if (hasDowntime && random.nextInt(25) == 0) {
+            batch.add(new Input.Downtime(random.nextInt(400)));
         }
         InputBatch built = batch.build(term, index, nowNanos);
         return new Entry(built, model.execute(built));

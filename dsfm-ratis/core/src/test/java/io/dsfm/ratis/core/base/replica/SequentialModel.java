@@ -60,6 +60,10 @@ public final class SequentialModel {
     private Settings settings = Settings.INITIAL;
     private final LinkedHashMap<RequestKey, ModelAnswer> keys = new LinkedHashMap<>();
     private KeyLimits keyLimits = KeyLimits.INITIAL;
+    /** The start and the end of each outage. */
+    private final List<long[]> outages = new ArrayList<>();
+
+    private final Map<Long, Long> expiredNumbers = new HashMap<>();
     private long sessionsOpened;
     private long sessionsClosed;
     private long sequence;
@@ -71,7 +75,13 @@ public final class SequentialModel {
         List<String> lines = new ArrayList<>();
         index = batch.index();
         nowNanos = Math.max(nowNanos, batch.timestampNanos());
-        sessions.values().removeIf(session -> session.heardNanos + settings.sessionTimeoutNanos() < nowNanos);
+        for (Input input : batch.inputs()) {
+            if (input instanceof Input.Downtime downtime) {
+                long previousEnd = outages.isEmpty() ? 0 : outages.get(outages.size() - 1)[1];
+                outages.add(new long[] {Math.max(previousEnd, nowNanos - downtime.lengthNanos()), nowNanos});
+            }
+        }
+        drop(session -> uptimeSince(session.heardNanos) > settings.sessionTimeoutNanos());
         expireKeys();
         for (Input input : batch.inputs()) {
             if (input instanceof Input.Submit submit) {
@@ -100,8 +110,26 @@ public final class SequentialModel {
         return lines;
     }
 
+    private long uptimeSince(long nanos) {
+        long uptime = nowNanos - nanos;
+        for (long[] outage : outages) {
+            uptime -= Math.max(0, outage[1] - Math.max(outage[0], nanos));
+        }
+        return uptime;
+    }
+
+    private void drop(Predicate<ModelSession> isDropped) {
+        sessions.forEach((client, session) -> {
+            if (isDropped.test(session) && !outages.isEmpty()) {
+                expiredNumbers.put(client, session.last);
+            }
+        });
+        sessions.values().removeIf(isDropped);
+    }
+
     private void expireKeys() {
-        keys.values().removeIf(first -> first.timestampNanos() + LegacyKeyLimits.expiryNanos(keyLimits) < nowNanos);
+        long expiredNanos = nowNanos - LegacyKeyLimits.expiryNanos(keyLimits);
+        keys.values().removeIf(first -> first.timestampNanos() < expiredNanos && !isProtected(first));
         for (RequestKey key : List.copyOf(keys.keySet())) {
             if (keyBytes(first -> true) > keyLimits.softBytesMax() && !isProtected(keys.get(key))) {
                 keys.remove(key);
@@ -110,7 +138,7 @@ public final class SequentialModel {
     }
 
     private boolean isProtected(ModelAnswer first) {
-        return first.timestampNanos() + keyLimits.minRetentionNanos() >= nowNanos;
+        return uptimeSince(first.timestampNanos()) <= keyLimits.minRetentionNanos();
     }
 
     private long keyBytes(Predicate<ModelAnswer> counts) {
@@ -221,7 +249,7 @@ public final class SequentialModel {
                 .filter(other -> other.id == 0)
                 .sorted(Comparator.comparingLong(other -> -other.closing))
                 .toList();
-        sessions.values().removeAll(closed.subList(Math.min(closed.size(), settings.sessionsMax()), closed.size()));
+        drop(closed.subList(Math.min(closed.size(), settings.sessionsMax()), closed.size())::contains);
     }
 
     private String open(Input.OpenSession open) {
@@ -234,7 +262,10 @@ public final class SequentialModel {
             return line(
                     OutcomeKind.SESSIONS_FULL, open.clientId(), 0, settings.sessionsMax(), open.correlationId(), null);
         }
-        session = session == null ? new ModelSession() : session;
+        if (session == null) {
+            session = new ModelSession();
+            session.last = expiredNumbers.getOrDefault(open.clientId(), 0L);
+        }
         session.owner = open.owner();
         sessions.put(open.clientId(), session);
         if (session.id == 0 || session.openedBy != open.correlationId()) {

@@ -54,6 +54,9 @@ public final class InputPath {
     /** How long shutdown waits for an append that is blocked on the disk. */
     private static final long STOP_NANOS = 10_000_000_000L;
 
+    /** Inputs that make no progress for this long show that the group does not serve, whatever its leader's state is. */
+    private static final long STALL_NANOS = 500_000_000L;
+
     private final LeaderInputs leaderInputs;
     private final LogWriter log;
     private final ExecutionView execution;
@@ -79,6 +82,12 @@ public final class InputPath {
     private volatile long recheckNanos;
 
     private volatile boolean isRecheckPending;
+
+    private final DowntimeTracker downtime = new DowntimeTracker();
+    private volatile BooleanSupplier admitsInputs = () -> true;
+    private volatile BooleanSupplier supportsDowntime = () -> false;
+    /** When the last append began. */
+    private volatile long appendedNanos;
 
     private long lastTimestampNanos;
     /** Whether a result of the last entry with requests waits for replication, and so for that of its checkpoint. */
@@ -178,6 +187,16 @@ public final class InputPath {
     /** No timer fires while the condition holds. Call it before {@link #start}. */
     public void pauseTimersWhile(BooleanSupplier condition) {
         timers.pauseWhile(condition);
+    }
+
+    /**
+     * Records downtime in the log while {@code isSupported} holds. Call it before {@link #start}.
+     *
+     * @param isAdmitting whether this node accepts and executes new commands
+     */
+    public void recordDowntime(BooleanSupplier isSupported, BooleanSupplier isAdmitting) {
+        supportsDowntime = isSupported;
+        admitsInputs = isAdmitting;
     }
 
     /**
@@ -346,8 +365,15 @@ public final class InputPath {
 
     /** How long the background thread may sleep. */
     long sleepNanos() {
+        observe(leaderInputs.nextTimestampNanos(0));
         long timerNanos = timers.sleepNanos();
         return isRecheckPending ? Math.min(timerNanos, Pipeline.HOLD_NANOS) : timerNanos;
+    }
+
+    private void observe(long logNanos) {
+        long nowNanos = nanoClock.getAsLong();
+        boolean isStalled = (hasWaiting() || inFlight.get() > 0) && nowNanos - appendedNanos > STALL_NANOS;
+        downtime.observe(log.term(), logNanos, nowNanos, !isStalled && admitsInputs.getAsBoolean());
     }
 
     private boolean hasRoom() {
@@ -373,8 +399,11 @@ public final class InputPath {
     }
 
     /** Appends an entry with the leader's own inputs, followed by those of clients. */
-    private CompletableFuture<LogWriter.Appended> append(List<Input> own, @Nullable WaitingEntry clients) {
+    private CompletableFuture<LogWriter.Appended> append(List<Input> planned, @Nullable WaitingEntry clients) {
+        long term = log.term();
         lastTimestampNanos = leaderInputs.nextTimestampNanos(lastTimestampNanos);
+        Input.Downtime outage = dueDowntime(term);
+        List<Input> own = outage == null ? planned : withDowntime(planned, outage);
         byte[] entry = encode(own, clients);
         appendedEntries.inc();
         boolean hasCheckpoint = own.get(own.size() - 1) instanceof Input.Checkpoint;
@@ -391,6 +420,7 @@ public final class InputPath {
         inFlightBytes.addAndGet(entry.length);
         long before = execution.lastIndex();
         long startNanos = nanoClock.getAsLong();
+        appendedNanos = startNanos;
         if (hasCheckpoint) {
             checkpoints.begin(entry, inputs > 0);
         } else if (own.get(0) instanceof Input.Decision) {
@@ -404,6 +434,7 @@ public final class InputPath {
         if (isLogged) {
             pipeline.add(new EntryId(log.term(), index), startNanos);
             leaderInputs.onLogged(own, index);
+            downtime.onLogged(term, lastTimestampNanos, outage);
             if (own.get(0) instanceof Input.Decision) {
                 checkpoints.onDecisionLogged(index);
             }
@@ -413,6 +444,22 @@ public final class InputPath {
         boolean isVoid =
                 own.get(0) instanceof Input.Decision decision && !decision.equals(InputBatchCodec.decision(entry));
         return isVoid ? CompletableFuture.completedFuture(new LogWriter.Appended(LogWriter.Fate.REFUSED, 0)) : result;
+    }
+
+    /** Every kind of entry may need one, because each advances log time. */
+    private Input.@Nullable Downtime dueDowntime(long term) {
+        observe(lastTimestampNanos);
+        Progress reached = execution.progress();
+        Input.Downtime due = downtime.due(term, lastTimestampNanos, reached, execution.lastIndex() > reached.index());
+        return due != null && supportsDowntime.getAsBoolean() ? due : null;
+    }
+
+    /** Leaves a version marker or a decision in first place, and a checkpoint in last. */
+    private static List<Input> withDowntime(List<Input> planned, Input.Downtime outage) {
+        List<Input> own = new ArrayList<>(planned);
+        boolean hasCheckpoint = own.get(own.size() - 1) instanceof Input.Checkpoint;
+        own.add(hasCheckpoint ? own.size() - 1 : own.size(), outage);
+        return own;
     }
 
     private static int inputs(List<Input> own, @Nullable WaitingEntry clients) {

@@ -111,7 +111,9 @@ abstract class InputPathFixture implements LogWriter {
                 false,
                 KeyUsage.NONE,
                 0,
-                version);
+                version,
+                false,
+                Long.MAX_VALUE);
     }
 
     InputPath path() {

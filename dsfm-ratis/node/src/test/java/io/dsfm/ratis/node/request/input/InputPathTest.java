@@ -118,7 +118,9 @@ final class InputPathTest extends InputPathFixture {
         assertThat(path.doWork()).isFalse();
 
         mostAdvanced = new Progress(
-                1, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, false, KeyUsage.NONE, 0, Versions.ANY);
+                1, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, false, KeyUsage.NONE, 0, Versions.ANY,
+                false,
+                Long.MAX_VALUE);
 
         assertThat(path.doWork()).isTrue();
     }
@@ -155,7 +157,9 @@ final class InputPathTest extends InputPathFixture {
                 false,
                 KeyUsage.NONE,
                 0,
-                Versions.ANY);
+                Versions.ANY,
+                false,
+                Long.MAX_VALUE);
     }
 
     private InputPath congestedPathWithOneEntryInFlight() {

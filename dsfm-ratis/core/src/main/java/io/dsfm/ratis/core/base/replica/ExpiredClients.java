@@ -1,0 +1,137 @@
+package io.dsfm.ratis.core.base.replica;
+
+import io.dsfm.ratis.core.base.log.Owner;
+import io.dsfm.ratis.core.base.state.UndoLog;
+import io.dsfm.statemachine.Digest64;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last request numbers of the client ids whose sessions have expired. Part of the replicated state.
+ *
+ * <p>At its limit, the table forgets the highest id, and not the oldest. Random ids therefore never displace the small
+ * ones that people choose, and one number says which ids may have been forgotten.
+ *
+ * <p>Threading: the replica's thread.
+ */
+final class ExpiredClients {
+
+    /** Decides what is forgotten, so another value needs a new feature level. */
+    static final int CLIENTS_MAX = 65_536;
+
+    /** What outlives a session. */
+    record Client(long clientId, long lastNumber, Owner owner) {
+        long digest() {
+            long digest = Digest64.append(Digest64.mix(clientId), lastNumber);
+            return Digest64.append(Digest64.append(digest, owner.high()), owner.low());
+        }
+    }
+
+    private final UndoLog undo;
+    private final NavigableMap<Long, Client> byId = new TreeMap<>();
+    /** False until the log has feature level 9, because earlier versions forget an id with its session. */
+    private boolean isEnabled;
+    /** No id up to this one, inclusive, has been forgotten. */
+    private long completeThrough = Long.MAX_VALUE;
+
+    private long summedDigest;
+
+    ExpiredClients(UndoLog undo) {
+        this.undo = undo;
+    }
+
+    /** Records the state to which a rollback to the new mark returns. The entries record their own changes. */
+    void onMarked() {
+        boolean wasEnabled = isEnabled;
+        long markedThrough = completeThrough;
+        undo.record(() -> {
+            isEnabled = wasEnabled;
+            completeThrough = markedThrough;
+        });
+    }
+
+    void enable() {
+        isEnabled = true;
+    }
+
+    void add(Session expired) {
+        if (!isEnabled || expired.lastNumber == 0) {
+            return;
+        }
+        Client client = new Client(expired.clientId, expired.lastNumber, expired.owner);
+        link(client);
+        if (undo.isRecording()) {
+            undo.record(() -> unlink(client));
+        }
+        if (byId.size() > CLIENTS_MAX) {
+            long highest = byId.lastKey();
+            remove(highest);
+            completeThrough = Math.min(completeThrough, highest - 1);
+        }
+    }
+
+    /** Removes a client, and returns it. Returns null if the id is unknown. */
+    @Nullable
+    Client remove(long clientId) {
+        Client client = byId.get(clientId);
+        if (client != null) {
+            unlink(client);
+            if (undo.isRecording()) {
+                undo.record(() -> link(client));
+            }
+        }
+        return client;
+    }
+
+    boolean mayHaveForgotten(long clientId) {
+        return clientId > completeThrough;
+    }
+
+    private void link(Client client) {
+        byId.put(client.clientId, client);
+        summedDigest += client.digest();
+    }
+
+    private void unlink(Client client) {
+        byId.remove(client.clientId);
+        summedDigest -= client.digest();
+    }
+
+    /** Returns 0 while the table is not enabled. */
+    long digest() {
+        return isEnabled ? Digest64.append(summedDigest, completeThrough) : 0;
+    }
+
+    /** Writes nothing while the table is not enabled. */
+    void writeTo(DataOutputStream out) throws IOException {
+        if (!isEnabled) {
+            return;
+        }
+        out.writeLong(completeThrough);
+        out.writeInt(byId.size());
+        for (Client client : byId.values()) {
+            out.writeLong(client.clientId);
+            out.writeLong(client.lastNumber);
+            out.writeLong(client.owner.high());
+            out.writeLong(client.owner.low());
+        }
+    }
+
+    void readFrom(DataInputStream in, boolean wasEnabled) throws IOException {
+        byId.clear();
+        summedDigest = 0;
+        isEnabled = wasEnabled;
+        completeThrough = wasEnabled ? in.readLong() : Long.MAX_VALUE;
+        int count = wasEnabled ? in.readInt() : 0;
+        if (count < 0 || count > CLIENTS_MAX) {
+            throw new IOException("corrupt table of expired clients: count=" + count + ", accepted: 0 to " + CLIENTS_MAX);
+        }
+        for (int i = 0; i < count; i++) {
+            link(new Client(in.readLong(), in.readLong(), new Owner(in.readLong(), in.readLong())));
+        }
+    }
+}

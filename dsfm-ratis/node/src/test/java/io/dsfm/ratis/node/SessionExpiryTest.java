@@ -1,0 +1,92 @@
+package io.dsfm.ratis.node;
+
+import static io.dsfm.ratis.node.LedgerMachine.input;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.config.Idempotency;
+import io.dsfm.ratis.config.NodeConfig.SessionLimits;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What outages and idleness do to the sessions and idempotency keys of real groups. */
+@Tag("slow")
+@Timeout(180)
+final class SessionExpiryTest {
+
+    private static final SubmitOptions KEY = SubmitOptions.DEFAULT.withIdempotencyKey("order 1");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aClientAndItsKeySurviveSeveralLongOutages() throws Exception {
+        Idempotency keys = new Idempotency(Duration.ofMinutes(5), Duration.ofMinutes(5), 64 << 10);
+        try (TestGroup group = new TestGroup(directory, "plain", "undoing", "plain")
+                        .with(new SessionLimits(Duration.ofHours(1), 100, 100, 1 << 20, keys))
+                        .start();
+                GroupClient client = group.client(42)) {
+            Result first = client.submit(input("one"), KEY).join();
+
+            for (int i = 0; i < 2; i++) {
+                group.awaitCaughtUp();
+                List.of("n1", "n2", "n3").forEach(group::stop);
+                group.advanceClocks(Duration.ofHours(2));
+                group.startAllOf("n1", "n2", "n3");
+
+                assertThat(client.submit(input("one"), KEY).join().sequence()).isEqualTo(first.sequence());
+            }
+
+            assertThat(client.submit(input("two")).join().sequence()).isEqualTo(2);
+            assertThat(group.digestsAt(2).stream().distinct()).hasSize(1);
+        }
+    }
+
+    @Test
+    void aClientThatHasGoneExpiresAndItsSuccessorLearnsItsLastNumber() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain")
+                .with(new SessionLimits(Duration.ofSeconds(2), 1, 100, 1 << 20))
+                .start()) {
+            try (GroupClient gone = group.client(42)) {
+                gone.submit(input("one")).join();
+                gone.submit(input("two")).join();
+                group.stop("n1"); // so that the session is not closed
+            }
+            group.start("n1");
+
+            try (GroupClient other = group.client(43)) {
+                assertThat(other.ready().join()).isZero(); // waits for the only session to expire
+            }
+            try (GroupClient successor = group.client(42)) {
+                assertThat(successor.ready().join()).isEqualTo(2);
+                assertThat(successor.submit(input("three")).join().sequence()).isEqualTo(3);
+            }
+        }
+    }
+
+    @Test
+    void twoClientsFromOneOptionsHaveTheirOwnSessions() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain").start()) {
+            ClientOptions options = ClientOptions.builder(
+                            List.of(group.config("n1").self().clientAddress()))
+                    .deadline(TestGroup.TIMEOUT)
+                    .build();
+            try (GroupClient first = GroupClient.connect(options);
+                    GroupClient second = GroupClient.connect(options)) {
+                first.submit(input("one")).join();
+                second.submit(input("two")).join();
+
+                assertThat(first.submit(input("three")).join().sequence()).isEqualTo(3);
+                assertThat(first.clientId()).isEqualTo(options.clientId()).isNotEqualTo(second.clientId());
+            }
+        }
+    }
+}

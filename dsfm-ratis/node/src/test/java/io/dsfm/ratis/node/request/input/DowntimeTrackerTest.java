@@ -1,0 +1,137 @@
+package io.dsfm.ratis.node.request.input;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.core.base.key.KeyUsage;
+import io.dsfm.ratis.core.base.log.Input;
+import io.dsfm.ratis.core.base.log.KeyLimits;
+import io.dsfm.ratis.core.base.log.Settings;
+import io.dsfm.ratis.node.instance.Progress;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Which log time a leader reports as downtime. */
+final class DowntimeTrackerTest {
+
+    private static final long SECOND = 1_000_000_000L;
+    private static final long STEP = SECOND / 2;
+
+    private final DowntimeTracker tracker = new DowntimeTracker();
+    private long term = 1;
+    private long logNanos = 1_000 * SECOND;
+    private long realNanos;
+    private long loggedNanos = logNanos;
+    private boolean hasDowntime = true;
+    private long nearExpiryNanos = Long.MAX_VALUE;
+    private KeyUsage keys = KeyUsage.NONE;
+
+    @BeforeEach
+    void lead() {
+        assertThat(append()).isNull();
+    }
+
+    @Test
+    void aQuietGroupIsUp() {
+        pass(600, 1, true);
+
+        assertThat(append()).isNull();
+    }
+
+    @Test
+    void aRefusalOfInputsIsRecordedOnce() {
+        pass(600, 1, false);
+
+        assertThat(append()).isEqualTo(seconds(600));
+        assertThat(append()).isNull();
+    }
+
+    @Test
+    void aFrozenLeaderWasDown() {
+        logNanos += 600 * SECOND;
+        realNanos += 600 * SECOND;
+
+        assertThat(append()).isEqualTo(seconds(600));
+    }
+
+    @Test
+    void whatLogTimeGainsOnRealTimeIsDowntime() {
+        pass(600, 2, true);
+
+        assertThat(append()).isEqualTo(seconds(600));
+    }
+
+    @Test
+    void aNewLeaderCountsOnlyItsOwnTermAsUptime() {
+        pass(600, 1, false);
+        term++;
+        tracker.observe(term, logNanos, realNanos, true);
+        pass(50, 1, true);
+
+        assertThat(append()).isEqualTo(seconds(600));
+    }
+
+    @Test
+    void theFirstDowntimeWaitsForASessionThatDependsOnIt() {
+        hasDowntime = false;
+        pass(600, 1, false);
+        assertThat(append()).isNull();
+
+        nearExpiryNanos = logNanos;
+
+        assertThat(append()).isEqualTo(seconds(600));
+    }
+
+    @Test
+    void theFirstDowntimeWaitsForAKeyThatDependsOnIt() {
+        hasDowntime = false;
+        keys = new KeyUsage(true, KeyLimits.INITIAL, 1, 100, 100, 0);
+        pass(10, 1, false);
+        assertThat(append()).isNull();
+
+        pass(590, 1, false);
+
+        assertThat(append()).isEqualTo(seconds(600));
+    }
+
+    private void pass(long seconds, int logSpeed, boolean isServing) {
+        for (long left = seconds * SECOND; left > 0; left -= STEP) {
+            logNanos += logSpeed * STEP;
+            realNanos += STEP;
+            tracker.observe(term, logNanos, realNanos, isServing);
+        }
+    }
+
+    private Input.@Nullable Downtime append() {
+        tracker.observe(term, logNanos, realNanos, true);
+        Input.Downtime due = tracker.due(term, logNanos, progress(), false);
+        tracker.onLogged(term, logNanos, due);
+        loggedNanos = logNanos;
+        return due;
+    }
+
+    private Progress progress() {
+        return new Progress(
+                1,
+                1,
+                0,
+                0,
+                0,
+                loggedNanos,
+                Long.MAX_VALUE,
+                0,
+                Settings.INITIAL,
+                false,
+                false,
+                false,
+                keys,
+                Long.MAX_VALUE,
+                1,
+                hasDowntime,
+                nearExpiryNanos);
+    }
+
+    private static Input.Downtime seconds(long seconds) {
+        return new Input.Downtime(seconds * SECOND);
+    }
+}
