@@ -1,6 +1,5 @@
 package io.dsfm.ratis.wire;
 
-import io.dsfm.ratis.config.Tokens;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -8,10 +7,11 @@ import org.jspecify.annotations.Nullable;
 public final class Delegation {
 
     private static final String VOUCHER = "for ";
+    private static final String TOKEN = "token:";
 
     /** The names that authentication can produce. Any other spelling would be a second identity of the same caller. */
     private static final Pattern NAME =
-            Pattern.compile("[a-z0-9._*-]{1,255}|(?=[^:]+:)(?!dsfm:|" + Tokens.PREFIX + ")[!-~]{1,255}");
+            Pattern.compile("[a-z0-9._*-]{1,255}|(?=[^:]+:)(?!dsfm:|" + TOKEN + ")[!-~]{1,255}");
 
     private static final Pattern SUBJECT = Pattern.compile("[^\\p{Cc}\\p{Cs}]+");
     private static final int SUBJECT_CHARS_MAX = 255;
@@ -53,10 +53,10 @@ public final class Delegation {
     }
 
     private static boolean isName(String caller) {
-        if (!caller.startsWith(Tokens.PREFIX)) {
+        if (!caller.startsWith(TOKEN)) {
             return NAME.matcher(caller).matches();
         }
-        String subject = caller.substring(Tokens.PREFIX.length());
+        String subject = caller.substring(TOKEN.length());
         return subject.length() <= SUBJECT_CHARS_MAX && SUBJECT.matcher(subject).matches();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.NotPermittedException;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.SubmitOptions;
@@ -100,7 +101,7 @@ final class CertifiedCallersTest {
                 GroupClient gateway = client(group, "gateway", 1)) {
             List<String> names = List.of("ann.trading", "ops", "bob.trading", "unlisted.trading", "reader.trading");
             List<CompletableFuture<Result>> results = new ArrayList<>();
-            for (int i = 0; i < 20 * names.size(); i++) {
+            for (int i = 0; i < 400 * names.size(); i++) {
                 results.add(gateway.submit(CALL, onBehalfOf(names.get(i % names.size()))));
             }
 
@@ -136,22 +137,55 @@ final class CertifiedCallersTest {
         }
     }
 
+    @Test
+    void oneCallerCannotTakeAllConnections() throws Exception {
+        NodeConfig.Limits limits = NodeConfig.Limits.DEFAULT;
+        NodeConfig.Limits few = new NodeConfig.Limits(
+                limits.inputBytes(),
+                limits.outputBytes(),
+                limits.entryBytes(),
+                limits.entryInputs(),
+                limits.entriesInFlight(),
+                limits.pendingInputs(),
+                limits.queuedInputs(),
+                3,
+                limits.connectionBytes());
+        try (TestGroup group = group(1, List.of()).with(few).start();
+                NodeClient first = connect(group, "ann.trading");
+                NodeClient second = connect(group, "ann.trading")) {
+            assertThatThrownBy(() -> connect(group, "ann.trading"))
+                    .hasStackTraceContaining("too many connections of one caller");
+
+            try (GroupClient bob = client(group, "bob.trading", 1)) {
+                assertThat(caller(bob.submit(CALL))).isEqualTo("bob.trading");
+            }
+            assertThat(first.status().join().getNode()).isEqualTo(second.status().join().getNode());
+        }
+    }
+
     private TestGroup group(int nodes, List<Permission> permissions) {
         return new TestGroup(directory, Collections.nCopies(nodes, "echo").toArray(String[]::new))
                 .with(new StateMachineCatalog(List.of(new CallerEcho())))
                 .withTls(node -> NODES.get(node).with(permissions));
     }
 
-    private static GroupClient client(TestGroup group, String name, long clientId) throws Exception {
-        ClientTls tls = ClientTls.builder(certificates.trust())
+    private static ClientTls tls(String name) throws Exception {
+        return ClientTls.builder(certificates.trust())
                 .certificate(certificates.certificate(name))
                 .key(certificates.key(name))
                 .build();
+    }
+
+    private static NodeClient connect(TestGroup group, String name) throws Exception {
+        return NodeClient.connect(group.config("n1").self().clientAddress(), "test", tls(name), TestGroup.TIMEOUT);
+    }
+
+    private static GroupClient client(TestGroup group, String name, long clientId) throws Exception {
         return GroupClient.connect(
                 ClientOptions.builder(List.of(group.config("n1").self().clientAddress()))
                         .clientId(clientId)
                         .deadline(TestGroup.TIMEOUT)
-                        .tls(tls)
+                        .tls(tls(name))
                         .build());
     }
 

@@ -47,11 +47,13 @@ final class CallGuard implements SubmitGate.Guard {
             return null;
         }
         Refusal.Builder refusal = isReserved(request) ? checkReserved(request) : checkOrdinary(request);
-        return refusal == null
-                ? null
-                : refusal.setClientId(request.clientId())
-                        .setRequestNumber(request.requestNumber())
-                        .build();
+        return refusal == null ? null : addressed(refusal, request);
+    }
+
+    private static Refusal addressed(Refusal.Builder refusal, SubmitReader request) {
+        return refusal.setClientId(request.clientId())
+                .setRequestNumber(request.requestNumber())
+                .build();
     }
 
     private boolean isReserved(SubmitReader request) {
@@ -77,26 +79,23 @@ final class CallGuard implements SubmitGate.Guard {
     }
 
     /**
-     * Completes the refusal of a request that follows a refused one. If a full heap would refuse it too, the client can
-     * then fail its whole window at once, instead of one request per round trip.
+     * Completes the refusal of a request that follows a refused one. If a full heap or its voucher would refuse it too, the
+     * client can then fail all such requests in its window at once, instead of one per round trip.
      */
     @Override
     public Refusal explain(SubmitReader request, Refusal predecessorRefused) {
+        boolean isForAnother = request.hasVoucher() && !request.skip() && !isReserved(request);
+        Refusal.Builder denial = isForAnother ? checkVoucher(request.voucher(), Right.SUBMIT, request.input()) : null;
+        if (denial != null && denial.getMethodDenied()) {
+            return addressed(denial, request);
+        }
         // The refusal must not reveal whether another caller's key exists.
-        boolean isForged = request.hasVoucher() && !mayVouch(request);
-        boolean mayLookUp = !isForged && (!request.hasKey() || checkKey(request) == null);
+        boolean mayLookUp = denial == null && (!request.hasKey() || checkKey(request) == null);
         // Most reserved inputs are admitted while a heap is full.
         Refusal.Builder full = mayLookUp && !isReserved(request) ? node.refusalForHeap(request, guard.caller()) : null;
         return full == null || !full.getHeapFull()
                 ? predecessorRefused
                 : full.mergeFrom(predecessorRefused).build();
-    }
-
-    private boolean mayVouch(SubmitReader request) {
-        String voucher = request.voucher();
-        return Delegation.isVoucher(voucher)
-                ? guard.caller().mayActFor(Delegation.caller(voucher))
-                : isOwn(voucher) || isFromShard(request);
     }
 
     @Nullable

@@ -10,6 +10,7 @@ import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Pong;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.Welcome;
+import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.wire.ConnectFailure;
 import io.dsfm.ratis.wire.FrameDecoder;
 import io.dsfm.ratis.wire.ProtocolRange;
@@ -38,6 +39,9 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     /** This many connections over the limit get an error message. Any more are closed silently. */
     private static final int REJECTED_MAX = 256;
 
+    /** The last part in this many of all connections is reserved for callers that hold less than that part. */
+    private static final int RESERVE_DIVISOR = 10;
+
     private final Channel channel;
     private final FrameDecoder decoder;
     private final GatewayContext gateway;
@@ -54,6 +58,8 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     private boolean isTunnelRequested;
     /** Once set, the connection carries another member's bytes, so this node must not send frames. */
     private boolean isTunnelOpen;
+    /** The caller whose share this connection counts towards; empty for a node or an anonymous client. Read by any thread. */
+    private volatile String holder = "";
 
     ConnectionAdapter(Channel channel, FrameDecoder decoder, GatewayContext gateway) {
         this.channel = channel;
@@ -68,7 +74,7 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
         requests = new RequestAdapter(gateway, publisher, sink, gate, channel.alloc());
         subscriptions = new Subscriptions(gateway, publisher, sink);
         token = new ConnectionToken(
-                gateway.node()::tokens, gateway.warning(), sink, guard, this::welcomeAgain, this::goodbye);
+                gateway.node()::tokens, gateway.warning(), sink, guard, this::onToken, this::goodbye);
     }
 
     @Override
@@ -184,21 +190,63 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
             goodbye(
                     GoodbyeReason.WRONG_GROUP,
                     "node belongs to another group: group=" + hello.getGroup() + ", accepted: " + welcome.getGroup());
-        } else if (!handshakeDone && !hello.getTunnelTo().isEmpty()) {
-            openTunnel(hello.getTunnelTo());
+        } else if (handshakeDone) {
+            answer(hello, welcome);
         } else {
-            if (!handshakeDone) {
-                calls.admit(gateway.node().identify(gateway.callers().apply(channel)));
-                handshakeDone = true;
-                decoder.shortcut(this::trySubmit);
-            }
-            decoder.limit(WireProtocol.clientFrameBytes(gateway.limits().inputBytes()));
-            if (hello.getToken().isEmpty()) {
-                sendWelcome(welcome);
-            } else {
-                token.onToken(hello.getToken(), requests.hasClients());
+            onFirstHello(hello, welcome);
+        }
+    }
+
+    private void onFirstHello(Hello hello, Welcome welcome) {
+        Caller client = gateway.callers().apply(channel);
+        if (!tryTakeShare(client)) {
+            return;
+        }
+        if (!hello.getTunnelTo().isEmpty()) {
+            openTunnel(hello.getTunnelTo());
+            return;
+        }
+        calls.admit(gateway.node().identify(client));
+        handshakeDone = true;
+        decoder.shortcut(this::trySubmit);
+        decoder.limit(WireProtocol.clientFrameBytes(gateway.limits().inputBytes()));
+        answer(hello, welcome);
+    }
+
+    private void answer(Hello hello, Welcome welcome) {
+        if (hello.getToken().isEmpty()) {
+            sendWelcome(welcome);
+        } else {
+            token.onToken(hello.getToken(), requests.hasClients());
+        }
+    }
+
+    private void onToken() {
+        if (tryTakeShare(guard.caller())) {
+            welcomeAgain();
+        }
+    }
+
+    /** Counts this connection towards a caller's share, or closes it if it is reserved for others. */
+    private boolean tryTakeShare(Caller client) {
+        String name = client.keyOwner();
+        int limit = gateway.limits().connections();
+        int reserve = Math.max(1, limit / RESERVE_DIVISOR);
+        boolean isNew = !name.isEmpty() && !name.equals(holder);
+        if (isNew && gateway.connectionCount().get() > limit - reserve) {
+            long held = gateway.connections().stream()
+                    .filter(other -> other.holder.equals(name))
+                    .count();
+            if (held >= reserve) {
+                goodbye(
+                        GoodbyeReason.TOO_MANY_CONNECTIONS,
+                        "too many connections of one caller, the rest are reserved for others: name=" + name
+                                + ", held=" + held + ", limits.connections=" + limit);
+                return false;
             }
         }
+        holder = name;
+        return true;
     }
 
     private void openTunnel(String address) {
