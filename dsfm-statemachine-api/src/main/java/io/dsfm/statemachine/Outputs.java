@@ -7,8 +7,10 @@ package io.dsfm.statemachine;
  * <p>Threading: valid only during the call that receives it, and only on that thread.
  *
  * <p>Failure: a call that breaks a rule throws {@link IllegalStateException} or {@link IllegalArgumentException}. This
- * signals a bug in the state machine, so do not catch it. Exceeding the node's {@code limits.output-bytes} for one
- * input also breaks a rule.
+ * signals a bug in the state machine, so do not catch it.
+ *
+ * <p>The exception to this is a call that exceeds {@link #remainingBytes}. It discards the whole output so far, and throws
+ * {@link IllegalStateException}. The state machine may catch that, undo the input, call {@link #markFailed} and reply.
  */
 public interface Outputs {
 
@@ -98,8 +100,10 @@ public interface Outputs {
     }
 
     /**
-     * Marks this output as a fallback: the state machine has hit a bug, has undone the input, and replies with an error.
-     * DSFM logs and counts the failure. If another instance executes the input without failing, that instance's output
+     * Marks this output as a fallback: the state machine has hit a bug or the output limit, has undone the input, and
+     * replies with an error. The events and timer changes so far are discarded, and a new reply replaces an earlier one.
+     *
+     * <p>DSFM logs and counts the failure. If another instance executes the input without failing, that instance's output
      * is released, and this instance is quarantined as if it had thrown.
      *
      * <p>A fallback is compared like any output, so it must not depend on the exception.

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 
 /**
  * One instance's output for one input: the reply, events and timer operations. It enforces the same rules as a node. A
- * violation throws, and {@link #end} reports it even if the state machine swallowed the exception.
+ * violation throws, and {@link #end} reports it even if the state machine swallowed the exception, unless a fallback
+ * has replaced an oversized output.
  */
 final class OutputBuffer implements Outputs {
 
@@ -24,7 +25,7 @@ final class OutputBuffer implements Outputs {
     private static final byte CANCEL = 2;
     private static final byte[] NO_CALLS = {};
 
-    private final int bytesMax;
+    private int bytesMax;
     private byte[] reply = new byte[64];
     private int replyLength = NO_REPLY;
     /** Encoded as on a node; see {@link EventCodec}. */
@@ -32,8 +33,8 @@ final class OutputBuffer implements Outputs {
 
     private ByteBuffer timers = ByteBuffer.allocate(64);
     private byte[] sentCalls = NO_CALLS;
-    /** The output's size, counted as a node counts it. */
-    private long bytes;
+    /** The size of the events and timer operations, counted as a node counts it. */
+    private int effectBytes;
 
     private boolean isReplyDue;
     private boolean isOpen;
@@ -41,35 +42,46 @@ final class OutputBuffer implements Outputs {
     private String broken = "";
     /** The cause with which this output was marked as failed, or null. */
     private Throwable failure;
+    /** Why the output was too large, unless a fallback has replaced it since; otherwise the empty string. */
+    private String overflow = "";
+    /** Whether the output was ever too large. A fallback is then no sign of a bug. */
+    private boolean hasOverflowed;
 
-    OutputBuffer(int bytesMax) {
+    private boolean isReplyReplaceable;
+
+    void begin(boolean isReplyDue, int bytesMax) {
         this.bytesMax = bytesMax;
-    }
-
-    void begin(boolean isReplyDue) {
-        bytes = 0;
         this.isReplyDue = isReplyDue;
         isOpen = true;
         broken = "";
         failure = null;
+        overflow = "";
+        hasOverflowed = false;
+        isReplyReplaceable = false;
         replyLength = NO_REPLY;
+        discardEffects();
+    }
+
+    /** Discards everything but the reply. */
+    private void discardEffects() {
         events.clear();
         timers.clear();
         sentCalls = NO_CALLS;
+        effectBytes = 0;
     }
 
     /** Ends the call, and returns the rule that it broke, or the empty string. */
     String end() {
-        isOpen = false;
-        return broken.isEmpty() && isReplyDue && replyLength == NO_REPLY
+        String rule = endThrown();
+        return rule.isEmpty() && isReplyDue && replyLength == NO_REPLY
                 ? "no reply: every input needs exactly one"
-                : broken;
+                : rule;
     }
 
     /** Ends a call that threw, and returns the rule that it broke before throwing, or the empty string. */
     String endThrown() {
         isOpen = false;
-        return broken;
+        return broken.isEmpty() ? overflow : broken;
     }
 
     @Override
@@ -77,6 +89,10 @@ final class OutputBuffer implements Outputs {
         requireOpen();
         if (!isReplyDue) {
             throw misuse(new IllegalStateException("a timer has no client to reply to: length=" + length));
+        }
+        if (isReplyReplaceable) {
+            isReplyReplaceable = false;
+            replyLength = NO_REPLY;
         }
         if (replyLength != NO_REPLY) {
             throw misuse(new IllegalStateException(
@@ -116,7 +132,7 @@ final class OutputBuffer implements Outputs {
         for (Recipient recipient : recipients) {
             audienceBytes += EventCodec.recipientBytes(recipient.caller());
         }
-        requireWithinLimit(8L + audienceBytes + length);
+        addEffect(8L + audienceBytes + length);
         events = withRoom(events, 8 + audienceBytes + length);
         events.putInt(flag | type).putInt(audienceBytes + length);
         if (flag == EventCodec.RESTRICTED) {
@@ -129,7 +145,7 @@ final class OutputBuffer implements Outputs {
     @Override
     public void scheduleTimer(long timerId, long deadlineNanos) {
         requireOpen();
-        requireWithinLimit(17);
+        addEffect(17);
         timers = withRoom(timers, 17);
         timers.put(SCHEDULE).putLong(timerId).putLong(deadlineNanos);
     }
@@ -137,7 +153,7 @@ final class OutputBuffer implements Outputs {
     @Override
     public void cancelTimer(long timerId) {
         requireOpen();
-        requireWithinLimit(9);
+        addEffect(9);
         timers = withRoom(timers, 17);
         timers.put(CANCEL).putLong(timerId).putLong(0);
     }
@@ -145,7 +161,11 @@ final class OutputBuffer implements Outputs {
     @Override
     public int remainingBytes() {
         requireOpen();
-        return (int) (bytesMax - bytes);
+        return bytesMax - usedBytes();
+    }
+
+    private int usedBytes() {
+        return Math.max(replyLength, 0) + effectBytes;
     }
 
     @Override
@@ -157,11 +177,14 @@ final class OutputBuffer implements Outputs {
     public void markFailed(Throwable cause) {
         requireOpen();
         failure = Objects.requireNonNull(cause, "cause");
+        discardEffects();
+        isReplyReplaceable = true;
+        overflow = "";
     }
 
-    /** Treats a fallback output like the exception that it stands for. */
+    /** Treats a fallback output like the exception that it stands for, unless it replaces an oversized output. */
     void throwIfFailed() throws Throwable {
-        if (failure != null) {
+        if (failure != null && !hasOverflowed) {
             throw failure;
         }
     }
@@ -264,12 +287,21 @@ final class OutputBuffer implements Outputs {
         }
     }
 
+    private void addEffect(long bytes) {
+        requireWithinLimit(bytes);
+        effectBytes += (int) bytes;
+    }
+
     private void requireWithinLimit(long more) {
-        if (bytes + more > bytesMax) {
-            throw misuse(new IllegalStateException("too many bytes of output for one input: bytes=" + (bytes + more)
-                    + ", accepted: up to " + bytesMax + ", a node's limits.output-bytes"));
+        long total = usedBytes() + more;
+        if (total > bytesMax) {
+            replyLength = NO_REPLY;
+            discardEffects();
+            hasOverflowed = true;
+            overflow = "too many bytes of output for one input: bytes=" + total + ", accepted: up to " + bytesMax
+                    + ", a node's limits.output-bytes";
+            throw new IllegalStateException(overflow);
         }
-        bytes += more;
     }
 
     private void requireOpen() {

@@ -45,7 +45,7 @@ public final class StateMachineTestKit implements TestKit {
     /** The range of a node's {@code limits.output-bytes}. */
     private static final int MIN_OUTPUT_BYTES = 64;
 
-    private static final int MAX_OUTPUT_BYTES = 16 << 20;
+    static final int MAX_OUTPUT_BYTES = 16 << 20;
 
     private static final Supplier<InputSource> RANDOM_BYTES = RandomBytes::new;
 
@@ -128,9 +128,9 @@ public final class StateMachineTestKit implements TestKit {
     }
 
     /**
-     * Sets the output limit for one input; the default is 262,144 bytes, like a node's {@code limits.output-bytes}. The
-     * size counts the reply, each event plus 8 bytes and its recipients, 17 bytes per scheduled timer and 9 per
-     * cancelled timer.
+     * Sets the output limit for one input; the default is 262,144 bytes, like a node's {@code limits.output-bytes}. As on
+     * a node, a version that {@linkplain StateMachineProvider#outputBytes declares} more gets more.
+     * {@link io.dsfm.statemachine.Outputs#remainingBytes} says what counts.
      *
      * @param most from 64 to 16,777,216
      */

@@ -30,7 +30,7 @@ final class TestInstance implements AutoCloseable {
     /** The input's offset in its buffer. It differs between instances, to catch code that assumes offset 0. */
     private final int inputOffset;
 
-    private final OutputBuffer output;
+    private final OutputBuffer output = new OutputBuffer();
     private final Context context = new Context();
     private byte[] buffer = new byte[256];
     private ByteBuffer view = ByteBuffer.wrap(buffer).asReadOnlyBuffer();
@@ -46,7 +46,6 @@ final class TestInstance implements AutoCloseable {
         this.isRestored = isRestored;
         this.inputOffset = inputOffset;
         this.machine = machine;
-        this.output = new OutputBuffer(variant.outputBytesMax());
         context.replays = variant.replays();
         context.activeVersion = variant.provider().specificationVersion();
         switchTo(variant.version());
@@ -112,8 +111,20 @@ final class TestInstance implements AutoCloseable {
         return machine.getClass();
     }
 
+    private int outputBytesMax() {
+        int declaredBytes = variant.provider().outputBytes(context.activeVersion);
+        if (declaredBytes < 0 || declaredBytes > StateMachineTestKit.MAX_OUTPUT_BYTES) {
+            throw new Mismatch(
+                    Check.PROVIDER,
+                    label,
+                    "'" + label + "' declares outputBytes(" + context.activeVersion + ")=" + declaredBytes
+                            + ", accepted: 0 to " + StateMachineTestKit.MAX_OUTPUT_BYTES);
+        }
+        return Math.max(variant.outputBytesMax(), declaredBytes);
+    }
+
     void execute(Position position, Step.Input input) {
-        output.begin(true);
+        output.begin(true, outputBytesMax());
         int length = input.bytes().length;
         place(input.bytes());
         context.open(position, input.clientId(), input.caller());
@@ -131,7 +142,7 @@ final class TestInstance implements AutoCloseable {
     }
 
     void fire(Position position, long timerId) {
-        output.begin(false);
+        output.begin(false, outputBytesMax());
         context.open(position, InputContext.NO_CLIENT, "");
         try {
             machine.onTimer(context, timerId, output);

@@ -122,6 +122,11 @@ record FaultyVariant(StateMachineProvider provider, Kind kind, boolean isSlow) i
         }
 
         @Override
+        public int remainingBytes() {
+            return outputs.remainingBytes();
+        }
+
+        @Override
         public void cancelTimer(long timerId) {
             outputs.cancelTimer(timerId);
         }

@@ -21,4 +21,9 @@ interface ForwardingProvider extends StateMachineProvider {
     default int specificationVersion() {
         return provider().specificationVersion();
     }
+
+    @Override
+    default int outputBytes(int version) {
+        return provider().outputBytes(version);
+    }
 }

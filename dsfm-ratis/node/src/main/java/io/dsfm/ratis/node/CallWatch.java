@@ -65,7 +65,8 @@ final class CallWatch {
                 stallWatches,
                 stored.earlierVotes(),
                 lastCalls.earlierFinished(),
-                stored.recovery()::watermark);
+                stored.recovery()::watermark,
+                stored.config().limits().outputBytes());
         decisions = new CallProtocol(leadership, network, standings, decisionLog);
         requests = new SkipRequests(standings, decisions::propose, () -> whyNoDecisions.get());
         banFatalQueries();

@@ -240,6 +240,11 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
+    public int declaredOutputBytes() {
+        return execution.mostAdvanced().progress().declaredOutputBytes();
+    }
+
+    @Override
     public boolean hasCallers() {
         return access.callers().isOn();
     }

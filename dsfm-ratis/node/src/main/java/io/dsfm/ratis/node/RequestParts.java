@@ -77,10 +77,15 @@ final class RequestParts {
                 new AtomicBoolean(),
                 () -> execution.feed().decisions().lastIndex() > 0,
                 () -> view.progress().hasAudiences(),
-                () -> view.progress().hasDowntime());
+                () -> view.progress().hasDowntime(),
+                () -> view.progress().outputBytes() > 0);
         features = new GroupFeatures(stored.directory(), network, group.changes()::othersAndNewcomer, usedFeatures);
         LeaderInputs leaderInputs = new LeaderInputs(
                 ExecutionParts.settings(config), () -> keyLimits(view.progress().keys()), view, clock::now);
+        // A service enforces a limit of its own, so its group can still go back to an earlier version of DSFM.
+        leaderInputs.logOutputLimit(
+                config.limits().outputBytes(),
+                () -> execution.mostAdvanced().provider().callTimeLimit().isZero() && features.supportsLoggedLimits());
         inputPath = new InputPath(
                 config.limits(),
                 leaderInputs,

@@ -16,7 +16,8 @@ public enum FeatureRequirement {
     CALLS(FeatureLevel.CALLS, Harm.IGNORES, "is a shard, or has calls with other groups"),
     DECISIONS(FeatureLevel.DISPUTES, Harm.STOPS, "has recorded a dispute, or a decision about a call"),
     AUDIENCES(FeatureLevel.DISPUTES, Harm.STOPS, "has events with an audience"),
-    DOWNTIME(FeatureLevel.LOGGED_LIMITS, Harm.STOPS, "records downtime and expired client ids");
+    DOWNTIME(FeatureLevel.LOGGED_LIMITS, Harm.STOPS, "records downtime and expired client ids"),
+    OUTPUT_LIMIT(FeatureLevel.LOGGED_LIMITS, Harm.STOPS, "records its output limit");
 
     /** What would happen to a node below the feature level if it received the data. */
     private enum Harm {

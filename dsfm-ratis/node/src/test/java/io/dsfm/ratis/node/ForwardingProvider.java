@@ -24,6 +24,11 @@ class ForwardingProvider implements StateMachineProvider {
     }
 
     @Override
+    public int outputBytes(int version) {
+        return provider.outputBytes(version);
+    }
+
+    @Override
     public int specificationVersion() {
         return provider.specificationVersion();
     }

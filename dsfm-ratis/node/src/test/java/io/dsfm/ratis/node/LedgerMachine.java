@@ -35,6 +35,8 @@ import java.util.concurrent.locks.LockSupport;
  * {@code slow} is missing from the class path of other processes. The input {@code fail} gets the fallback reply -1
  * from every variant, and {@code stumble} only from {@code broken}. {@code keep N} holds on to N MiB, which no snapshot has.
  * {@code tell NAME} adds the events 3 to 7: for the sender, NAME, both, everybody, and followers.
+ * {@code room} replies with the room in its output. {@code guarded N} gives a timer, a small event and one of N bytes, or else
+ * an empty fallback reply.
  */
 class LedgerMachine implements StateMachine {
 
@@ -121,6 +123,14 @@ class LedgerMachine implements StateMachine {
             outputs.reply(new byte[] {-1, -1, -1, -1, -1, -1, -1, -1});
             return;
         }
+        if (text.equals("room")) {
+            outputs.reply(ByteBuffer.allocate(4).putInt(outputs.remainingBytes()).array());
+            return;
+        }
+        if (text.startsWith("guarded ")) {
+            emitGuarded(Integer.parseInt(text.substring(8)), outputs);
+            return;
+        }
         while (variant.equals("broken") && text.equals("hang")) {
             Thread.onSpinWait();
         }
@@ -147,6 +157,18 @@ class LedgerMachine implements StateMachine {
         outputs.event(1, text.startsWith("long ") ? new byte[Integer.parseInt(text.substring(5))] : bytes);
         if (text.startsWith("tell ")) {
             tell(Recipient.senderOf(context), Recipient.named(text.substring(5)), outputs);
+        }
+    }
+
+    private static void emitGuarded(int bytes, Outputs outputs) {
+        try {
+            outputs.reply(new byte[1]);
+            outputs.scheduleTimer(0, 0);
+            outputs.event(1, new byte[1]);
+            outputs.event(1, new byte[bytes]);
+        } catch (IllegalStateException e) {
+            outputs.markFailed(e);
+            outputs.reply(new byte[0]);
         }
     }
 

@@ -101,6 +101,12 @@ public final class ServiceProvider implements StateMachineProvider {
     }
 
     @Override
+    public int outputBytes(int version) {
+        return definition.service().outputBytes();
+    }
+
+    /** For a node before 1.2, which does not know {@link #outputBytes}. */
+    @Override
     public int requiredOutputBytes() {
         return definition.service().outputBytes();
     }

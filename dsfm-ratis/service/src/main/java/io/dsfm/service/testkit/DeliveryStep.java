@@ -134,6 +134,11 @@ enum DeliveryStep {
         }
 
         @Override
+        public int remainingBytes() {
+            return outputs.remainingBytes();
+        }
+
+        @Override
         public void describeSentCalls(byte[] description) {
             outputs.describeSentCalls(description);
         }

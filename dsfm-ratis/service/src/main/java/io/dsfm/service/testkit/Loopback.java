@@ -97,6 +97,11 @@ final class Loopback implements StateMachineProvider {
     }
 
     @Override
+    public int outputBytes(int version) {
+        return service.outputBytes(version);
+    }
+
+    @Override
     public int requiredOutputBytes() {
         return service.requiredOutputBytes();
     }

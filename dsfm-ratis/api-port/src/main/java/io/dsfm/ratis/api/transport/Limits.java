@@ -32,8 +32,8 @@ public record Limits(
 
     private static final int JSON_BYTES_MIN = 1 << 20;
     private static final int JSON_BYTES_PER_INPUT_BYTE = 4;
-    private static final long UNSENT_BYTES_MIN = 64 << 20;
-    private static final long UNSENT_OUTPUTS = 4;
+    /** Four of the largest outputs that any group allows. */
+    private static final long UNSENT_BYTES = 64 << 20;
     private static final Duration REQUEST = Duration.ofSeconds(20);
     private static final int GRACES_PER_REQUEST = 80;
 
@@ -47,7 +47,7 @@ public record Limits(
                 new RequestSize(Math.min(
                         api.maxBytes(), Math.max(JSON_BYTES_MIN, JSON_BYTES_PER_INPUT_BYTE * node.inputBytes()))),
                 api.maxBytes(),
-                Math.max(UNSENT_BYTES_MIN, UNSENT_OUTPUTS * node.outputBytes()),
+                UNSENT_BYTES,
                 REQUEST,
                 IDLE);
     }

@@ -62,6 +62,11 @@ final class FeeEngine implements StateMachine {
         }
 
         @Override
+        public int remainingBytes() {
+            return outputs.remainingBytes();
+        }
+
+        @Override
         public void cancelTimer(long timerId) {
             outputs.cancelTimer(timerId);
         }

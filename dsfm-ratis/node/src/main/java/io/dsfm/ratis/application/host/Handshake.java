@@ -45,6 +45,8 @@ record Handshake(
     /** Key in the response: whether the host accepts {@link MessageType#HISTORY_LOST}. */
     static final String HISTORY_LOST = "history-lost";
 
+    /** Key in the response: whether the host accepts {@link MessageType#OUTPUT_LIMIT}. */
+    static final String OUTPUT_LIMIT = "output-limit";
     /** Key in the response: whether the host accepts the callers of inputs and queries. */
     static final String CALLERS = "callers";
 

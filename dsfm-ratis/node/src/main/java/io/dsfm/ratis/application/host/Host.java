@@ -1,5 +1,6 @@
 package io.dsfm.ratis.application.host;
 
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.core.base.machine.RestoreFailure;
 import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.ratis.wire.WireProtocol;
@@ -84,6 +85,10 @@ final class Host {
             reset();
             return;
         }
+        if (message.type() == MessageType.OUTPUT_LIMIT) { // it outlasts a failure and a reset
+            limitOutput(message.body());
+            return;
+        }
         if (failure != null) {
             refuse(message);
             return;
@@ -94,7 +99,9 @@ final class Host {
             throw e; // the link failed
         } catch (Throwable e) {
             e.printStackTrace(); // inherited from the node, so this appears in the node's log
-            failure = describe(e);
+            boolean isCall = message.type() == MessageType.EXECUTE || message.type() == MessageType.TIMER;
+            RuntimeException overflow = isCall && OutputLimit.exceededIn(e) == 0 ? output.overflow() : null;
+            failure = describe(e) + (overflow == null ? "" : "; after " + overflow.getMessage());
             refuse(message);
         }
     }
@@ -174,6 +181,17 @@ final class Host {
             case FORGET -> revertible().forgetBefore(message.body().getLong());
             default -> throw new IOException("unexpected message for a host process: " + message.type());
         }
+    }
+
+    private void limitOutput(ByteBuffer body) {
+        int groupBytes = body.getInt();
+        int declaredBytes = body.getInt();
+        byte flags = body.get();
+        output.limit(new OutputLimit(
+                groupBytes,
+                (flags & MessageType.LOGGED_FLAG) != 0,
+                declaredBytes,
+                (flags & MessageType.LIFTED_FLAG) != 0));
     }
 
     private void switchVersion(int version) throws IOException {

@@ -90,6 +90,7 @@ public final class HostMain {
         welcome.put(Handshake.REPLAY_FLAG, Boolean.toString(true));
         welcome.put(Handshake.BACKGROUND_WORK, Boolean.toString(true));
         welcome.put(Handshake.HISTORY_LOST, Boolean.toString(true));
+        welcome.put(Handshake.OUTPUT_LIMIT, Boolean.toString(true));
         welcome.put(Handshake.CALLERS, Boolean.toString(true));
         welcome.put(Handshake.MEMORY, Boolean.toString(memory != null));
         pipe.send(message.begin(MessageType.WELCOME).putPairs(welcome));

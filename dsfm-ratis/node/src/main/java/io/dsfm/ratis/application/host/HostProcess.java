@@ -49,6 +49,7 @@ final class HostProcess {
 
     volatile boolean offersBackgroundWork;
     volatile boolean acceptsHistoryLost;
+    volatile boolean acceptsOutputLimit;
     private volatile boolean acceptsReplayFlag;
     private volatile boolean acceptsCallers;
     private volatile String why = "it exited unexpectedly";
@@ -88,6 +89,7 @@ final class HostProcess {
         acceptsReplayFlag = Boolean.parseBoolean(welcome.get(Handshake.REPLAY_FLAG));
         offersBackgroundWork = Boolean.parseBoolean(welcome.get(Handshake.BACKGROUND_WORK));
         acceptsHistoryLost = Boolean.parseBoolean(welcome.get(Handshake.HISTORY_LOST));
+        acceptsOutputLimit = Boolean.parseBoolean(welcome.get(Handshake.OUTPUT_LIMIT));
         acceptsCallers = Boolean.parseBoolean(welcome.get(Handshake.CALLERS));
         return welcome;
     }

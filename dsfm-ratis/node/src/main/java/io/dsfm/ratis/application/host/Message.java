@@ -13,13 +13,17 @@ import java.util.Map;
  */
 final class Message {
 
+    private static final int INITIAL_BYTES = 512;
+    /** A body that has grown beyond this is dropped at the next message. */
+    private static final int RETAINED_BYTES_MAX = 1 << 20;
+
     private MessageType type = MessageType.DONE;
-    private ByteBuffer body = ByteBuffer.allocate(512);
+    private ByteBuffer body = ByteBuffer.allocate(INITIAL_BYTES);
 
     /** Starts writing a message with an empty body. */
     Message begin(MessageType newType) {
         type = newType;
-        body.clear();
+        body = body.capacity() > RETAINED_BYTES_MAX ? ByteBuffer.allocate(INITIAL_BYTES) : body.clear();
         return this;
     }
 

@@ -54,6 +54,8 @@ enum MessageType {
     QUERY_AS(22),
     /** To a host that accepted it in the handshake: raise the id counters. The response is {@link #DONE}. */
     HISTORY_LOST(23),
+    /** To a host that accepted it in the handshake: the output limit of the calls that follow. No response. */
+    OUTPUT_LIMIT(24),
     /** To DSFM's own host: read a service's tables. The response is {@link #ANSWER}. */
     TABLES(41),
     /** From DSFM's own host, if the handshake allows it: an {@link #ANSWER} that starts with the query's measurement. */
@@ -80,6 +82,11 @@ enum MessageType {
     /** In the flags of an {@link #OUTPUT} that is no fallback: the description of a service's sent calls follows the output. */
     static final int SENT_CALLS_FLAG = 64;
 
+    /** In the flags of {@link #OUTPUT_LIMIT}: the limit is from the log. */
+    static final int LOGGED_FLAG = 1;
+    /** In the same flags: the group has lifted the limit. */
+    static final int LIFTED_FLAG = 2;
+
     private static final @Nullable MessageType[] BY_CODE = new @Nullable MessageType[Byte.MAX_VALUE];
 
     static {
@@ -97,7 +104,7 @@ enum MessageType {
     static MessageType of(int code) throws IOException {
         MessageType type = code < 0 || code >= BY_CODE.length ? null : BY_CODE[code];
         if (type == null) {
-            throw new IOException("unknown message type: code=" + code + ", accepted: 1 to " + HISTORY_LOST.code
+            throw new IOException("unknown message type: code=" + code + ", accepted: 1 to " + OUTPUT_LIMIT.code
                     + ", or " + TABLES.code);
         }
         return type;

@@ -2,6 +2,7 @@ package io.dsfm.ratis.application.host;
 
 import io.dsfm.ratis.application.host.HostRecorder.Measurement;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.core.base.machine.PipelinedMachine;
 import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.ratis.core.base.replica.OutputReader;
@@ -46,6 +47,8 @@ class RemoteMachine implements PipelinedMachine {
     private int inFlight;
 
     private long nextSequence;
+    /** The output limit that the host was last told, or null. */
+    private @Nullable OutputLimit limit;
     /** Receives what the host has measured, if its machine is a service. */
     private @Nullable CallRecorder recorder;
 
@@ -72,6 +75,28 @@ class RemoteMachine implements PipelinedMachine {
         this.timeout = timeout;
         this.stateTimeout = process.stateTimeout(timeout);
         process.timeout(timeout);
+    }
+
+    @Override
+    public void limitOutput(OutputLimit next) {
+        if (!process.acceptsOutputLimit || next.equals(limit)) {
+            return;
+        }
+        requireNothingInFlight();
+        request.begin(MessageType.OUTPUT_LIMIT)
+                .putInt(next.groupBytes())
+                .putInt(next.declaredBytes())
+                .putByte((next.isLogged() ? MessageType.LOGGED_FLAG : 0)
+                        | (next.isLifted() ? MessageType.LIFTED_FLAG : 0));
+        exchange(() -> link.send(request));
+        limit = next;
+    }
+
+    /** Passes on the limit of a call that was not announced. */
+    private void limitOutputAs(Outputs outputs) {
+        if (outputs instanceof Output own) {
+            limitOutput(own.limit());
+        }
     }
 
     @Override
@@ -147,6 +172,7 @@ class RemoteMachine implements PipelinedMachine {
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         if (inFlight == 0 && unsent.isEmpty()) {
+            limitOutputAs(outputs);
             byte[] bytes = new byte[input.remaining()];
             input.duplicate().get(bytes);
             announce(
@@ -178,6 +204,7 @@ class RemoteMachine implements PipelinedMachine {
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
+        limitOutputAs(outputs);
         int flags = flags(context.isReplay());
         put(MessageType.TIMER, context.index(), context.sequence(), context.timestampNanos(), timerId, flags);
         call(timeout);
@@ -227,6 +254,9 @@ class RemoteMachine implements PipelinedMachine {
             }
         }
         byte[] encoded = answer.readBytes();
+        if (isFallback) { // first, because it discards what precedes it
+            outputs.markFailed(causeIn(encoded));
+        }
         OutputReader reader = new OutputReader(encoded);
         if (isReplyDue) {
             ByteBuffer reply = reader.reply();
@@ -246,13 +276,21 @@ class RemoteMachine implements PipelinedMachine {
                 outputs.cancelTimer(timerId);
             }
         });
-        if (isFallback) {
-            String cause = StandardCharsets.UTF_8.decode(reader.trailer()).toString();
-            outputs.markFailed(new RemoteFailureException(cause.strip()));
-        } else if ((flags & MessageType.SENT_CALLS_FLAG) != 0) {
+        if (!isFallback && (flags & MessageType.SENT_CALLS_FLAG) != 0) {
             outputs.describeSentCalls(
                     Arrays.copyOfRange(encoded, reader.trailer().position(), encoded.length));
         }
+    }
+
+    /** Reads the text that follows a fallback. */
+    private static RemoteFailureException causeIn(byte[] encoded) {
+        OutputReader reader = new OutputReader(encoded);
+        for (int i = 0; i < reader.eventCount(); i++) {
+            reader.nextEvent((tag, body) -> {});
+        }
+        reader.timers(Output.Timers.IGNORED);
+        return new RemoteFailureException(
+                StandardCharsets.UTF_8.decode(reader.trailer()).toString().strip());
     }
 
     private static void emit(int tag, ByteBuffer body, Outputs outputs) {

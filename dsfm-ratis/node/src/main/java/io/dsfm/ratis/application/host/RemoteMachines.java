@@ -3,6 +3,7 @@ package io.dsfm.ratis.application.host;
 import static java.util.Objects.requireNonNull;
 
 import io.dsfm.ratis.application.jar.Build;
+import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
@@ -131,7 +132,7 @@ public final class RemoteMachines {
                 provider.application(),
                 profile.variant(),
                 profile.settings(),
-                outputBytesMax,
+                Math.max(outputBytesMax, Builds.largestOutputBytes(provider)),
                 "",
                 jar == null ? "" : jar.toAbsolutePath().toString(),
                 /* readsMeasurements= */ true));

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.application.jar;
 
 import io.dsfm.ratis.core.base.log.DeployedJars;
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.io.InputStream;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for which versions a build can execute, and how it gets from one version to another. */
@@ -17,6 +19,40 @@ public final class Builds {
 
     public static boolean executes(StateMachineProvider build, int version) {
         return build.minSpecificationVersion() <= version && version <= build.specificationVersion();
+    }
+
+    private static IntStream versions(StateMachineProvider build) {
+        return IntStream.rangeClosed(build.minSpecificationVersion(), build.specificationVersion());
+    }
+
+    /** Returns the most room for an output that any version of the build declares. */
+    public static int largestOutputBytes(StateMachineProvider build) {
+        return versions(build).map(build::outputBytes).max().orElse(0);
+    }
+
+    /** Returns what is wrong with the room that the variants of one version declare for an output, or null. */
+    public static @Nullable String problemWithOutputBytes(List<StateMachineProvider> variants) {
+        for (StateMachineProvider variant : variants) {
+            for (int version : versions(variant).toArray()) {
+                int bytes = variant.outputBytes(version);
+                String found = "variant '" + variant.variant() + "' declares outputBytes(" + version + ")=" + bytes;
+                if (bytes < 0 || bytes > OutputLimit.BYTES_MAX) {
+                    return found + ", accepted: 0 to " + OutputLimit.BYTES_MAX + " (16 MiB)";
+                }
+                for (StateMachineProvider other : variants) {
+                    if (executes(other, version) && other.outputBytes(version) != bytes) {
+                        return found + ", accepted: " + other.outputBytes(version) + ", as in '" + other.variant() + "'";
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Whether the build needs a higher {@code limits.output-bytes} than this, and does not get it by its declaration. */
+    public static boolean needsHigherLimit(StateMachineProvider build, int configuredBytes) {
+        int declaredBytes = versions(build).map(build::outputBytes).min().orElse(0);
+        return build.requiredOutputBytes() > Math.max(configuredBytes, declaredBytes);
     }
 
     /** Whether a build may run: it has the jar that the log names for its version, or is configured if there is none. */

@@ -257,9 +257,13 @@ public final class JarStore {
         }
         SortedSet<Integer> versions = new TreeSet<>();
         List<StateMachineProvider> providers = open(file, isDeployed);
+        String problem = Builds.problemWithOutputBytes(providers);
+        if (problem != null) {
+            throw new IOException("the jar's " + problem);
+        }
         for (int i = 0; i < providers.size(); i++) {
             StateMachineProvider build = providers.get(i);
-            if (build.requiredOutputBytes() > config.limits().outputBytes()) {
+            if (Builds.needsHigherLimit(build, config.limits().outputBytes())) {
                 throw new IOException("the jar needs 'limits.output-bytes' of at least " + build.requiredOutputBytes());
             }
             versions.add(build.specificationVersion());

@@ -182,6 +182,11 @@ public final class VariantJar implements StateMachineProvider {
     }
 
     @Override
+    public int outputBytes(int version) {
+        return contextLoader.call(() -> provider.outputBytes(version));
+    }
+
+    @Override
     public int requiredOutputBytes() {
         return contextLoader.call(provider::requiredOutputBytes);
     }

@@ -116,6 +116,10 @@ public record MinimalCounterexample(ComparedVersions versions, int outputBytesMa
         private long index;
         private long nanos = START_NANOS;
 
+        Run() {
+            pair.replica().execute(batch(new Input.ChangeOutputLimit(outputBytesMax), new byte[0]), outcome -> {});
+        }
+
         @Override
         public void close() {
             pair.close();

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.application.version;
 
 import io.dsfm.ratis.core.base.machine.CopiedContext;
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.core.base.replica.Output;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
@@ -23,7 +24,8 @@ final class PairedMachine implements StateMachine {
 
     private final StateMachine first;
     private final int secondVersion;
-    private final int outputBytesMax;
+    /** What the second version declares. */
+    private final int declaredBytes;
     /** Replaced together with the second machine, since an abandoned machine may still write to it. */
     private Output output;
 
@@ -47,11 +49,23 @@ final class PairedMachine implements StateMachine {
             byte[] sentCalls,
             @Nullable Throwable thrown) {}
 
-    PairedMachine(StateMachine first, int secondVersion, int outputBytesMax) {
+    PairedMachine(StateMachine first, int secondVersion, int declaredBytes) {
         this.secondVersion = secondVersion;
         this.first = first;
-        this.outputBytesMax = outputBytesMax;
-        this.output = new Output(outputBytesMax, Output.Timers.IGNORED);
+        this.declaredBytes = declaredBytes;
+        this.output = newOutput();
+    }
+
+    /** Background work, which the log does not have, may use all the room there is. */
+    private static Output newOutput() {
+        return new Output(OutputLimit.BYTES_MAX, Output.Timers.IGNORED);
+    }
+
+    /** Gives the second machine the limit that it would have in place of the first. */
+    private void limitOutputAs(Outputs outputs) {
+        if (outputs instanceof Output own) {
+            output.limit(own.limit().declaring(declaredBytes));
+        }
     }
 
     /** Returns the machine whose outputs are authoritative. */
@@ -62,7 +76,7 @@ final class PairedMachine implements StateMachine {
     /** Sets the machine to mirror inputs to, or null for none. */
     void second(@Nullable StateMachine machine) {
         second = machine;
-        output = new Output(outputBytesMax, Output.Timers.IGNORED);
+        output = newOutput();
         last = null;
     }
 
@@ -81,6 +95,7 @@ final class PairedMachine implements StateMachine {
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         ByteBuffer copy = input.slice();
         first.execute(context, input, outputs);
+        limitOutputAs(outputs);
         last = mirror(context, copy, machine -> machine.execute(forSecond(context), copy.slice(), output));
     }
 
@@ -88,6 +103,7 @@ final class PairedMachine implements StateMachine {
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
         wasStep = isStep(timerId);
         first.onTimer(context, timerId, outputs);
+        limitOutputAs(outputs);
         last = wasStep ? null : mirror(null, null, machine -> machine.onTimer(forSecond(context), timerId, output));
     }
 

@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -91,6 +92,11 @@ public final class ProviderVersions implements Versions {
     private StateMachine create(StateMachineProvider build, int version) {
         ran.put(version, build);
         return Builds.at(version, build, machines.apply(build));
+    }
+
+    @Override
+    public int outputBytes(int version) {
+        return Objects.requireNonNull(ran.get(version)).outputBytes(version);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.dsfm.ratis.core.base.replica.Replica;
 import io.dsfm.ratis.core.base.replica.StateDigests;
 import io.dsfm.ratis.core.base.replica.Versions;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.VersionDifference;
 import io.dsfm.statemachine.VersionDifference.Given;
 import io.dsfm.statemachine.VersionDifference.Intent;
@@ -85,8 +86,9 @@ public final class VersionPair implements AutoCloseable {
         this.machine = new PairedMachine(
                 Builds.at(versions.earlierVersion(), versions.earlier(), earlier),
                 versions.laterVersion(),
-                outputBytesMax);
-        this.replica = new Replica(machine, versions.earlierVersion(), new NoVersionChanges(), outputBytesMax, keys);
+                versions.later().outputBytes(versions.laterVersion()));
+        this.replica = new Replica(
+                machine, versions.earlierVersion(), new NoVersionChanges(versions.earlier()), outputBytesMax, keys);
         replica.digests(StateDigests.NONE);
         this.later = later;
         this.findings = findings;
@@ -99,7 +101,12 @@ public final class VersionPair implements AutoCloseable {
      * Refuses all version changes. If the log later shows that a change took effect, the replica throws
      * {@link VersionException}.
      */
-    private static final class NoVersionChanges implements Versions {
+    private record NoVersionChanges(StateMachineProvider build) implements Versions {
+        @Override
+        public int outputBytes(int version) {
+            return build.outputBytes(version);
+        }
+
         @Override
         public StateMachine create(int version) {
             throw new VersionException(version);

@@ -69,7 +69,7 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
         calls = new CallGuard(gateway.node(), guard, gateway.denials());
         SubmitGate gate = new SubmitGate(gateway.limits().inputBytes(), calls);
         publisher = new ConnectionPublisher(
-                channel, gateway.limits().connectionBytes(), gateway.budget(), gateway.metrics(), gateway.warning());
+                channel, gateway::connectionBytes, gateway.budget(), gateway.metrics(), gateway.warning());
         sink = new Connection(channel, publisher, gate, guard);
         requests = new RequestAdapter(gateway, publisher, sink, gate, channel.alloc());
         subscriptions = new Subscriptions(gateway, publisher, sink);

@@ -11,6 +11,7 @@ import io.netty.channel.socket.DuplexChannel;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -42,7 +43,9 @@ final class ConnectionPublisher {
     private static final long CLOSED = Long.MIN_VALUE / 2;
 
     private final Channel channel;
-    private final int limitBytes;
+    /** It can change with the application's version. */
+    private final IntSupplier limitBytes;
+
     private final SendBudget budget;
     private final GatewayMetrics metrics;
     private final RateLimitedWarning warning;
@@ -53,7 +56,11 @@ final class ConnectionPublisher {
     private boolean closing;
 
     ConnectionPublisher(
-            Channel channel, int limitBytes, SendBudget budget, GatewayMetrics metrics, RateLimitedWarning warning) {
+            Channel channel,
+            IntSupplier limitBytes,
+            SendBudget budget,
+            GatewayMetrics metrics,
+            RateLimitedWarning warning) {
         this.channel = channel;
         this.limitBytes = limitBytes;
         this.budget = budget;
@@ -69,7 +76,7 @@ final class ConnectionPublisher {
             return true; // the channel is closed: the bytes are dropped
         }
         budget.add(bytes);
-        if (after == bytes || after <= limitBytes && budget.allows(after)) {
+        if (after == bytes || after <= limitBytes.getAsInt() && budget.allows(after)) {
             return true;
         }
         rejectedAtBytes = after;
@@ -124,8 +131,8 @@ final class ConnectionPublisher {
             return;
         }
         long waiting = rejectedAtBytes;
-        String detail = waiting > limitBytes
-                ? "client reads too slowly: waitingBytes=" + waiting + ", accepted: " + limitBytes
+        String detail = waiting > limitBytes.getAsInt()
+                ? "client reads too slowly: waitingBytes=" + waiting + ", accepted: " + limitBytes.getAsInt()
                 : "shared send buffer is full: waitingBytes=" + waiting + ", accepted: a share of "
                         + budget.shareBytes() + ", waitingBytesOfAll=" + budget.waitingBytes() + ", accepted: "
                         + budget.limitBytes();

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.network.gateway;
 
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.network.access.ReadLog;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.wire.RateLimitedWarning;
@@ -34,4 +35,11 @@ record GatewayContext(
         GatewayMetrics metrics,
         Denials denials,
         ReadLog reads,
-        RateLimitedWarning warning) {}
+        RateLimitedWarning warning) {
+
+    /** Returns the limit of one connection's send buffer. */
+    int connectionBytes() {
+        int bytesMin = OutputLimit.bufferBytesMin(limits.outputBytes(), node.declaredOutputBytes());
+        return Math.max(limits.connectionBytes(), bytesMin);
+    }
+}

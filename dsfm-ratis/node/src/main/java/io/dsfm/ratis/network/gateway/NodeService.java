@@ -95,6 +95,11 @@ public interface NodeService {
         return null;
     }
 
+    /** Returns the room for an output that the active version declares. Any thread may ask, and it takes no lock. */
+    default int declaredOutputBytes() {
+        return 0;
+    }
+
     /** Whether this node records callers. */
     default boolean hasCallers() {
         return false;

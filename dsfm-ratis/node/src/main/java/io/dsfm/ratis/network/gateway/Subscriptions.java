@@ -90,7 +90,10 @@ final class Subscriptions implements StreamSink {
     private void onCredit(StreamCredit credit) {
         long id = credit.getSubscriptionId();
         if (open.contains(id)) {
-            gateway.node().credit(id, bounded(credit.getCreditBytes()), creditMax(), this);
+            // Only the balance is capped. A result above the cap leaves a debt, which one grant must be able to repay.
+            long bytes = credit.getCreditBytes();
+            long granted = bytes < 0 ? Integer.MAX_VALUE : Math.min(bytes, Integer.MAX_VALUE);
+            gateway.node().credit(id, granted, creditMax(), this);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.proto.InstanceFault;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -71,6 +72,11 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
         Throwable cause = new Throwable("the previous process ended in this call");
         cause.setStackTrace(new StackTraceElement[0]);
         return new Fault(Kind.CRASHED, call, cause);
+    }
+
+    /** Returns the output limit that the call has exceeded before it threw, or 0. */
+    public int exceededOutputBytes() {
+        return kind == Kind.THREW && call.isSkippable() ? OutputLimit.exceededIn(cause) : 0;
     }
 
     /** The method that the service library names or, failing that, the application's outermost method on the stack. */

@@ -19,6 +19,8 @@ import io.dsfm.ratis.core.base.replica.StatePoint;
  * @param nextDeadlineNanos the earliest timer deadline, or {@link Long#MAX_VALUE}
  * @param sessions the number of open sessions
  * @param settings the replicated settings in effect
+ * @param outputBytes the logged output limit, or 0
+ * @param declaredOutputBytes the room for an output that the active version declares
  * @param hasOwners whether any client id has ever had an owner
  * @param hasSeenCaller whether the instance has executed an input with a caller
  * @param hasAudiences whether any event has ever had an audience
@@ -38,6 +40,8 @@ public record Progress(
         long nextDeadlineNanos,
         int sessions,
         Settings settings,
+        int outputBytes,
+        int declaredOutputBytes,
         boolean hasOwners,
         boolean hasSeenCaller,
         boolean hasAudiences,
@@ -58,6 +62,8 @@ public record Progress(
                 replica.nextDeadlineNanos(),
                 replica.sessionCount(),
                 replica.settings(),
+                replica.loggedOutputBytes(),
+                replica.declaredOutputBytes(),
                 replica.hasOwners(),
                 replica.hasSeenCaller(),
                 replica.hasEmittedAudiences(),
@@ -84,6 +90,8 @@ public record Progress(
                 Long.MAX_VALUE,
                 0,
                 Settings.INITIAL,
+                0,
+                0,
                 false,
                 false,
                 false,

@@ -1,7 +1,9 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.log.Skips;
 import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.core.fault.recovery.InstanceLife.State;
 import io.dsfm.ratis.support.thread.Runaways;
 import io.dsfm.statemachine.internal.MachineInternals;
@@ -222,13 +224,21 @@ public final class StallWatch {
         }
         MachineCall call = fault.call();
         boolean isOver = isOver(fault, sample);
-        if (gate.skipOf(call) != null || gate.isTruncated(call) || gate.isOutdated(call)) {
+        if (gate.skipOf(call) != null || gate.isTruncated(call) || gate.isOutdated(call) || isLimitLifted(fault)) {
             instance.allowAnySnapshot();
             instance.faults().clear(fault);
         } else if (isOver) {
             LOG.info("instance is no longer stuck: instance={}, it had {}", instance, fault);
             instance.faults().clear(fault);
         }
+    }
+
+    /** Whether the call has exceeded an output limit that the group has lifted since. */
+    private boolean isLimitLifted(Fault fault) {
+        int exceededBytes = fault.exceededOutputBytes();
+        return exceededBytes > 0
+                && exceededBytes < OutputLimit.BYTES_MAX
+                && gate.feed.skips().covers(Skips.Skip.of(fault.call(), SkipKind.LIFT_OUTPUT_LIMIT));
     }
 
     private boolean isOver(Fault fault, CallMarker.@Nullable Sample sample) {

@@ -34,6 +34,11 @@ record ExternalVariant(String variant, StateMachineProvider model) implements St
     }
 
     @Override
+    public int outputBytes(int version) {
+        return model.outputBytes(version);
+    }
+
+    @Override
     public int requiredOutputBytes() {
         return model.requiredOutputBytes();
     }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.preflight;
 
+import io.dsfm.ratis.application.jar.Builds;
 import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.config.ConfigException;
@@ -252,9 +253,13 @@ public final class VariantCheck {
     }
 
     private void requireOutputBytes(int limit, List<StateMachineProvider> chosen) {
+        String problem = Builds.problemWithOutputBytes(chosen);
+        if (problem != null) {
+            report("variants", problem, "variants that declare the same room for a version, up to 16 MiB");
+        }
         chosen.stream()
+                .filter(provider -> Builds.needsHigherLimit(provider, limit))
                 .max(Comparator.comparingInt(StateMachineProvider::requiredOutputBytes))
-                .filter(provider -> provider.requiredOutputBytes() > limit)
                 .ifPresent(provider -> report(
                         "limits.output-bytes",
                         "found " + SizeText.format(limit) + ", but version " + provider.specificationVersion() + " of '"

@@ -28,24 +28,39 @@ import org.jspecify.annotations.Nullable;
  *
  * @param earlierFinished the last call that version 1.0 finished on this node
  * @param watermark the last released result that this node knows of
+ * @param outputBytes this node's {@code limits.output-bytes}
  */
 public record CallStandings(
         Execution execution,
         List<StallWatch> watches,
         EarlierVotes earlierVotes,
         MachineCall earlierFinished,
-        Supplier<Watermark> watermark) {
+        Supplier<Watermark> watermark,
+        int outputBytes) {
 
-    /** Returns the failure of a service's unreleased call that no instance of this node can finish, if there is one. */
+    /** Returns a way past an unreleased call that no instance of this node can finish, if there is one. */
     public Optional<Skip> proposal() {
         return watches.stream()
-                .filter(watch -> isService(watch.instance()))
-                .map(StallWatch::trouble)
+                .map(this::remedy)
                 .filter(Objects::nonNull)
-                .map(trouble -> Skip.of(trouble.call(), SkipKind.FAIL))
                 .filter(call -> !execution.release().checkpoints().isReleased(call.sequence()))
                 .filter(call -> ofInstances(call) == Standing.STUCK)
                 .findFirst();
+    }
+
+    /** A service's call can fail. Another can be repeated, if this node's output limit is above the logged one that it exceeded. */
+    private @Nullable Skip remedy(StallWatch watch) {
+        if (isService(watch.instance())) {
+            Trouble trouble = watch.trouble();
+            return trouble == null ? null : Skip.of(trouble.call(), SkipKind.FAIL);
+        }
+        Fault fault = watch.fault();
+        if (fault == null) {
+            return null;
+        }
+        int exceededBytes = fault.exceededOutputBytes();
+        boolean isRaised = exceededBytes > 0 && exceededBytes < outputBytes;
+        return isRaised ? Skip.of(fault.call(), SkipKind.LIFT_OUTPUT_LIMIT) : null;
     }
 
     public CompletableFuture<CallAnswer> answer(Skip call) {

@@ -91,9 +91,11 @@ public final class SkipStore {
 
         LOG.warn(
                 "{}: sequence={}, term={}, index={}, position={}",
-                skip.kind() == SkipKind.FAIL
-                        ? "the group has failed a call that exceeded a limit"
-                        : "an operator has skipped an input",
+                switch (skip.kind()) {
+                    case FAIL -> "the group has failed a call that exceeded a limit";
+                    case LIFT_OUTPUT_LIMIT -> "the group repeats a call, because limits.output-bytes was raised";
+                    case SKIP, SKIP_WITH_KEY -> "an operator has skipped an input";
+                },
                 skip.sequence(),
                 skip.term(),
                 skip.index(),
@@ -125,7 +127,9 @@ public final class SkipStore {
     }
 
     public List<SkippedInput> status() {
-        List<Skip> all = stored.all();
+        List<Skip> all = stored.all().stream()
+                .filter(skip -> skip.kind() != SkipKind.LIFT_OUTPUT_LIMIT)
+                .toList();
         return all.subList(Math.max(0, all.size() - LISTED_MAX), all.size()).stream()
                 .map(skip -> SkippedInput.newBuilder()
                         .setTerm(skip.term())

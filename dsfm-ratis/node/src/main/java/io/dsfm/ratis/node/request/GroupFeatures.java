@@ -59,7 +59,7 @@ public final class GroupFeatures {
         calls = support(FeatureLevel.CALLS, used.calls()::get);
         decisions = support(FeatureLevel.DISPUTES, used.decisions());
         downtime = support(FeatureLevel.LOGGED_LIMITS, used.downtime());
-        loggedLimits = support(FeatureLevel.LOGGED_LIMITS, () -> false);
+        loggedLimits = support(FeatureLevel.LOGGED_LIMITS, used.outputLimit());
         supportsInlineCheckpoints = decisions.isSupported();
     }
 
@@ -166,6 +166,10 @@ public final class GroupFeatures {
 
     public boolean supportsDowntime() {
         return downtime.isSupported();
+    }
+
+    public boolean supportsLoggedLimits() {
+        return loggedLimits.isSupported();
     }
 
     public boolean supportsReplyExpiry() {

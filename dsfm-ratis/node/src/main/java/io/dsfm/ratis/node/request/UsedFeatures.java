@@ -26,6 +26,7 @@ import java.util.function.Supplier;
  * @param decisions whether the log has a decision about a dispute or a call
  * @param audiences whether an event has had an audience
  * @param downtime whether the log has recorded downtime
+ * @param outputLimit whether the log has the group's output limit
  */
 public record UsedFeatures(
         LongSupplier term,
@@ -37,7 +38,8 @@ public record UsedFeatures(
         AtomicBoolean calls,
         BooleanSupplier decisions,
         BooleanSupplier audiences,
-        BooleanSupplier downtime) {
+        BooleanSupplier downtime,
+        BooleanSupplier outputLimit) {
 
     boolean hasKeys() {
         return keys.get().isUsed();
@@ -64,6 +66,9 @@ public record UsedFeatures(
     FeatureRequirement requirement(BooleanSupplier membersSupportAudiences) {
         if (downtime.getAsBoolean()) {
             return FeatureRequirement.DOWNTIME;
+        }
+        if (outputLimit.getAsBoolean()) {
+            return FeatureRequirement.OUTPUT_LIMIT;
         }
         if (decisions.getAsBoolean()) {
             return FeatureRequirement.DECISIONS;

@@ -57,6 +57,7 @@ final class BuildWarmUp {
         try (CallTimer timer = new CallTimer()) {
             source = running.machine(from);
             target = next.machine(to);
+            output.limit(output.limit().declaring(next.provider().outputBytes(to)));
             Handover.run(source, from, next.provider(), target, to);
 
             timer.watch(next.provider(), target);

@@ -129,6 +129,11 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     }
 
     @Override
+    public int outputBytes(int version) {
+        return of(version).provider().outputBytes(version);
+    }
+
+    @Override
     public boolean hasWrongJar(int version) {
         return !admitted(jars).contains(of(version));
     }

@@ -47,7 +47,7 @@ final class ConnectionPublisherTest {
             });
             publisher = new ConnectionPublisher(
                     channel,
-                    100 * FRAME_BYTES,
+                    () -> 100 * FRAME_BYTES,
                     budget,
                     new GatewayMetrics(new MetricRegistry(), new AtomicInteger(), budget),
                     new RateLimitedWarning());

@@ -40,7 +40,7 @@ final class ConnectionTest {
                 channel,
                 new ConnectionPublisher(
                         channel,
-                        1 << 20,
+                        () -> 1 << 20,
                         budget,
                         new GatewayMetrics(new MetricRegistry(), new AtomicInteger(), budget),
                         new RateLimitedWarning()),

@@ -74,7 +74,7 @@ final class ConnectionTokenTest {
         SendBudget budget = new SendBudget(1 << 20, () -> 1);
         GatewayMetrics metrics = new GatewayMetrics(new MetricRegistry(), new AtomicInteger(), budget);
         ConnectionPublisher publisher =
-                new ConnectionPublisher(channel, 1 << 20, budget, metrics, new RateLimitedWarning());
+                new ConnectionPublisher(channel, () -> 1 << 20, budget, metrics, new RateLimitedWarning());
         return new Connection(channel, publisher, new SubmitGate(1 << 10, request -> null), guard);
     }
 

@@ -231,7 +231,7 @@ final class OutcomeEncoderTest {
         GatewayMetrics metrics = new GatewayMetrics(new MetricRegistry(), new AtomicInteger(), budget);
         return new Connection(
                 to,
-                new ConnectionPublisher(to, LIMIT_BYTES, budget, metrics, new RateLimitedWarning()),
+                new ConnectionPublisher(to, () -> LIMIT_BYTES, budget, metrics, new RateLimitedWarning()),
                 new SubmitGate(1 << 10, request -> null),
                 new AccessGuard(new Denials(new MetricRegistry())));
     }

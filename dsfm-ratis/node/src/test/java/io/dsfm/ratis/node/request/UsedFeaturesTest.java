@@ -34,6 +34,7 @@ final class UsedFeaturesTest {
             new AtomicBoolean(),
             () -> false,
             () -> hasAudiences,
+            () -> false,
             () -> false);
 
     @Test

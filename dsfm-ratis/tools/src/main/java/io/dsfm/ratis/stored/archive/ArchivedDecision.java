@@ -2,7 +2,6 @@ package io.dsfm.ratis.stored.archive;
 
 import io.dsfm.ratis.core.base.log.DecisionKind;
 import io.dsfm.ratis.core.base.log.Input;
-import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.log.Skips;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
@@ -40,7 +39,7 @@ public record ArchivedDecision(long index, Input.Decision decision) {
                 Long.parseLong(parts.group(6)),
                 Long.parseLong(parts.group(7)),
                 sequence,
-                kind == DecisionKind.FAIL_CALL ? SkipKind.FAIL : SkipKind.SKIP_WITH_KEY));
+                kind.effect()));
     }
 
     public String key() {

@@ -74,6 +74,7 @@ final class Fork implements AutoCloseable {
     private @Nullable FixedMachine fixed;
     private StateMachineProvider build;
     private Replica actual;
+    private int declaredOutputBytes;
     private LiveRows actualRows;
     private LiveRows rows;
     private int version;
@@ -156,6 +157,7 @@ final class Fork implements AutoCloseable {
     private List<TakenIds> load(StateMachine source, StateMachineProvider next, int nextVersion, List<TakenIds> ids)
             throws IOException {
         fixed = new FixedMachine(next, nextVersion, executor);
+        declaredOutputBytes = next.outputBytes(nextVersion);
         if (version == nextVersion || !LiveRows.isService(fixed.machine)) {
             StateTransfer.run(source, version, next, fixed.machine, nextVersion);
             return TakenIds.NEITHER;
@@ -211,6 +213,7 @@ final class Fork implements AutoCloseable {
      */
     void mirror(ReplayedInput input, Outcome outcome, Timer next) {
         Recording recording = actualRows.isService() ? actualRows.tap().stop() : Recording.EMPTY;
+        executor.limitOutput(actual.outputLimit().declaring(declaredOutputBytes));
         ReplayedInput own = counterpart(input, next);
         if (!outcome.isNewResult()) {
             return;

@@ -22,7 +22,9 @@ public enum DecisionKind {
     /** An operator has skipped the call, with a {@link SkipKind#SKIP_WITH_KEY}. */
     SKIP_CALL(7),
     /** Has no effect. It replaces a decision whose leader has lost its term while it was appending it. */
-    VOID(8);
+    VOID(8),
+    /** The call has stopped the group, and an operator has raised the limit. It gets a {@link SkipKind#LIFT_OUTPUT_LIMIT}. */
+    LIFT_OUTPUT_LIMIT(9);
 
     final byte code;
 
@@ -40,7 +42,16 @@ public enum DecisionKind {
     }
 
     public boolean isAboutCall() {
-        return this == FAIL_CALL || this == SKIP_CALL;
+        return this == FAIL_CALL || this == SKIP_CALL || this == LIFT_OUTPUT_LIMIT;
+    }
+
+    /** Returns what a decision {@linkplain #isAboutCall about a call} does to it. */
+    public SkipKind effect() {
+        return switch (this) {
+            case FAIL_CALL -> SkipKind.FAIL;
+            case LIFT_OUTPUT_LIMIT -> SkipKind.LIFT_OUTPUT_LIMIT;
+            default -> SkipKind.SKIP_WITH_KEY;
+        };
     }
 
     public boolean isHalt() {

@@ -37,7 +37,8 @@ public record Decisions(long lastIndex, long haltedSequence, long settledSequenc
             case UPHOLD, CHOOSE_STATE ->
                 new Decisions(index, 0, Math.max(settledSequence, decision.sequence()), choices);
             // A halt must remain the last decision until it ends.
-            case FAIL_CALL, SKIP_CALL, VOID -> isHalted() ? this : new Decisions(index, 0, settledSequence, choices);
+            case FAIL_CALL, SKIP_CALL, LIFT_OUTPUT_LIMIT, VOID ->
+                isHalted() ? this : new Decisions(index, 0, settledSequence, choices);
             case CHOOSE -> {
                 List<Choice> all = new ArrayList<>(choices);
                 all.add(new Choice(index, new Input.Checkpoint(decision.sequence(), decision.digest())));

@@ -15,6 +15,7 @@ public sealed interface Input
                 Input.Downtime,
                 Input.ChangeSettings,
                 Input.ChangeKeyLimits,
+                Input.ChangeOutputLimit,
                 Input.Checkpoint,
                 Input.StateCheckpoint,
                 Input.Decision,
@@ -123,6 +124,15 @@ public sealed interface Input
 
     record ChangeSettings(Settings settings) implements Input {}
 
+    /** Makes the leader's {@code limits.output-bytes} the group's, for the calls that follow. */
+    record ChangeOutputLimit(int bytes) implements Input {
+        public ChangeOutputLimit {
+            if (bytes < 1) {
+                throw new IllegalArgumentException("the output limit must be above 0: bytes=" + bytes);
+            }
+        }
+    }
+
     /**
      * Sets the limits of idempotency keys, and the feature level at which they are stored.
      *
@@ -168,9 +178,12 @@ public sealed interface Input
         }
 
         public static Decision of(Skips.Skip skip) {
-            return skip.kind() == SkipKind.FAIL
-                    ? new Decision(DecisionKind.FAIL_CALL, skip.sequence(), 0, skip)
-                    : new Decision(DecisionKind.SKIP_CALL, skip.sequence(), 0, skip.as(SkipKind.SKIP_WITH_KEY));
+            DecisionKind kind = switch (skip.kind()) {
+                case FAIL -> DecisionKind.FAIL_CALL;
+                case LIFT_OUTPUT_LIMIT -> DecisionKind.LIFT_OUTPUT_LIMIT;
+                case SKIP, SKIP_WITH_KEY -> DecisionKind.SKIP_CALL;
+            };
+            return new Decision(kind, skip.sequence(), 0, skip.as(kind.effect()));
         }
     }
 

@@ -68,6 +68,11 @@ public final class InputBatchCodec {
     private static final int KEY_LIMITS_AT_LEVEL_BYTES = 1 + Integer.BYTES + 4 * Long.BYTES;
 
     static final byte DOWNTIME = 21;
+
+    static final byte CHANGE_OUTPUT_LIMIT = 22;
+    private static final int CHANGE_OUTPUT_LIMIT_BYTES = 1 + Integer.BYTES;
+    static final byte LIFT_OUTPUT_LIMIT = 23;
+
     static final byte DECISION = 18;
 
     /** Its own kind (1), then a sequence, a digest, and a call's term, index and position (8 each). Unused fields are 0. */
@@ -202,6 +207,8 @@ public final class InputBatchCodec {
                     : KEY_LIMITS_AT_LEVEL_BYTES;
         } else if (input instanceof Input.ChangeSettings) {
             return CHANGE_SETTINGS_BYTES;
+        } else if (input instanceof Input.ChangeOutputLimit) {
+            return CHANGE_OUTPUT_LIMIT_BYTES;
         } else if (input instanceof Input.Activate activate) {
             return activate.jar() == DeployedJars.CONFIGURED ? ACTIVATE_BYTES : ACTIVATE_JAR_BYTES;
         } else if (input instanceof Input.ExpireReplies) {
@@ -253,6 +260,8 @@ public final class InputBatchCodec {
                     .putInt(settings.digestInterval());
         } else if (input instanceof Input.ChangeKeyLimits change) {
             writeKeyLimits(out, change.limits(), change.isLegacy());
+        } else if (input instanceof Input.ChangeOutputLimit change) {
+            out.put(CHANGE_OUTPUT_LIMIT).putInt(change.bytes());
         } else if (input instanceof Input.Checkpoint checkpoint) {
             out.put(CHECKPOINT).putLong(checkpoint.sequence()).putLong(checkpoint.chainDigest());
         } else if (input instanceof Input.StateCheckpoint agreed) {

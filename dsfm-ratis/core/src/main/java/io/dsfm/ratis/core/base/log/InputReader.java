@@ -207,6 +207,7 @@ public final class InputReader {
             case FIRE_TIMERS -> new Input.FireTimers(in.getInt());
             case CHANGE_SETTINGS,
                     CHANGE_KEY_LIMITS,
+                    InputBatchCodec.CHANGE_OUTPUT_LIMIT,
                     InputBatchCodec.CHANGE_COMPACT_KEY_LIMITS,
                     InputBatchCodec.KEY_LIMITS_AT_LEVEL -> readChange(kind);
             case CHECKPOINT -> checkpoint(in.getLong(), in.getLong());
@@ -216,6 +217,7 @@ public final class InputReader {
             case InputBatchCodec.SKIP_INPUT -> new Input.Skip(in.getLong(), SkipKind.SKIP);
             case InputBatchCodec.SKIP_INPUT_WITH_KEY -> new Input.Skip(in.getLong(), SkipKind.SKIP_WITH_KEY);
             case InputBatchCodec.FAIL_INPUT -> new Input.Skip(in.getLong(), SkipKind.FAIL);
+            case InputBatchCodec.LIFT_OUTPUT_LIMIT -> new Input.Skip(in.getLong(), SkipKind.LIFT_OUTPUT_LIMIT);
             case InputBatchCodec.ACTIVATE_JAR -> new Input.Activate(in.getInt(), in.getInt(), in.getLong());
             case ACTIVATE -> new Input.Activate(in.getInt(), in.getInt());
             default -> throw damaged("unknown kind of input " + kind);
@@ -242,12 +244,7 @@ public final class InputReader {
         }
         long sequence = in.getLong();
         long digest = in.getLong();
-        Skips.Skip skip = new Skips.Skip(
-                in.getLong(),
-                in.getLong(),
-                in.getLong(),
-                sequence,
-                kind == DecisionKind.FAIL_CALL ? SkipKind.FAIL : SkipKind.SKIP_WITH_KEY);
+        Skips.Skip skip = new Skips.Skip(in.getLong(), in.getLong(), in.getLong(), sequence, kind.effect());
         return new Input.Decision(kind, sequence, digest, kind.isAboutCall() ? skip : null);
     }
 
@@ -265,6 +262,9 @@ public final class InputReader {
             if (kind == CHANGE_SETTINGS) {
                 return new Input.ChangeSettings(
                         new Settings(in.getLong(), in.getInt(), in.getInt(), in.getInt(), in.getInt()));
+            }
+            if (kind == InputBatchCodec.CHANGE_OUTPUT_LIMIT) {
+                return new Input.ChangeOutputLimit(in.getInt());
             }
             if (kind == InputBatchCodec.KEY_LIMITS_AT_LEVEL) {
                 KeyFormat format = KeyFormat.of(in.getInt());

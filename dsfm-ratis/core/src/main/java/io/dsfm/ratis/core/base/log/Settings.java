@@ -32,6 +32,13 @@ public record Settings(
         }
     }
 
+    /** Returns settings that keep at least this many bytes of a session's responses. */
+    public Settings keepingAtLeast(int bytes) {
+        return bytes <= answerBytesKept
+                ? this
+                : new Settings(sessionTimeoutNanos, sessionsMax, answersKept, bytes, digestInterval);
+    }
+
     public long digest() {
         long digest = Digest64.append(Digest64.mix(sessionTimeoutNanos), sessionsMax);
         return Digest64.append(Digest64.append(Digest64.append(digest, answersKept), answerBytesKept), digestInterval);

@@ -3,9 +3,11 @@ package io.dsfm.ratis.core.base.log;
 import io.dsfm.ratis.core.base.machine.MachineCall;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * The inputs and timers that the group has decided not to execute. Such a {@linkplain Input.Decision decision} follows its
  * call in the log, and 1.0 took it outside the log. So every reader of the log {@linkplain #apply adds} the skips to the
  * entries that it reads.
+ *
+ * <p>A {@linkplain SkipKind#LIFT_OUTPUT_LIMIT lifted limit} travels the same way. Its call does not count as skipped, and may
+ * still be skipped later.
  *
  * <p>Threading: immutable.
  */
@@ -55,13 +60,21 @@ public final class Skips {
 
     private final List<Skip> all;
     private final Map<Id, Skip> byId = new LinkedHashMap<>();
+    private final Set<Id> lifted = new HashSet<>();
     // Skips are kept for ever. These two bounds spare new entries a search.
     private final long lastIndex;
     private final long lastPosition;
 
     public Skips(List<Skip> all) {
         this.all = List.copyOf(all);
-        all.forEach(skip -> byId.put(new Id(skip.term, skip.index, skip.position), skip));
+        for (Skip skip : all) {
+            Id id = new Id(skip.term, skip.index, skip.position);
+            if (skip.kind == SkipKind.LIFT_OUTPUT_LIMIT) {
+                lifted.add(id);
+            } else {
+                byId.put(id, skip);
+            }
+        }
         lastIndex = all.stream().mapToLong(Skip::index).max().orElse(0);
         lastPosition = all.stream().mapToLong(Skip::position).max().orElse(0);
     }
@@ -107,9 +120,10 @@ public final class Skips {
         return known == null ? null : known.kind;
     }
 
-    /** Whether the call of {@code skip} is skipped in any way. */
+    /** Whether the call of {@code skip} is skipped in any way, or already has the lifted limit that {@code skip} asks for. */
     public boolean covers(Skip skip) {
-        return kindOf(skip.term, skip.index, skip.position) != null;
+        Id id = new Id(skip.term, skip.index, skip.position);
+        return byId.containsKey(id) || (skip.kind == SkipKind.LIFT_OUTPUT_LIMIT && lifted.contains(id));
     }
 
     /** Adds a skip, unless its call has one. */

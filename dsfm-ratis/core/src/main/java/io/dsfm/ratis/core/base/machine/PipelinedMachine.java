@@ -9,6 +9,9 @@ import io.dsfm.statemachine.StateMachine;
  */
 public interface PipelinedMachine extends StateMachine {
 
+    /** Sets the limit for the inputs that are announced next. It changes only while none is outstanding. */
+    default void limitOutput(OutputLimit limit) {}
+
     /**
      * Announces an input. The caller will {@link #execute} announced inputs in order before it calls any other method.
      *

@@ -2,6 +2,7 @@ package io.dsfm.ratis.core.base.replica;
 
 import io.dsfm.ratis.core.base.machine.ExecutionException;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.core.base.outcome.Hex;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.StateMachine;
@@ -72,7 +73,7 @@ final class CallRunner {
             throw MachineSlot.failure(
                     "the state machine threw on an input: " + MachineSlot.at(context) + ", clientId="
                             + context.clientId() + ", input=" + Hex.of(input.clear()),
-                    e);
+                    withOverflow(e));
         }
     }
 
@@ -89,7 +90,16 @@ final class CallRunner {
             throw MachineSlot.failure(
                     "the state machine threw on a timer: " + MachineSlot.at(context) + ", timerId=" + timer.timerId()
                             + ", deadlineNanos=" + timer.deadlineNanos(),
-                    e);
+                    withOverflow(e));
         }
+    }
+
+    /** Keeps an exceeded limit visible behind an exception of the state machine's own, so that raising the limit helps. */
+    private Throwable withOverflow(Throwable thrown) {
+        RuntimeException overflow = output.overflow();
+        if (overflow != null && OutputLimit.exceededIn(thrown) == 0) {
+            thrown.addSuppressed(overflow);
+        }
+        return thrown;
     }
 }

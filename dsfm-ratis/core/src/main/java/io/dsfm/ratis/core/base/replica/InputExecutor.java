@@ -11,6 +11,7 @@ import io.dsfm.ratis.core.base.log.RequestKey;
 import io.dsfm.ratis.core.base.log.Settings;
 import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.machine.MachineCall;
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.core.base.machine.PipelinedMachine;
 import io.dsfm.ratis.core.base.outcome.Outcome;
 import io.dsfm.ratis.core.base.outcome.OutcomeKind;
@@ -52,6 +53,9 @@ final class InputExecutor {
     private final KeyTable keys;
     private final TimerTable timers;
     private final Output output;
+    /** Applies until the log has a limit. */
+    private final int configuredOutputBytes;
+
     private final CallRunner runner;
     private final ResultWriter results;
     private final Supplier<Settings> settings;
@@ -61,6 +65,8 @@ final class InputExecutor {
     private final Set<RequestKey> announcedKeys = new HashSet<>();
     /** The positions that the current entry skips. */
     private final Map<Long, SkipKind> skips = new HashMap<>();
+    /** The positions in the current entry whose output limit is lifted. */
+    private final Set<Long> lifted = new HashSet<>();
 
     /** When the leader should ask for a background step. Only whether there is such a time affects execution. */
     private long stepNanos = TimerTable.NO_DEADLINE;
@@ -96,6 +102,7 @@ final class InputExecutor {
         this.keys = keys;
         this.timers = timers;
         this.output = output;
+        this.configuredOutputBytes = output.limit().groupBytes();
         this.runner = new CallRunner(output, this::beginAttempt);
         this.results = new ResultWriter(cursor);
         this.settings = settings;
@@ -107,15 +114,20 @@ final class InputExecutor {
         oldestDueNanos = Math.max(oldestDueNanos, Math.min(timers.first().deadlineNanos(), cursor.timestampNanos()));
         if (hasSkips()) {
             skips.clear();
+            lifted.clear();
         }
     }
 
     private void skip(Input.Skip skip) {
-        skips.put(skip.position(), skip.kind());
+        if (skip.kind() == SkipKind.LIFT_OUTPUT_LIMIT) {
+            lifted.add(skip.position());
+        } else {
+            skips.put(skip.position(), skip.kind());
+        }
     }
 
     boolean hasSkips() {
-        return !skips.isEmpty();
+        return !skips.isEmpty() || !lifted.isEmpty();
     }
 
     private @Nullable SkipKind nextSkip() {
@@ -139,7 +151,22 @@ final class InputExecutor {
         cursor.isRepeated = aborted != null && !isFailed;
         MachineSlot.announceEra(slot.machine(), cursor);
         cursor.isEraNew = false;
+        output.limit(nextOutputLimit());
         return isFailed;
+    }
+
+    /** Returns the limit of the next call. It allocates only if that differs from the last call's. */
+    OutputLimit nextOutputLimit() {
+        boolean isLogged = cursor.outputBytes > 0;
+        int groupBytes = isLogged ? cursor.outputBytes : configuredOutputBytes;
+        int declaredBytes = slot.declaredOutputBytes();
+        boolean isLifted = !lifted.isEmpty() && lifted.contains(cursor.position() + 1);
+        OutputLimit last = output.limit();
+        boolean isUnchanged = last.groupBytes() == groupBytes
+                && last.isLogged() == isLogged
+                && last.declaredBytes() == declaredBytes
+                && last.isLifted() == isLifted;
+        return isUnchanged ? last : new OutputLimit(groupBytes, isLogged, declaredBytes, isLifted);
     }
 
     /**
@@ -148,6 +175,8 @@ final class InputExecutor {
      * @return the number of inputs examined, at least 1
      */
     int announce(PipelinedMachine machine, InputReader current, byte[] bytes, long throughSequence) {
+        output.limit(nextOutputLimit());
+        machine.limitOutput(output.limit());
         sessions.beginAnnouncement();
         announcedKeys.clear();
         long next = cursor.sequence();
@@ -488,7 +517,7 @@ final class InputExecutor {
                 isNew && output.failure() != null);
     }
 
-    /** Executes an input about sessions, keys, timers or a skip. Ignores any other. */
+    /** Executes an input about sessions, keys, timers, the output limit or a skip. Ignores any other. */
     void execute(Input input, long throughSequence, OutcomeListener listener) {
         if (input instanceof Input.OpenSession open) {
             listener.onOutcome(open(open));
@@ -503,6 +532,8 @@ final class InputExecutor {
             keys.eraseEvicted();
         } else if (input instanceof Input.Skip skip) {
             skip(skip);
+        } else if (input instanceof Input.ChangeOutputLimit change) {
+            cursor.outputBytes = change.bytes();
         } else if (input instanceof Input.ChangeKeyLimits change) {
             keys.limit(change.limits(), cursor.timestampNanos());
         }

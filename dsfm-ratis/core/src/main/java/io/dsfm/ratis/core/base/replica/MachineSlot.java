@@ -41,6 +41,10 @@ final class MachineSlot {
     private boolean isVersionKnown;
 
     private Versions versions;
+    /** The version whose {@link #declaredBytes} are known, or null. Asking the build for each input would cost time. */
+    private @Nullable Integer declaredFor;
+
+    private int declaredBytes;
     private DeployedJars jars = DeployedJars.NONE;
     private ReplicaObserver observer = ReplicaObserver.NONE;
     /** Machines retained for rollback, oldest first. */
@@ -73,6 +77,7 @@ final class MachineSlot {
         revertible = next instanceof Revertible can ? can : null;
         pipelined = next instanceof PipelinedMachine remote ? remote : null;
         version = nextVersion;
+        declaredFor = null;
         versions.onUsed(nextVersion);
         if (open.stream().noneMatch(each -> each == next)) {
             open.add(next);
@@ -103,8 +108,18 @@ final class MachineSlot {
         return version;
     }
 
+    /** Returns the room that the active version needs for one output. */
+    int declaredOutputBytes() {
+        if (declaredFor == null || declaredFor != version) {
+            declaredBytes = versions.outputBytes(version);
+            declaredFor = version;
+        }
+        return declaredBytes;
+    }
+
     void versions(Versions others) {
         versions = others;
+        declaredFor = null;
         others.onJars(jars);
         others.onSwitchedInPlace(version);
     }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.core.base.replica;
 
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.core.base.outcome.ResultRun;
 import io.dsfm.statemachine.Audience;
 import io.dsfm.statemachine.InputContext;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one thread; reused for every input.
  *
  * <p>Failure: a contract violation throws. If the state machine swallows the exception, {@link #end} throws again,
- * because the remaining output would depend on a limit that can differ between nodes. Calls outside an input throw.
+ * because the output is incomplete. Only an exceeded limit can be made up for, by a fallback, and only if the
+ * {@link OutputLimit} is logged. Calls outside an input throw.
  */
 public final class Output implements Outputs {
 
@@ -50,14 +52,20 @@ public final class Output implements Outputs {
 
     static final byte SCHEDULE = 1;
     private static final byte CANCEL = 2;
+    private static final int SCHEDULE_BYTES = 17;
+    private static final int CANCEL_BYTES = 9;
     private static final int NO_REPLY = -1;
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-    private final int bytesMax;
+    private static final int BUFFER_BYTES = 512;
+    /** A buffer that has grown beyond this is dropped at the next input. */
+    private static final int RETAINED_BYTES_MAX = 1 << 20;
+
     private final Timers timers;
-    private ByteBuffer events = ByteBuffer.allocate(512);
-    private ByteBuffer timerOperations = ByteBuffer.allocate(64);
-    private byte[] reply = new byte[256];
+    private OutputLimit limit;
+    private ByteBuffer events = ByteBuffer.allocate(BUFFER_BYTES);
+    private ByteBuffer timerOperations = ByteBuffer.allocate(BUFFER_BYTES);
+    private byte[] reply = new byte[BUFFER_BYTES];
     private final byte[] small = new byte[ResultRun.OUTPUT_BYTES_MAX];
     private int encodedBytes;
     private int replyLength;
@@ -73,19 +81,32 @@ public final class Output implements Outputs {
     private boolean isOpen;
     /** The first contract violation during this input. */
     private @Nullable RuntimeException misuse;
+    /** Why the output was too large, unless a fallback has replaced it since. */
+    private @Nullable RuntimeException overflow;
+    /** Whether the reply precedes {@link #markFailed}, so that the fallback's reply may replace it. */
+    private boolean isReplyReplaceable;
 
     private @Nullable Throwable failure;
     private @Nullable Throwable aborted;
 
-    /** Creates a collector that accepts up to {@code bytesMax} bytes of output per input. */
+    /** Creates a collector that accepts up to {@code bytesMax} bytes of output per input, until it gets a {@link #limit}. */
     public Output(int bytesMax, Timers timers) {
-        this.bytesMax = bytesMax;
+        this.limit = OutputLimit.configured(bytesMax);
         this.timers = timers;
+    }
+
+    public OutputLimit limit() {
+        return limit;
+    }
+
+    /** Sets the limit, before the state machine is called. */
+    public void limit(OutputLimit next) {
+        limit = next;
     }
 
     /** Returns an upper bound on the size of an encoded output. */
     long encodedBytesMax() {
-        return bytesMax + 3L * Integer.BYTES;
+        return limit.bytesMax() + 3L * Integer.BYTES;
     }
 
     /** Starts a client's input, which requires a reply. */
@@ -98,17 +119,31 @@ public final class Output implements Outputs {
     public void begin(boolean isReplyDue) {
         this.isReplyDue = isReplyDue;
         input = null;
-        hasAudiences = false;
         isOpen = true;
         misuse = null;
+        overflow = null;
         failure = null;
         aborted = null;
         replyLength = NO_REPLY;
+        isReplyReplaceable = false;
+        if (reply.length > RETAINED_BYTES_MAX) {
+            reply = new byte[BUFFER_BYTES];
+        }
+        discardEffects();
+    }
+
+    /** Discards everything but the reply. */
+    private void discardEffects() {
+        hasAudiences = false;
         eventCount = 0;
         timerCount = 0;
         sentCalls = NO_CALLS;
-        events.clear();
-        timerOperations.clear();
+        events = emptied(events);
+        timerOperations = emptied(timerOperations);
+    }
+
+    private static ByteBuffer emptied(ByteBuffer buffer) {
+        return buffer.capacity() > RETAINED_BYTES_MAX ? ByteBuffer.allocate(BUFFER_BYTES) : buffer.clear();
     }
 
     @Override
@@ -116,6 +151,10 @@ public final class Output implements Outputs {
         requireOpen();
         if (!isReplyDue) {
             throw violation(new IllegalStateException("a timer has no client to reply to: length=" + length));
+        }
+        if (isReplyReplaceable) {
+            isReplyReplaceable = false;
+            replyLength = NO_REPLY;
         }
         if (replyLength != NO_REPLY) {
             throw violation(new IllegalStateException(
@@ -218,9 +257,8 @@ public final class Output implements Outputs {
     @Override
     public void scheduleTimer(long timerId, long deadlineNanos) {
         requireOpen();
-        requireWithinLimit(17);
-        timers.schedule(timerId, deadlineNanos);
-        timerOperations = withRoom(timerOperations, 17);
+        requireWithinLimit(SCHEDULE_BYTES);
+        timerOperations = withRoom(timerOperations, SCHEDULE_BYTES);
         timerOperations.put(SCHEDULE).putLong(timerId).putLong(deadlineNanos);
         timerCount++;
     }
@@ -228,9 +266,8 @@ public final class Output implements Outputs {
     @Override
     public void cancelTimer(long timerId) {
         requireOpen();
-        requireWithinLimit(9);
-        timers.cancel(timerId);
-        timerOperations = withRoom(timerOperations, 9);
+        requireWithinLimit(CANCEL_BYTES);
+        timerOperations = withRoom(timerOperations, CANCEL_BYTES);
         timerOperations.put(CANCEL).putLong(timerId);
         timerCount++;
     }
@@ -252,6 +289,17 @@ public final class Output implements Outputs {
         if (failure == null) {
             failure = cause == null ? new IllegalStateException("markFailed was called without a cause") : cause;
         }
+        // Earlier versions kept what preceded this call, and a log without a limit must replay to their results.
+        if (limit.isLogged()) {
+            discardEffects();
+            isReplyReplaceable = true;
+            overflow = null;
+        }
+    }
+
+    /** Returns why the current or last output is too large, or null if it is not. The state machine may have thrown something else. */
+    public @Nullable RuntimeException overflow() {
+        return overflow;
     }
 
     /** Returns why the current or last output is a fallback, or null if it is not. */
@@ -280,10 +328,17 @@ public final class Output implements Outputs {
         return toByteArray();
     }
 
+    /** Ends the input, and only now changes the timers, since a fallback discards the operations before it. */
     void finish() {
         isOpen = false;
         if (aborted != null) {
             return;
+        }
+        if (overflow != null) {
+            String problem = failure == null || limit.isLogged()
+                    ? "the state machine violated its contract and swallowed the exception: "
+                    : "a fallback cannot replace an oversized output until every member runs dsfm 1.2 or later: ";
+            throw new IllegalStateException(problem + overflow.getMessage(), overflow);
         }
         if (misuse != null) {
             throw new IllegalStateException(
@@ -293,9 +348,23 @@ public final class Output implements Outputs {
         if (isReplyDue && replyLength == NO_REPLY) {
             throw new IllegalStateException("no reply to an input: exactly one is required");
         }
-        encodedBytes = 3 * Integer.BYTES + Math.max(replyLength, 0) + events.position() + timerOperations.position();
+        encodedBytes = 3 * Integer.BYTES + usedBytes();
         if (isSmall()) {
             encodeInto(small);
+        }
+        applyTimerOperations();
+    }
+
+    private void applyTimerOperations() {
+        for (int at = 0; at < timerOperations.position(); ) {
+            long timerId = timerOperations.getLong(at + 1);
+            if (timerOperations.get(at) == SCHEDULE) {
+                timers.schedule(timerId, timerOperations.getLong(at + 1 + Long.BYTES));
+                at += SCHEDULE_BYTES;
+            } else {
+                timers.cancel(timerId);
+                at += CANCEL_BYTES;
+            }
         }
     }
 
@@ -336,14 +405,23 @@ public final class Output implements Outputs {
 
     @Override
     public int remainingBytes() {
-        return bytesMax - Math.max(replyLength, 0) - events.position() - timerOperations.position();
+        requireOpen();
+        return Math.max(0, limit.visibleBytes() - usedBytes());
+    }
+
+    private int usedBytes() {
+        return Math.max(replyLength, 0) + events.position() + timerOperations.position();
     }
 
     private void requireWithinLimit(long more) {
-        long total = more + Math.max(replyLength, 0) + events.position() + timerOperations.position();
-        if (total > bytesMax) {
-            throw violation(new IllegalStateException("too many bytes of output for one input: bytes=" + total
-                    + ", accepted: up to limits.output-bytes=" + bytesMax));
+        long total = more + usedBytes();
+        if (total > limit.bytesMax()) {
+            // The fallback needs room, and must not inherit the reply of the attempt that it undoes.
+            replyLength = NO_REPLY;
+            discardEffects();
+            RuntimeException exceeded = limit.exceededBy(total);
+            overflow = exceeded;
+            throw exceeded;
         }
     }
 

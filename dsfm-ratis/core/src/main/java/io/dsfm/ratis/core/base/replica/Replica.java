@@ -12,6 +12,7 @@ import io.dsfm.ratis.core.base.log.Settings;
 import io.dsfm.ratis.core.base.machine.ExecutionException;
 import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.core.base.machine.MachineLostException;
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.core.base.machine.PipelinedMachine;
 import io.dsfm.ratis.core.base.machine.VersionException;
 import io.dsfm.ratis.core.base.outcome.Outcome;
@@ -71,7 +72,7 @@ public final class Replica implements AutoCloseable {
     /** What is left of the next entry, if the state is {@linkplain #suspendEntry in the middle} of it. */
     private @Nullable EntryRest suspended;
 
-    /** Creates a replica in the initial state, which accepts {@code outputBytesMax} of output per input. */
+    /** Creates a replica in the initial state, which accepts {@code outputBytesMax} of output per input until the log has a limit. */
     public Replica(StateMachine machine, int outputBytesMax) {
         this(machine, Versions.ANY, Versions.NONE, outputBytesMax, KeyStorage.HEAP);
     }
@@ -408,6 +409,9 @@ public final class Replica implements AutoCloseable {
         if (hasDowntime()) {
             digest = Digest64.append(digest, cursor.outages.digest());
         }
+        if (cursor.outputBytes > 0) {
+            digest = Digest64.append(digest, cursor.outputBytes);
+        }
         return keys.isUsed() ? Digest64.append(digest, keys.digest()) : digest;
     }
 
@@ -671,6 +675,21 @@ public final class Replica implements AutoCloseable {
     /** Returns a log time that no stored reply precedes, or {@link Long#MAX_VALUE} if there is none. */
     public long oldestReplyNanos() {
         return Math.min(sessions.oldestNanos, keys.oldestNanos());
+    }
+
+    /** Returns the group's output limit, or 0 if the log has had none. */
+    public int loggedOutputBytes() {
+        return cursor.outputBytes;
+    }
+
+    /** Returns the room for an output that the active version declares. */
+    public int declaredOutputBytes() {
+        return slot.declaredOutputBytes();
+    }
+
+    /** Returns the limit of the call that is in progress or was the last. */
+    public OutputLimit outputLimit() {
+        return output.limit();
     }
 
     public Settings settings() {

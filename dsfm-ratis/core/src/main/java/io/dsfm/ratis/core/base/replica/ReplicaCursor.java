@@ -43,6 +43,8 @@ final class ReplicaCursor implements InputContext, ResultWriter.Cursor {
 
     /** Whether any event so far had an audience. Snapshots record it, so that version 1.0 cannot open them. */
     boolean hasAudiences;
+    /** The group's output limit, or 0 until the log has one. */
+    int outputBytes;
 
     /** The parts of log time so far that were downtime. */
     Outages outages = Outages.UNRECORDED;
@@ -104,13 +106,14 @@ final class ReplicaCursor implements InputContext, ResultWriter.Cursor {
     }
 
     SnapshotFormat.Flags flags() {
-        return new SnapshotFormat.Flags(isEraNew, hasAudiences, outages);
+        return new SnapshotFormat.Flags(isEraNew, hasAudiences, outages, outputBytes);
     }
 
     void flags(SnapshotFormat.Flags flags) {
         isEraNew = flags.isEraNew();
         hasAudiences = flags.hasAudiences();
         outages = flags.outages();
+        outputBytes = flags.outputBytes();
     }
 
     private void moveTo(SnapshotHeader target) {

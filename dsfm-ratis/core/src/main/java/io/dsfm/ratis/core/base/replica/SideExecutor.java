@@ -1,6 +1,7 @@
 package io.dsfm.ratis.core.base.replica;
 
 import io.dsfm.ratis.core.base.machine.ExecutionException;
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.core.base.state.UndoLog;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.StateMachine;
@@ -37,6 +38,11 @@ public final class SideExecutor {
     public SideExecutor(int outputBytesMax) {
         output = new Output(outputBytesMax, timers);
         runner = new CallRunner(output, this::beginAttempt);
+    }
+
+    /** Sets the output limit of the calls that follow. */
+    public void limitOutput(OutputLimit limit) {
+        output.limit(limit);
     }
 
     /** Returns the pending timers, which the calls schedule and cancel. */

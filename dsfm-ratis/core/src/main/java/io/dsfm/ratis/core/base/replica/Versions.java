@@ -53,6 +53,11 @@ public interface Versions {
         return initial;
     }
 
+    /** Returns what the running build {@linkplain io.dsfm.statemachine.StateMachineProvider#outputBytes declares} for its version. */
+    default int outputBytes(int version) {
+        return 0;
+    }
+
     /** Whether the running machine can itself continue with version {@code to}, without a conversion. */
     default boolean canSwitchInPlace(int from, int to) {
         return false;

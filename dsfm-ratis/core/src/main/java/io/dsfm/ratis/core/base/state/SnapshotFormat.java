@@ -27,12 +27,14 @@ public enum SnapshotFormat {
 
     /** Precedes it once an event has had an audience. Version 1.0 would send a stored reply with all its events. */
     private static final int AUDIENCES = 102;
+    /** Precedes it, together with the limit, once the log has an output limit. */
+    private static final int OUTPUT_LIMIT = 105;
 
     /** Precedes it, with the outages, once the log has had a downtime. The expired clients then follow the sessions. */
     private static final int OUTAGES = 104;
 
     /** The state that is stored as optional numbers before the format number. */
-    public record Flags(boolean isEraNew, boolean hasAudiences, Outages outages) {}
+    public record Flags(boolean isEraNew, boolean hasAudiences, Outages outages, int outputBytes) {}
 
     private final int number;
 
@@ -62,6 +64,10 @@ public enum SnapshotFormat {
             out.writeInt(OUTAGES);
             flags.outages().writeTo(out);
         }
+        if (flags.outputBytes() > 0) {
+            out.writeInt(OUTPUT_LIMIT);
+            out.writeInt(flags.outputBytes());
+        }
         out.writeInt(number);
     }
 
@@ -88,7 +94,12 @@ public enum SnapshotFormat {
             outages = Outages.readFrom(in);
             number = in.readInt();
         }
-        onFlags.accept(new Flags(isEraNew, hasAudiences, outages));
+        int outputBytes = 0;
+        if (number == OUTPUT_LIMIT) {
+            outputBytes = in.readInt();
+            number = in.readInt();
+        }
+        onFlags.accept(new Flags(isEraNew, hasAudiences, outages, outputBytes));
         for (SnapshotFormat format : values()) {
             if (format.number == number) {
                 return format;

@@ -3,8 +3,10 @@ package io.dsfm.ratis.node.request.input;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.KeyLimits;
 import io.dsfm.ratis.core.base.log.Settings;
+import io.dsfm.ratis.core.base.machine.OutputLimit;
 import io.dsfm.ratis.node.instance.Progress;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -21,9 +23,13 @@ public final class LeaderInputs {
     private final LongSupplier logTime;
     private final TimerTrigger timers;
     private final InFlightInput settingsChange = new InFlightInput();
+    private final InFlightInput outputLimitChange = new InFlightInput();
     private final InFlightInput keyLimitsChange = new InFlightInput();
     /** Whether the last limits that this node appended record the text of keys. */
     private boolean hasAppendedTextLimits;
+
+    private int outputBytes;
+    private BooleanSupplier mayLogOutputLimit = () -> false;
 
     /**
      * Creates the source of the leader's inputs.
@@ -41,6 +47,12 @@ public final class LeaderInputs {
         this.timers = new TimerTrigger(execution, logTime);
     }
 
+    /** Makes this node's output limit the group's if it leads, and while {@code isAllowed}. Call it before the start. */
+    public void logOutputLimit(int bytes, BooleanSupplier isAllowed) {
+        outputBytes = bytes;
+        mayLogOutputLimit = isAllowed;
+    }
+
     TimerTrigger timers() {
         return timers;
     }
@@ -51,9 +63,15 @@ public final class LeaderInputs {
 
     void addDue(List<Input> own) {
         Progress reached = execution.progress();
-        boolean needsSettings = reached.index() == 0 || !reached.settings().equals(settings);
+        Settings wanted =
+                settings.keepingAtLeast(OutputLimit.bufferBytesMin(outputBytes, reached.declaredOutputBytes()));
+        boolean needsSettings = reached.index() == 0 || !reached.settings().equals(wanted);
         if (needsSettings && settingsChange.tryBegin(reached.index())) {
-            own.add(new Input.ChangeSettings(settings));
+            own.add(new Input.ChangeSettings(wanted));
+        }
+        boolean needsOutputLimit = reached.outputBytes() != outputBytes && mayLogOutputLimit.getAsBoolean();
+        if (needsOutputLimit && outputLimitChange.tryBegin(reached.index())) {
+            own.add(new Input.ChangeOutputLimit(outputBytes));
         }
         timers.addIfDue(own, reached);
     }
@@ -98,6 +116,9 @@ public final class LeaderInputs {
                 mayBeDueAgain = true;
             } else if (input instanceof Input.ChangeSettings) {
                 settingsChange.end(index);
+                mayBeDueAgain = true;
+            } else if (input instanceof Input.ChangeOutputLimit) {
+                outputLimitChange.end(index);
                 mayBeDueAgain = true;
             } else if (input instanceof Input.ChangeKeyLimits) {
                 keyLimitsChange.end(index);

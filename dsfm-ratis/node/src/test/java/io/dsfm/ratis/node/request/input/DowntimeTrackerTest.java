@@ -121,6 +121,8 @@ final class DowntimeTrackerTest {
                 Long.MAX_VALUE,
                 0,
                 Settings.INITIAL,
+                0,
+                0,
                 false,
                 false,
                 false,

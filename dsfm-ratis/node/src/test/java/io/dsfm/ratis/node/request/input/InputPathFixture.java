@@ -106,6 +106,8 @@ abstract class InputPathFixture implements LogWriter {
                 Long.MAX_VALUE,
                 0,
                 Settings.INITIAL,
+                0,
+                0,
                 false,
                 false,
                 false,

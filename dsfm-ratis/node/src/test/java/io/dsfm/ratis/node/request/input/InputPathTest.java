@@ -118,7 +118,7 @@ final class InputPathTest extends InputPathFixture {
         assertThat(path.doWork()).isFalse();
 
         mostAdvanced = new Progress(
-                1, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, false, KeyUsage.NONE, 0, Versions.ANY,
+                1, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, 0, 0, false, false, false, KeyUsage.NONE, 0, Versions.ANY,
                 false,
                 Long.MAX_VALUE);
 
@@ -152,6 +152,8 @@ final class InputPathTest extends InputPathFixture {
                 logTime,
                 0,
                 Settings.INITIAL,
+                0,
+                0,
                 false,
                 false,
                 false,

@@ -48,7 +48,7 @@ final class LeaderInputsTest {
         @Override
         public Progress progress() {
             return new Progress(
-                    executedIndex, 1, 0, 0, 0, 0, deadlineNanos, 0, settings, false, false, false, keys, 0, 1,
+                    executedIndex, 1, 0, 0, 0, 0, deadlineNanos, 0, settings, 0, 0, false, false, false, keys, 0, 1,
                     false,
                     Long.MAX_VALUE);
         }
