@@ -2,13 +2,18 @@ package io.dsfm.sample.matching;
 
 import io.dsfm.sample.matching.domain.AddSymbol;
 import io.dsfm.sample.matching.domain.Cancel;
+import io.dsfm.sample.matching.domain.CancelFor;
 import io.dsfm.sample.matching.domain.CancelScope;
 import io.dsfm.sample.matching.domain.Command;
 import io.dsfm.sample.matching.domain.Configure;
 import io.dsfm.sample.matching.domain.Feed;
 import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.MassCancel;
+import io.dsfm.sample.matching.domain.MassCancelFor;
+import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.Replace;
+import io.dsfm.sample.matching.domain.ReplaceTotal;
+import io.dsfm.sample.matching.domain.SetOperator;
 import io.dsfm.sample.matching.domain.SetState;
 import io.dsfm.sample.matching.domain.Side;
 import io.dsfm.sample.matching.domain.SymbolState;
@@ -26,11 +31,15 @@ final class CommandParser {
               and then, in any order:               as in: sell 1 18 100@5853300 ioc
               ioc | fok | post-only | stop PRICE | display LOTS | until NANOS | cancel-oldest | cancel-newest
             replace ORDER LOTS@PRICE                as in: replace 17 50@5853200
+            replace-total ORDER LOTS@PRICE          as in: replace-total 17 80@5853200
             cancel ORDER [LOTS]                     as in: cancel 17, or: cancel 17 50
-            mass-cancel own [SYMBOL] | all SYMBOL   as in: mass-cancel own, or: mass-cancel all 1""";
+            mass-cancel own [SYMBOL] | all SYMBOL   as in: mass-cancel own, or: mass-cancel all 1
+            cancel-for TRADER ORDER                 as in: cancel-for 5 17
+            mass-cancel-for TRADER [SYMBOL]         as in: mass-cancel-for 5, or: mass-cancel-for -2 1
+            add-operator|remove-operator CALLER     as in: add-operator token:ann""";
 
-    private static final String VERBS =
-            "add-symbol, configure, open, halt, close, buy, sell, replace, cancel or mass-cancel";
+    private static final String VERBS = "add-symbol, configure, open, halt, close, buy, sell, replace, replace-total,"
+            + " cancel, mass-cancel, cancel-for, mass-cancel-for, add-operator or remove-operator";
 
     private CommandParser() {}
 
@@ -46,6 +55,12 @@ final class CommandParser {
             case "buy" -> OrderParser.parse(words, Side.BUY);
             case "sell" -> OrderParser.parse(words, Side.SELL);
             case "replace" -> replace(words);
+            case "replace-total" -> asTotal(replace(words));
+            case "cancel-for" -> new CancelFor(new OrderKey(words.traderId(), words.orderId()));
+            case "mass-cancel-for" ->
+                new MassCancelFor(words.traderId(), words.hasMore() ? words.symbolId() : MassCancel.NO_SYMBOL);
+            case "add-operator" -> new SetOperator(words.caller(), true);
+            case "remove-operator" -> new SetOperator(words.caller(), false);
             case "mass-cancel" -> massCancel(words);
             case "cancel" -> new Cancel(words.orderId(), words.hasMore() ? Words.lots(words.word("lots")) : Cancel.ALL);
             default -> throw new IllegalArgumentException("unknown command: word='" + verb + "', accepted: " + VERBS);
@@ -78,7 +93,11 @@ final class CommandParser {
         return new Configure(symbolId, feed, stepTicks, lowestTicks, highestTicks);
     }
 
-    private static Command replace(Words words) {
+    private static Command asTotal(Replace replace) {
+        return new ReplaceTotal(replace.orderId(), replace.priceTicks(), replace.quantityLots());
+    }
+
+    private static Replace replace(Words words) {
         long orderId = words.orderId();
         String size = words.word("LOTS@PRICE");
         int at = size.indexOf('@');

@@ -32,7 +32,7 @@ public class MatchingTextFormat implements TextFormat {
     @Override
     public String formatInput(ByteBuffer input) {
         CommandDecoder decoder = new CommandDecoder();
-        RejectCode code = decoder.decode(input);
+        RejectCode code = decoder.decode(input, MatchingApplication.SPECIFICATION_VERSION);
         return code == RejectCode.NONE
                 ? ResultText.command(decoder.toCommand())
                 : "garbled " + code + " " + hexadecimal(input);
@@ -40,7 +40,7 @@ public class MatchingTextFormat implements TextFormat {
 
     @Override
     public String formatQuery(ByteBuffer bytes) {
-        Query query = Query.decode(bytes);
+        Query query = Query.decode(bytes, MatchingApplication.SPECIFICATION_VERSION);
         return query instanceof Query.Garbled garbled
                 ? "garbled " + garbled.code() + " " + hexadecimal(bytes)
                 : QueryParser.format(query);

@@ -3,6 +3,7 @@ package io.dsfm.sample.matching;
 import io.dsfm.sample.matching.domain.AddSymbol;
 import io.dsfm.sample.matching.domain.Answer;
 import io.dsfm.sample.matching.domain.Cancel;
+import io.dsfm.sample.matching.domain.CancelFor;
 import io.dsfm.sample.matching.domain.CancelScope;
 import io.dsfm.sample.matching.domain.Command;
 import io.dsfm.sample.matching.domain.CommandType;
@@ -10,11 +11,14 @@ import io.dsfm.sample.matching.domain.Configure;
 import io.dsfm.sample.matching.domain.Counters;
 import io.dsfm.sample.matching.domain.Event;
 import io.dsfm.sample.matching.domain.MassCancel;
+import io.dsfm.sample.matching.domain.MassCancelFor;
 import io.dsfm.sample.matching.domain.NewOrder;
 import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.Replace;
+import io.dsfm.sample.matching.domain.ReplaceTotal;
 import io.dsfm.sample.matching.domain.Reply;
 import io.dsfm.sample.matching.domain.Report;
+import io.dsfm.sample.matching.domain.SetOperator;
 import io.dsfm.sample.matching.domain.SetState;
 import io.dsfm.sample.matching.domain.Side;
 import io.dsfm.sample.matching.domain.Statistics;
@@ -49,6 +53,19 @@ final class ResultText {
             return "mass-cancel " + (cancel.scope() == CancelScope.ALL_IN_SYMBOL ? "all" : "own")
                     + (cancel.scope() == CancelScope.OWN ? "" : " " + cancel.symbolId());
         }
+        if (command instanceof ReplaceTotal replace) {
+            return "replace-total " + replace.orderId() + " " + replace.totalLots() + "@" + replace.priceTicks();
+        }
+        if (command instanceof CancelFor cancel) {
+            return "cancel-for " + cancel.order().clientId() + " " + cancel.order().orderId();
+        }
+        if (command instanceof MassCancelFor cancel) {
+            return "mass-cancel-for " + cancel.traderId()
+                    + (cancel.symbolId() == MassCancel.NO_SYMBOL ? "" : " " + cancel.symbolId());
+        }
+        if (command instanceof SetOperator set) {
+            return (set.isOperator() ? "add-operator " : "remove-operator ") + set.caller();
+        }
         NewOrder order = (NewOrder) command;
         return name(order.side()) + " " + order.symbolId() + " " + order.orderId() + " " + OrderText.terms(order);
     }
@@ -70,11 +87,13 @@ final class ResultText {
         Reply reply = Reply.decode(bytes);
         String what = reply.command() == null ? "unknown command" : name(reply.command());
         boolean isOfSymbol = reply.orderId() == 0;
-        String subject = isOfSymbol ? " symbol=" + reply.symbolId() : " order=" + reply.orderId();
+        String subject = subject(reply);
         if (!reply.isAccepted()) {
             return "rejected " + what + " " + reply.code() + subject;
         }
-        boolean cancelsMany = reply.command() == CommandType.MASS_CANCEL || reply.command() == CommandType.SET_STATE;
+        boolean cancelsMany = reply.command() == CommandType.MASS_CANCEL
+                || reply.command() == CommandType.MASS_CANCEL_FOR
+                || reply.command() == CommandType.SET_STATE;
         if (cancelsMany) {
             String more = reply.restingLots() == 0 ? "" : " more-to-cancel";
             return "accepted " + what + subject + " cancelled-orders=" + reply.cancelledLots() + more;
@@ -82,6 +101,13 @@ final class ResultText {
         String lots = " filled=" + reply.filledLots() + " resting=" + reply.restingLots() + " cancelled="
                 + reply.cancelledLots();
         return "accepted " + what + subject + (isOfSymbol ? "" : lots);
+    }
+
+    private static String subject(Reply reply) {
+        if (reply.command() == CommandType.ADD_OPERATOR || reply.command() == CommandType.REMOVE_OPERATOR) {
+            return "";
+        }
+        return reply.orderId() == 0 ? " symbol=" + reply.symbolId() : " order=" + reply.orderId();
     }
 
     static String event(int type, ByteBuffer bytes) {
@@ -126,6 +152,14 @@ final class ResultText {
                     + " " + replaced.quantityLots() + "@" + replaced.priceTicks()
                     + (replaced.keepsPlace() ? " keeps-place" : "");
         }
+        if (event instanceof Event.MassCancelled mass) {
+            return "mass-cancelled by=" + mass.senderId() + " owner=" + (mass.ownerId() == 0 ? "all" : mass.ownerId())
+                    + " symbol=" + (mass.symbolId() == MassCancel.NO_SYMBOL ? "all" : mass.symbolId()) + " orders="
+                    + mass.orders();
+        }
+        if (event instanceof Event.OperatorSet set) {
+            return "operator-set by=" + set.senderId() + (set.isOperator() ? " added " : " removed ") + set.caller();
+        }
         if (event instanceof Event.StateSet set) {
             return "state-set " + set.symbolId() + " " + name(set.state());
         }
@@ -153,8 +187,18 @@ final class ResultText {
             return text.toString();
         }
         if (answer instanceof Answer.Order order) {
-            return "order " + key(order.key()) + " " + name(order.side()) + " symbol=" + order.symbolId() + " "
-                    + order.leftLots() + "@" + order.priceTicks() + OrderText.rest(order);
+            return order(order);
+        }
+        if (answer instanceof Answer.OpenOrders page) {
+            return openOrders(page);
+        }
+        if (answer instanceof Answer.Trader trader) {
+            return "trader " + trader.traderId();
+        }
+        if (answer instanceof Answer.Operators operators) {
+            StringBuilder text = new StringBuilder("operators named=" + operators.callers().size());
+            operators.callers().forEach(caller -> text.append('\n').append(caller));
+            return text.toString();
         }
         if (answer instanceof Report report) {
             return report(report);
@@ -162,9 +206,34 @@ final class ResultText {
         if (answer instanceof Counters counters) {
             return "symbols=" + counters.symbols() + " resting=" + counters.restingOrders() + " accepted="
                     + counters.acceptedOrders() + " trades=" + counters.trades() + " traded-lots="
-                    + counters.tradedLots() + " placings=" + counters.placings();
+                    + counters.tradedLots() + " placings=" + unlessWithheld(counters.placings());
         }
         return "rejected query " + ((Answer.Rejected) answer).code();
+    }
+
+    private static String unlessWithheld(long number) {
+        return number == Answer.WITHHELD ? "withheld" : Long.toString(number);
+    }
+
+    private static String order(Answer.Order order) {
+        return "order " + key(order.key()) + " " + name(order.side()) + " symbol=" + order.symbolId() + " "
+                + order.leftLots() + "@" + order.priceTicks() + OrderText.rest(order);
+    }
+
+    private static String openOrders(Answer.OpenOrders page) {
+        StringBuilder text = new StringBuilder("orders trader=" + page.traderId() + " sequence=" + page.sequence()
+                + " listed=" + page.orders().size() + (page.isDisplayedPart() ? " displayed-part-only" : ""));
+        for (Answer.OpenOrder open : page.orders()) {
+            text.append('\n').append(order(open.order())).append(" type=").append(name(open.type()));
+            text.append(
+                    open.filledLots() == Answer.OpenOrder.UNKNOWN_LOTS
+                            ? " total=unknown filled=unknown"
+                            : " total=" + open.totalLots() + " filled=" + open.filledLots());
+        }
+        if (page.hasMore()) {
+            text.append("\nmore: ").append(QueryParser.format(page.nextPage()));
+        }
+        return text.toString();
     }
 
     private static void levels(StringBuilder text, String side, List<Answer.Level> levels) {
@@ -188,7 +257,8 @@ final class ResultText {
                 + traded.lowTicks()
                 + "\nbids orders=" + report.bids() + " best " + level(report.bestBid())
                 + "\nasks orders=" + report.asks() + " best " + level(report.bestAsk())
-                + "\nwaiting buys=" + report.waitingBuys() + " sells=" + report.waitingSells();
+                + "\nwaiting buys=" + unlessWithheld(report.waitingBuys()) + " sells="
+                + unlessWithheld(report.waitingSells());
     }
 
     private static String key(OrderKey key) {

@@ -1,5 +1,6 @@
 package io.dsfm.sample.matching;
 
+import io.dsfm.sample.matching.domain.CallerName;
 import io.dsfm.sample.matching.domain.Limits;
 import java.util.List;
 
@@ -48,6 +49,33 @@ final class Words {
 
     long orderId() {
         return number(word("order"), "order", 1, Long.MAX_VALUE);
+    }
+
+    /** A client id, or the negative id of an authenticated caller. */
+    long traderId() {
+        String word = word("trader");
+        long id = number(word, "trader", -Limits.MAX_TRADERS, Long.MAX_VALUE);
+        if (id == 0) {
+            throw new IllegalArgumentException("invalid trader: trader='" + word + "', accepted: an id other than 0");
+        }
+        return id;
+    }
+
+    /** Consumes all remaining words, because the subject of a token can contain spaces. */
+    String caller() {
+        StringBuilder name = new StringBuilder(word("a caller's name"));
+        while (hasMore()) {
+            name.append(' ').append(word("a caller's name"));
+        }
+        if (!CallerName.isValid(name.toString())) {
+            throw new IllegalArgumentException("invalid caller: caller='" + name + "', accepted: the name of an"
+                    + " authenticated caller, such as token:ann, with up to " + Limits.MAX_CALLER_CHARS + " characters");
+        }
+        return name.toString();
+    }
+
+    boolean isNext(String keyword) {
+        return hasMore() && words.get(next).equals(keyword);
     }
 
     static long lots(String text) {

@@ -5,7 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The decoded answer to a query. */
-public sealed interface Answer permits Answer.Depth, Answer.Order, Counters, Report, Answer.Rejected {
+public sealed interface Answer
+        permits Answer.Depth,
+                Answer.Order,
+                Counters,
+                Report,
+                Answer.OpenOrders,
+                Answer.Trader,
+                Answer.Operators,
+                Answer.Rejected {
+
+    /** Stands for a number that only operators may see. */
+    int WITHHELD = -1;
 
     /** A price level: its displayed quantity and its number of orders. */
     record Level(long priceTicks, long lots, long orders) {
@@ -155,6 +166,128 @@ public sealed interface Answer permits Answer.Depth, Answer.Order, Counters, Rep
         }
     }
 
+    /**
+     * An order in a list of open orders.
+     *
+     * @param filledLots what it has traded so far, or {@link #UNKNOWN_LOTS}
+     */
+    record OpenOrder(Order order, long filledLots) {
+        /** The filled and total quantity of an order that was accepted before version 4. */
+        public static final long UNKNOWN_LOTS = -1;
+
+        private static final int SIZE_BYTES = Order.SIZE_BYTES + Long.BYTES;
+
+        /** The filled plus the remaining quantity, or {@link #UNKNOWN_LOTS}. */
+        public long totalLots() {
+            return filledLots == UNKNOWN_LOTS ? UNKNOWN_LOTS : filledLots + order.leftLots();
+        }
+
+        /** What the order is now. A stop-limit order is a limit order once it has been triggered. */
+        public OrderType type() {
+            if (order.stopPriceTicks() != NewOrder.NO_PRICE) {
+                return order.priceTicks() == NewOrder.NO_PRICE ? OrderType.STOP : OrderType.STOP_LIMIT;
+            }
+            return OrderFlags.isPostOnly(order.flags()) ? OrderType.POST_ONLY : OrderType.LIMIT;
+        }
+
+        OpenOrder displayedPart() {
+            return new OpenOrder(order.displayedPart(), filledLots);
+        }
+    }
+
+    /**
+     * A page of a trader's open orders, by symbol id and then order id.
+     *
+     * @param traderId 0 if the caller has never had an order
+     * @param sequence the page reflects all results through this sequence, and its orders' events continue after it
+     * @param hasMore whether there is a {@link #nextPage}
+     * @param isDisplayedPart whether waiting orders and hidden quantities are left out, because the query was anonymous
+     */
+    record OpenOrders(long traderId, long sequence, List<OpenOrder> orders, boolean hasMore, boolean isDisplayedPart)
+            implements Answer {
+        private static final int HEADER_BYTES = 24;
+
+        /** The query for the orders after this page, which must not be empty. */
+        public Query.OpenOrders nextPage() {
+            Order last = orders.get(orders.size() - 1).order();
+            return new Query.OpenOrders(traderId, last.symbolId(), last.key().orderId());
+        }
+
+        @Override
+        public byte[] encode() {
+            ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + OpenOrder.SIZE_BYTES * orders.size())
+                    .put(Query.OpenOrders.CODE)
+                    .put((byte) (hasMore ? 1 : 0))
+                    .put((byte) (isDisplayedPart ? 1 : 0))
+                    .put((byte) 0)
+                    .putInt(orders.size())
+                    .putLong(traderId)
+                    .putLong(sequence);
+            for (OpenOrder open : orders) {
+                bytes.put(open.order().encode()).putLong(open.filledLots());
+            }
+            return bytes.array();
+        }
+
+        private static OpenOrders decode(FieldReader fields) {
+            int count = fields.requireAtLeast(HEADER_BYTES).intAt(4);
+            fields.requireSize(HEADER_BYTES + (long) OpenOrder.SIZE_BYTES * count);
+            List<OpenOrder> orders = new ArrayList<>();
+            for (int at = HEADER_BYTES; orders.size() < count; at += OpenOrder.SIZE_BYTES) {
+                Order order = Order.decode(fields.part(at, Order.SIZE_BYTES));
+                orders.add(new OpenOrder(order, fields.longAt(at + Order.SIZE_BYTES)));
+            }
+            return new OpenOrders(
+                    fields.longAt(8), fields.longAt(16), List.copyOf(orders), fields.code(1) == 1, fields.code(2) == 1);
+        }
+    }
+
+    /** The trader id of a caller. */
+    record Trader(long traderId) implements Answer {
+        private static final int SIZE_BYTES = 16;
+
+        @Override
+        public byte[] encode() {
+            byte[] bytes = new byte[SIZE_BYTES];
+            bytes[0] = Query.Trader.CODE;
+            BigEndian.putLong(bytes, 8, traderId);
+            return bytes;
+        }
+
+        private static Trader decode(FieldReader fields) {
+            fields.requireSize(SIZE_BYTES);
+            return new Trader(fields.longAt(8));
+        }
+    }
+
+    /** The named operators, in ascending order. */
+    record Operators(List<String> callers) implements Answer {
+        private static final int HEADER_BYTES = 2;
+
+        @Override
+        public byte[] encode() {
+            int namesBytes = callers.stream().mapToInt(CallerName::sizeBytes).sum();
+            ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + namesBytes)
+                    .put(Query.Operators.CODE)
+                    .put((byte) callers.size());
+            callers.forEach(caller -> CallerName.put(bytes, caller));
+            return bytes.array();
+        }
+
+        private static Operators decode(FieldReader fields) {
+            int count = fields.requireAtLeast(HEADER_BYTES).code(1);
+            List<String> callers = new ArrayList<>();
+            int at = HEADER_BYTES;
+            while (callers.size() < count) {
+                String caller = fields.callerAt(at);
+                callers.add(caller);
+                at += CallerName.sizeBytes(caller);
+            }
+            fields.requireSize(at);
+            return new Operators(List.copyOf(callers));
+        }
+    }
+
     /** A rejected query. {@code queryCode} is 0 if the query type is unknown. */
     record Rejected(byte queryCode, RejectCode code) implements Answer {
         private static final int SIZE_BYTES = 8;
@@ -190,6 +323,9 @@ public sealed interface Answer permits Answer.Depth, Answer.Order, Counters, Rep
             case Query.Order.CODE -> Order.decode(fields);
             case Query.Counts.CODE -> Counters.decode(fields);
             case Query.Report.CODE -> Report.decode(fields);
+            case Query.OpenOrders.CODE -> OpenOrders.decode(fields);
+            case Query.Trader.CODE -> Trader.decode(fields);
+            case Query.Operators.CODE -> Operators.decode(fields);
             default -> throw new IllegalArgumentException("the code of an answer is unknown: code=" + fields.code(0));
         };
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Decodes a command and performs all stateless validation. A reusable flyweight: it holds the fields of the last
  * command decoded, and fields that this command lacks are 0 or stale.
  *
- * <p>Threading: one thread. Does not allocate unless a method says so.
+ * <p>Threading: one thread. Does not allocate, except for an operator's name and where a method says so.
  */
 public final class CommandDecoder {
 
@@ -33,13 +33,21 @@ public final class CommandDecoder {
     private int stepTicks;
     private long lowestTicks;
     private long highestTicks;
+    private long ownerId;
+    private String caller = "";
+
+    /** Like {@link #decode(ByteBuffer, int)}, for a variant that implements only the commands of versions 2 and 3. */
+    public RejectCode decode(ByteBuffer input) {
+        return decode(input, Venue.AUDIENCES_VERSION);
+    }
 
     /**
      * Decodes the buffer's remaining bytes, which may be arbitrary, without changing its position.
      *
+     * @param version the active version, to which later commands are unknown
      * @return {@link RejectCode#NONE} if the command passed all stateless checks
      */
-    public RejectCode decode(ByteBuffer input) {
+    public RejectCode decode(ByteBuffer input, int version) {
         type = null;
         symbolId = 0;
         orderId = 0;
@@ -48,21 +56,25 @@ public final class CommandDecoder {
             return RejectCode.EMPTY;
         }
         int start = input.position();
-        type = CommandType.ofCode(input.get(start));
-        if (type == null) {
+        CommandType known = CommandType.ofCode(input.get(start));
+        if (known == null || !known.existsIn(version)) {
             return RejectCode.UNKNOWN_CODE;
         }
-        if (!type.hasSize(length)) {
+        type = known;
+        if (!(known.hasCaller() ? CallerName.isMessage(input) : known.hasSize(length))) {
             return RejectCode.WRONG_LENGTH;
         }
-        return switch (type) {
+        return switch (known) {
             case ADD_SYMBOL -> addSymbol(input, start);
             case NEW_ORDER -> newOrder(input, start, length == NewOrder.LONG_SIZE_BYTES);
             case CANCEL -> cancel(input, start);
             case CONFIGURE -> configure(input, start);
             case SET_STATE -> setState(input, start);
-            case REPLACE -> replace(input, start);
+            case REPLACE, REPLACE_TOTAL -> replace(input, start);
             case MASS_CANCEL -> massCancel(input, start);
+            case CANCEL_FOR -> cancelFor(input, start);
+            case MASS_CANCEL_FOR -> massCancelFor(input, start);
+            case ADD_OPERATOR, REMOVE_OPERATOR -> setOperator(input, start);
         };
     }
 
@@ -223,6 +235,28 @@ public final class CommandDecoder {
         return valid ? RejectCode.NONE : RejectCode.INVALID_SYMBOL_ID;
     }
 
+    private RejectCode cancelFor(ByteBuffer input, int start) {
+        orderId = input.getLong(start + 8);
+        ownerId = input.getLong(start + 16);
+        quantityLots = Cancel.ALL;
+        if ((input.getLong(start) & 0x00ff_ffff_ffff_ffffL) != 0) {
+            return RejectCode.NOT_ZERO;
+        }
+        return orderId <= 0 ? RejectCode.INVALID_ORDER_ID : RejectCode.NONE;
+    }
+
+    private RejectCode massCancelFor(ByteBuffer input, int start) {
+        symbolId = input.getInt(start + 4);
+        ownerId = input.getLong(start + 8);
+        scope = symbolId == MassCancel.NO_SYMBOL ? CancelScope.OWN : CancelScope.OWN_IN_SYMBOL;
+        return (input.getInt(start) & 0x00ff_ffff) != 0 ? RejectCode.NOT_ZERO : RejectCode.NONE;
+    }
+
+    private RejectCode setOperator(ByteBuffer input, int start) {
+        caller = CallerName.get(input, start + 1);
+        return CallerName.isValid(caller) ? RejectCode.NONE : RejectCode.INVALID_NAME;
+    }
+
     private static boolean isPrice(long ticks) {
         return ticks >= 1 && ticks <= Limits.MAX_PRICE_TICKS;
     }
@@ -275,9 +309,27 @@ public final class CommandDecoder {
         return priceTicks;
     }
 
-    /** The quantity of a new order, the quantity to cancel, or the new remaining quantity of a replaced order. */
+    /** The quantity of a new order, the quantity to cancel, or the new remaining or total quantity of an order. */
     public long quantityLots() {
         return quantityLots;
+    }
+
+    /**
+     * Turns the total quantity of a REPLACE_TOTAL into the order's new remaining quantity, so that the command can go on
+     * as a REPLACE. Call it once. If {@link #quantityLots} is then not positive, the order ends.
+     */
+    public void subtractFilled(long filledLots) {
+        quantityLots -= filledLots;
+    }
+
+    /** The trader whose orders CANCEL_FOR or MASS_CANCEL_FOR cancels. */
+    public long ownerId() {
+        return ownerId;
+    }
+
+    /** The caller that ADD_OPERATOR or REMOVE_OPERATOR names. */
+    public String caller() {
+        return caller;
     }
 
     /** The stop price, or {@link NewOrder#NO_PRICE}. */
@@ -304,6 +356,7 @@ public final class CommandDecoder {
         return state;
     }
 
+    /** The scope of a mass cancel. For MASS_CANCEL_FOR, "own" means the owner's. */
     public CancelScope scope() {
         return scope;
     }
@@ -351,6 +404,11 @@ public final class CommandDecoder {
             case SET_STATE -> new SetState(symbolId, state);
             case REPLACE -> new Replace(orderId, priceTicks, quantityLots);
             case MASS_CANCEL -> new MassCancel(scope, symbolId);
+            case REPLACE_TOTAL -> new ReplaceTotal(orderId, priceTicks, quantityLots);
+            case CANCEL_FOR -> new CancelFor(new OrderKey(ownerId, orderId));
+            case MASS_CANCEL_FOR -> new MassCancelFor(ownerId, symbolId);
+            case ADD_OPERATOR -> new SetOperator(caller, true);
+            case REMOVE_OPERATOR -> new SetOperator(caller, false);
         };
     }
 }

@@ -1,7 +1,8 @@
 package io.dsfm.sample.matching.domain;
 
 /**
- * Engine-wide counters. Rejected commands are not counted, because a rejection does not change the state.
+ * Engine-wide counters. Rejected commands are not counted, because a rejection does not change the state. Only
+ * operators get them in full: for others, they leave out stop orders, and {@code placings} is {@link #WITHHELD}.
  *
  * @param restingOrders the current number of open orders, including waiting stop orders
  * @param placings how many times an order has joined the back of a queue; the last arrival number assigned
@@ -11,6 +12,11 @@ public record Counters(
         implements Answer {
 
     private static final int SIZE_BYTES = 48;
+
+    Counters withoutStops(long waitingOrders, long acceptedStops) {
+        return new Counters(
+                symbols, restingOrders - waitingOrders, acceptedOrders - acceptedStops, trades, tradedLots, WITHHELD);
+    }
 
     @Override
     public byte[] encode() {

@@ -52,6 +52,17 @@ public sealed interface Event {
     /** A stop order was triggered. Its fills follow. */
     record Triggered(OrderKey order, int symbolId, Side side) implements Event {}
 
+    /**
+     * A mass cancel removed this many orders. Their owners get one {@link Cancelled} for each, some in later results.
+     *
+     * @param ownerId whose orders were in the scope; 0 for everybody's
+     * @param symbolId 0 for all symbols
+     */
+    record MassCancelled(long senderId, long ownerId, long orders, int symbolId) implements Event {}
+
+    /** A caller was named as an operator, or withdrawn. */
+    record OperatorSet(long senderId, String caller, boolean isOperator) implements Event {}
+
     /** A symbol was opened, halted or closed. */
     record StateSet(int symbolId, SymbolState state) implements Event {}
 
@@ -75,7 +86,9 @@ public sealed interface Event {
         }
         boolean isLong = known == EventType.ACCEPTED && bytes.remaining() == EventType.ACCEPTED_LONG_BYTES;
         int sizeBytes = isLong ? EventType.ACCEPTED_LONG_BYTES : known.sizeBytes();
-        FieldReader fields = new FieldReader(known + " event", bytes, sizeBytes);
+        FieldReader fields = known == EventType.OPERATOR_SET
+                ? new FieldReader(known + " event", bytes)
+                : new FieldReader(known + " event", bytes, sizeBytes);
         return switch (known) {
             case SYMBOL_ADDED -> new SymbolAdded(fields.intAt(4), fields.nameAt(8, fields.code(0)));
             case ACCEPTED -> new Accepted(fields.longAt(0), accepted(fields, isLong));
@@ -94,6 +107,9 @@ public sealed interface Event {
                         fields.intAt(32),
                         side(fields, 36),
                         fields.code(37) == 1);
+            case MASS_CANCELLED ->
+                new MassCancelled(fields.longAt(0), fields.longAt(8), fields.longAt(16), fields.intAt(24));
+            case OPERATOR_SET -> operatorSet(fields);
             case TRIGGERED -> new Triggered(fields.keyAt(0), fields.intAt(16), side(fields, 20));
             case STATE_SET ->
                 new StateSet(fields.intAt(0), fields.known(SymbolState.ofCode(fields.code(4)), fields.code(4)));
@@ -113,6 +129,12 @@ public sealed interface Event {
                 new TopOfBook(
                         fields.intAt(32), fields.longAt(0), fields.longAt(8), fields.longAt(16), fields.longAt(24));
         };
+    }
+
+    private static OperatorSet operatorSet(FieldReader fields) {
+        String caller = fields.callerAt(9);
+        fields.requireSize(9L + CallerName.sizeBytes(caller));
+        return new OperatorSet(fields.longAt(0), caller, fields.code(8) == 1);
     }
 
     private static Side side(FieldReader fields, int offset) {

@@ -44,15 +44,19 @@ final class EventRouter {
                 context = null; // a program for DSFM 1.0 calls the engine itself, and expects the events of version 2
             }
         }
-        outputs.event(type.code(), bytes, 0, length);
+        if (type != EventType.MASS_CANCELLED) { // version 2 has the command, but not this event
+            outputs.event(type.code(), bytes, 0, length);
+        }
     }
 
     private void address(InputContext input, Outputs outputs, EventType type, byte[] bytes, int length) {
         switch (type) {
-            case SYMBOL_ADDED, STATE_SET, CONFIGURED, DEPTH, TOP_OF_BOOK, PUBLIC_TRADE ->
+            case SYMBOL_ADDED, STATE_SET, CONFIGURED, DEPTH, TOP_OF_BOOK, PUBLIC_TRADE -> {
                 outputs.event(Audience.EVERYBODY, type.code(), bytes, 0, length);
-            case ACCEPTED, CANCELLED, REJECTED, REPLACED, TRIGGERED, OWN_FILL -> {
-                long ownerId = BigEndian.getLong(bytes, 0); // every order report starts with its owner
+                venue.onPublicEvent(input);
+            }
+            case ACCEPTED, CANCELLED, REJECTED, REPLACED, TRIGGERED, OWN_FILL, MASS_CANCELLED, OPERATOR_SET -> {
+                long ownerId = BigEndian.getLong(bytes, 0); // each of these starts with its recipient
                 // The sender is registered only once its command has been accepted.
                 String owner = ownerId == senderId ? input.caller() : venue.callerOf(ownerId);
                 outputs.eventFor(owner, ownerId, type.code(), bytes, 0, length);

@@ -2,7 +2,7 @@ package io.dsfm.sample.matching.domain;
 
 import org.jspecify.annotations.Nullable;
 
-/** The event types. Each code is used as the framework's event type number. Codes from 14 are unassigned. */
+/** The event types. Each code is used as the framework's event type number. Codes from 16 are unassigned. */
 public enum EventType {
     /** A symbol was added. */
     SYMBOL_ADDED(1, 24),
@@ -29,7 +29,11 @@ public enum EventType {
     /** One party's side of a trade. */
     OWN_FILL(12, 56),
     /** A trade without its parties. */
-    PUBLIC_TRADE(13, 32);
+    PUBLIC_TRADE(13, 32),
+    /** A mass cancel was accepted. */
+    MASS_CANCELLED(14, 32),
+    /** An operator was named or withdrawn. The name follows. */
+    OPERATOR_SET(15, 10);
 
     /** The length of {@link #ACCEPTED} for an order in the long form. */
     public static final int ACCEPTED_LONG_BYTES = 72;
@@ -49,7 +53,7 @@ public enum EventType {
         return code;
     }
 
-    /** The message length; for {@link #ACCEPTED}, the length of the short form. */
+    /** The message length; for {@link #ACCEPTED}, the length of the short form; without a caller's name. */
     public int sizeBytes() {
         return sizeBytes;
     }

@@ -76,4 +76,16 @@ final class FieldReader {
         }
         return SymbolName.get(name, 0, length);
     }
+
+    /** Reads a caller's name, which must be complete. */
+    String callerAt(int offset) {
+        requireAtLeast(offset + 1);
+        requireAtLeast(offset + CallerName.sizeBytesAt(bytes, offset));
+        return CallerName.get(bytes, offset);
+    }
+
+    /** A reader of one fixed-size part of the message. */
+    FieldReader part(int offset, int sizeBytes) {
+        return new FieldReader(what, bytes.slice(offset, sizeBytes));
+    }
 }

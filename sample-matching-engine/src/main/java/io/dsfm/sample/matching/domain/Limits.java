@@ -22,17 +22,22 @@ public final class Limits {
     /** The largest price step of a symbol. */
     public static final int MAX_STEP_TICKS = 1_000_000_000;
 
-    /**
-     * The maximum number of resting orders that one incoming order fills or cancels. An input also stops triggering
-     * stop orders once its incoming orders have reached this total. This keeps the output of one input below 256 KiB,
-     * including framing, recipients and timers.
-     */
+    /** The maximum number of resting orders that one incoming order fills or cancels. An iceberg order counts once. */
+    public static final int MAX_VISITS_PER_ORDER = 10_000;
+
+    /** An input triggers no more stop orders once its incoming orders have visited this many resting orders. */
+    public static final int MAX_VISITS_BEFORE_TRIGGER = 1_000;
+
+    /** The room for one input's output, including framing, recipients and timers. The limits here keep it within. */
+    public static final int MAX_OUTPUT_BYTES = 8 << 20;
+
+    /** Version 3 has this one limit instead of the two on visits, which keeps its outputs below 256 KiB. */
     public static final int MAX_FILLS_PER_ORDER = 140;
 
     /** The maximum number of stop orders that one input triggers, not counting the order that it submits. */
     public static final int MAX_TRIGGERS_PER_INPUT = 100;
 
-    /** The maximum number of orders that one input cancels in a mass cancel or when closing a symbol. */
+    /** The maximum number of orders that one input reports of a mass cancel, or cancels when closing a symbol. */
     public static final int MAX_CANCELS_PER_INPUT = 700;
 
     /* Version 2 has fewer events and no recipients, so more orders fit into one output. */
@@ -47,6 +52,12 @@ public final class Limits {
 
     /** The maximum number of price levels per side in a depth query, unless it asks for all. */
     public static final int MAX_DEPTH_LEVELS = 1_000;
+
+    /** The maximum number of orders in one page of a trader's open orders. */
+    public static final int MAX_LISTED_ORDERS = 1_000;
+
+    /** The maximum number of named operators. */
+    public static final int MAX_OPERATORS = 100;
 
     /** The highest order, trade or arrival number that a snapshot may contain. Unreachable in practice. */
     public static final long MAX_COUNT = 1L << 62;

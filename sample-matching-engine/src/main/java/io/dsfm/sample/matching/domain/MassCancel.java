@@ -1,7 +1,7 @@
 package io.dsfm.sample.matching.domain;
 
 /**
- * Cancels the orders in a scope, at most {@link Limits#MAX_CANCELS_PER_INPUT} per command.
+ * Cancels the orders in a scope. Before version 4, it cancels at most {@link Limits#MAX_CANCELS_PER_INPUT}.
  *
  * @param symbolId the symbol, or {@link #NO_SYMBOL} for {@link CancelScope#OWN}
  */

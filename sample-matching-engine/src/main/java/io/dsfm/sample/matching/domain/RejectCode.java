@@ -20,7 +20,7 @@ public enum RejectCode {
 
     /** The symbol id is not positive. */
     INVALID_SYMBOL_ID(20),
-    /** The symbol name is not 1 to 16 printable ASCII characters without spaces. */
+    /** The symbol name is not 1 to 16 printable ASCII characters without spaces, or a caller's name is invalid. */
     INVALID_NAME(21),
     /** The order id is not positive. */
     INVALID_ORDER_ID(22),
@@ -65,7 +65,7 @@ public enum RejectCode {
     TOO_MANY_SYMBOLS(41),
     /** No symbol has this id. */
     UNKNOWN_SYMBOL(42),
-    /** The client already has an open order with this id. */
+    /** The client already has an open order with this id, or one whose cancellation is still to be reported. */
     DUPLICATE_ORDER_ID(43),
     /** {@link Limits#MAX_RESTING_ORDERS} has been reached. */
     TOO_MANY_ORDERS(44),
@@ -94,7 +94,19 @@ public enum RejectCode {
     /** The caller's name is longer than {@link Limits#MAX_CALLER_CHARS}. */
     CALLER_TOO_LONG(56),
     /** {@link Limits#MAX_TRADERS} has been reached. */
-    TOO_MANY_TRADERS(57);
+    TOO_MANY_TRADERS(57),
+    /** Only an operator may send this command or query. */
+    NOT_OPERATOR(58),
+    /** The order was accepted before version 4, so its total quantity is unknown. Cancel it, or use REPLACE. */
+    FILLED_UNKNOWN(59),
+    /** {@link Limits#MAX_OPERATORS} has been reached. */
+    TOO_MANY_OPERATORS(60),
+    /** The caller to remove is not a named operator. */
+    UNKNOWN_OPERATOR(61),
+    /** The only named operator cannot be removed. */
+    LAST_OPERATOR(62),
+    /** The caller has never had an order, or an anonymous query does not say whose orders it asks for. */
+    UNKNOWN_TRADER(63);
 
     private final short code;
 

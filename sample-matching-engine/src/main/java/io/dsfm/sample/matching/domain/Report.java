@@ -8,8 +8,8 @@ package io.dsfm.sample.matching.domain;
  * @param bestAsk {@link #NO_LEVEL} if there are no asks
  * @param bids the number of resting buy orders
  * @param asks the number of resting sell orders
- * @param waitingBuys the number of untriggered buy stop orders
- * @param waitingSells the number of untriggered sell stop orders
+ * @param waitingBuys the number of untriggered buy stop orders, or {@link #WITHHELD}
+ * @param waitingSells the number of untriggered sell stop orders, or {@link #WITHHELD}
  */
 public record Report(
         int symbolId,
@@ -28,6 +28,10 @@ public record Report(
     public static final Level NO_LEVEL = new Level(0, 0, 0);
 
     private static final int SIZE_BYTES = 160;
+
+    Report withoutStops() {
+        return new Report(symbolId, name, terms, statistics, bestBid, bestAsk, bids, asks, WITHHELD, WITHHELD);
+    }
 
     @Override
     public byte[] encode() {

@@ -2,6 +2,10 @@ package io.dsfm.sample.matching.domain;
 
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,12 +13,17 @@ import org.jspecify.annotations.Nullable;
  * {@link #begin}, publish events and timers in order, and finish with {@link #reply} or {@link #rejected}. For a timer,
  * call {@link #beginTimer} and finish with {@link #endTimer}.
  *
- * <p>Threading: one thread. Reused across inputs; only a new symbol or trader allocates.
+ * <p>Threading: one thread. Reused across inputs; only a new symbol, trader or operator and a reporting step allocate.
  */
 public final class ResultPublisher {
 
     /** Where the anonymous part of FILLED starts: price, lots, trade number, symbol and side. */
     private static final int TRADE_OFFSET = 40;
+
+    /** By symbol, then bids before asks, then from the best price. */
+    private static final Comparator<UnreportedOrder> FEED_ORDER = Comparator.comparingInt(UnreportedOrder::symbolId)
+            .thenComparing(UnreportedOrder::side)
+            .thenComparingLong(order -> order.side() == Side.BUY ? -order.priceTicks() : order.priceTicks());
 
     private final byte[] event = new byte[EventType.ACCEPTED_LONG_BYTES];
     private final byte[] filled = new byte[EventType.FILLED.sizeBytes()];
@@ -46,9 +55,17 @@ public final class ResultPublisher {
         this.router = new EventRouter(venue);
     }
 
-    /** The active version's {@link Limits#MAX_FILLS_PER_ORDER}. */
+    /** The active version's {@link Limits#MAX_VISITS_PER_ORDER}. */
     public int maxFills() {
+        if (venue.mergesPeaks()) {
+            return Limits.MAX_VISITS_PER_ORDER;
+        }
         return venue.hasAudiences() ? Limits.MAX_FILLS_PER_ORDER : Limits.VERSION_2_MAX_FILLS;
+    }
+
+    /** The active version's {@link Limits#MAX_VISITS_BEFORE_TRIGGER}. */
+    public int maxVisitsBeforeTrigger() {
+        return venue.mergesPeaks() ? Limits.MAX_VISITS_BEFORE_TRIGGER : maxFills();
     }
 
     /** The active version's {@link Limits#MAX_CANCELS_PER_INPUT}. */
@@ -136,6 +153,9 @@ public final class ResultPublisher {
             length = EventType.ACCEPTED_LONG_BYTES;
         }
         publish(EventType.ACCEPTED, bytes, length);
+        if (command.orderType().hasStopPrice()) {
+            venue.onStopAccepted();
+        }
         taker(clientId, command.orderId(), command.symbolId(), command.side());
     }
 
@@ -232,6 +252,50 @@ public final class ResultPublisher {
         BigEndian.putLong(cancelled, 24, leftLots);
         cancelled[37] = reason.code();
         publish(EventType.CANCELLED, cancelled);
+    }
+
+    /** Publishes MASS_CANCELLED. {@code ownerId} is ignored if the scope has everybody's orders. */
+    public void massCancelled(long ownerId, long orders) {
+        byte[] bytes = event;
+        BigEndian.putLong(bytes, 0, clientId);
+        BigEndian.putLong(bytes, 8, command.scope() == CancelScope.ALL_IN_SYMBOL ? 0 : ownerId);
+        BigEndian.putLong(bytes, 16, orders);
+        BigEndian.putInt(bytes, 24, command.symbolId());
+        BigEndian.putInt(bytes, 28, 0);
+        publish(EventType.MASS_CANCELLED, bytes);
+    }
+
+    /** Publishes all that {@link Venue#REPORTING_TIMER_ID} causes: the next reports, the timer calls and the feed. */
+    public void reportingStep(BookView books, long nowNanos) {
+        UnreportedOrders unreported = venue.unreported();
+        Set<UnreportedOrder> onePerLevel = new TreeSet<>(FEED_ORDER);
+        for (int left = Math.min(unreported.count(), maxCancels()); left > 0; left--) {
+            UnreportedOrder order = unreported.take();
+            if (order.timerId() != 0) {
+                cancelTimer(order.timerId());
+            }
+            order(order.key().clientId(), order.key().orderId(), order.symbolId(), order.side())
+                    .cancelled(CancelReason.MASS_CANCEL, order.leftLots(), 0);
+            if (order.priceTicks() != NewOrder.NO_PRICE) {
+                onePerLevel.add(order);
+            }
+        }
+        if (unreported.count() > 0) {
+            scheduleTimer(Venue.REPORTING_TIMER_ID, nowNanos);
+        }
+        for (UnreportedOrder order : onePerLevel) {
+            Answer.Level level = books.levelInFeed(order.symbolId(), order.side(), order.priceTicks());
+            if (level != null) {
+                depth(order.symbolId(), order.side(), order.priceTicks(), level.lots(), (int) level.orders());
+            }
+        }
+    }
+
+    public void operatorSet() {
+        ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + 1 + CallerName.sizeBytes(command.caller()))
+                .putLong(clientId)
+                .put((byte) (command.type() == CommandType.ADD_OPERATOR ? 1 : 0));
+        publish(EventType.OPERATOR_SET, CallerName.put(bytes, command.caller()).array(), bytes.capacity());
     }
 
     /** Publishes the new state of a price level. Zero orders means that the level was removed. */

@@ -16,6 +16,9 @@ final class SnapshotFormat {
     /** The bit, stored with the {@link OrderFlags}, that means an extension follows. */
     static final int EXTENDED = 8;
 
+    /** The bit, stored with the {@link OrderFlags}, that means the filled quantity follows. */
+    static final int FILLED_KNOWN = 16;
+
     static final int BUFFER_BYTES = 1 << 16;
 
     private SnapshotFormat() {}

@@ -42,6 +42,9 @@ public final class SnapshotReader {
     private int shownLots;
     private long deadlineNanos;
     private long timerId;
+    private long filledLots;
+    /** Whether the format has filled quantities and negative trader ids. */
+    private boolean isFormat4;
 
     /** Creates a reader for one snapshot. It does not close the stream. */
     public SnapshotReader(InputStream in) {
@@ -53,6 +56,7 @@ public final class SnapshotReader {
         in.next(SnapshotFormat.HEADER_BYTES);
         check(in.longAt(0) == SnapshotFormat.MAGIC, "magic", in.longAt(0));
         check(in.intAt(8) == specificationVersion, "specificationVersion", in.intAt(8));
+        isFormat4 = specificationVersion >= Venue.OPERATORS_VERSION;
         counters =
                 new Counters(in.intAt(12), in.longAt(16), in.longAt(24), in.longAt(32), in.longAt(40), in.longAt(48));
         check(counters.symbols() >= 0 && counters.symbols() <= Limits.MAX_SYMBOLS, "symbols", counters.symbols());
@@ -149,14 +153,15 @@ public final class SnapshotReader {
         leftLots = in.intAt(32);
         int flagBits = in.intAt(36) >>> 24;
         check((in.intAt(36) & 0x00ff_ffff) == 0, "padding of order", orderId);
-        flags = flagBits & ~SnapshotFormat.EXTENDED;
+        flags = flagBits & ~(SnapshotFormat.EXTENDED | (isFormat4 ? SnapshotFormat.FILLED_KNOWN : 0));
         check(OrderFlags.isValid(flags), "flags", flags);
-        check(clientId >= 0, "clientId", clientId);
+        check(clientId >= (isFormat4 ? -Limits.MAX_TRADERS : 0), "clientId", clientId);
         check(orderId > 0, "orderId", orderId);
         check(leftLots >= 1 && leftLots <= Limits.MAX_QUANTITY_LOTS, "leftLots", leftLots);
         check(arrival >= 1 && arrival <= counters.placings(), "arrival", arrival);
         arrivals.add(arrival);
-        extension(flagBits != flags);
+        extension((flagBits & SnapshotFormat.EXTENDED) != 0);
+        filled((flagBits & SnapshotFormat.FILLED_KNOWN) != 0);
         check(priceTicks >= (isWaiting() ? 0 : 1) && priceTicks <= Limits.MAX_PRICE_TICKS, "priceTicks", priceTicks);
         inOrder(isWaiting() ? stopPriceTicks : priceTicks, lastKey, lastArrival);
     }
@@ -182,6 +187,15 @@ public final class SnapshotReader {
         check(deadlineNanos >= 0, "deadlineNanos", deadlineNanos);
         boolean isTimer = timerId >= 1 && timerId <= counters.acceptedOrders();
         check(deadlineNanos > 0 ? isTimer : timerId == 0, "timerId", timerId);
+    }
+
+    private void filled(boolean isKnown) throws IOException {
+        filledLots = Answer.OpenOrder.UNKNOWN_LOTS;
+        if (isKnown) {
+            in.next(Long.BYTES);
+            filledLots = in.longAt(0);
+            check(filledLots >= 0 && filledLots <= (isWaiting() ? 0 : statistics.tradedLots()), "filledLots", filledLots);
+        }
     }
 
     /** Checks that the section is sorted by price, then by arrival. */
@@ -256,6 +270,11 @@ public final class SnapshotReader {
 
     public long leftLots() {
         return leftLots;
+    }
+
+    /** The filled quantity, or {@link Answer.OpenOrder#UNKNOWN_LOTS}. */
+    public long filledLots() {
+        return filledLots;
     }
 
     /** The order's arrival number, which determines its time priority. */

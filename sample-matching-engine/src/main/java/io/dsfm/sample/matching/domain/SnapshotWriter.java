@@ -21,6 +21,7 @@ public final class SnapshotWriter {
     private long shownLots;
     private long deadlineNanos;
     private long timerId;
+    private long filledLots = Answer.OpenOrder.UNKNOWN_LOTS;
 
     /** Creates a writer for one snapshot. It does not close the stream. */
     public SnapshotWriter(OutputStream out) {
@@ -87,6 +88,11 @@ public final class SnapshotWriter {
         timerId = timer;
     }
 
+    /** Sets the filled quantity of the next order. The call can be omitted if it is unknown. */
+    public void filled(long lots) {
+        filledLots = lots;
+    }
+
     public void order(long clientId, long orderId, long priceTicks, long leftLots, long arrival) throws IOException {
         boolean isExtended = (stopPriceTicks | displayLots | shownLots | deadlineNanos | timerId) != 0;
         int at = reserve(SnapshotFormat.ORDER_BYTES + (isExtended ? SnapshotFormat.EXTENSION_BYTES : 0));
@@ -104,6 +110,11 @@ public final class SnapshotWriter {
             BigEndian.putLong(buffer, at + 56, deadlineNanos);
             BigEndian.putLong(buffer, at + 64, timerId);
         }
+        if (filledLots != Answer.OpenOrder.UNKNOWN_LOTS) {
+            buffer[at + 36] = (byte) (buffer[at + 36] | SnapshotFormat.FILLED_KNOWN);
+            BigEndian.putLong(buffer, reserve(Long.BYTES), filledLots);
+        }
+        filledLots = Answer.OpenOrder.UNKNOWN_LOTS;
         extension(0, 0, 0, 0, 0, 0);
     }
 

@@ -28,6 +28,7 @@ public final class StateDigest {
     private static final long DISPLAY = 0xf3b8488c368cb0a7L;
     private static final long DEADLINE = 0x657eecdd3cb13d09L;
     private static final long TIMER = 0xc2d326e0055bdef7L;
+    private static final long FILLED = 0x935e82f1db4c4f7bL;
 
     private static final long STATE = 0x8621a03fe0bbdb7bL;
     private static final long FEED = 0x8e1f7555983aa92fL;
@@ -156,6 +157,11 @@ public final class StateDigest {
                 + displayLots * DISPLAY
                 + deadlineNanos * DEADLINE
                 + timerId * TIMER;
+    }
+
+    /** The amount that an order's filled quantity adds to its {@link #identity}; 0 if it is unknown. */
+    public static long filled(long filledLots) {
+        return (filledLots - Answer.OpenOrder.UNKNOWN_LOTS) * FILLED;
     }
 
     /** The digest of a fully displayed order. {@code identity} includes the {@link #extension}. */

@@ -37,7 +37,13 @@ final class Traders {
         return position < 0 ? "" : byId.get(position).caller();
     }
 
-    /** Returns the caller's trader id, or the id under which it would be registered. */
+    /** Returns the caller's trader id, or the id under which it would be registered, which no client can have. */
+    long idOf(String caller) {
+        Trader known = byCaller.get(caller);
+        return known == null ? -1L - count() : known.id();
+    }
+
+    /** Like {@link #idOf(String)}, under version 3, where a caller registers with its client id if that is free. */
     long idOf(String caller, long clientId) {
         Trader known = byCaller.get(caller);
         if (known != null) {
@@ -52,10 +58,7 @@ final class Traders {
     }
 
     void register(long id, String caller) {
-        long digest = Digest64.append(Digest64.append(digest(), id), caller.length());
-        for (int i = 0; i < caller.length(); i++) {
-            digest = Digest64.append(digest, caller.charAt(i));
-        }
+        long digest = CallerName.appendTo(Digest64.append(digest(), id), caller);
         Trader trader = new Trader(id, caller, digest);
         byRegistration.add(trader);
         byId.add(-1 - search(id), trader);
@@ -79,25 +82,19 @@ final class Traders {
         out.writeInt(count());
         for (Trader trader : byRegistration) {
             out.writeLong(trader.id());
-            out.writeByte(trader.caller().length());
-            out.writeChars(trader.caller());
+            CallerName.write(out, trader.caller());
         }
     }
 
     /** Registers the traders of a snapshot. */
-    void read(DataInputStream in) throws IOException {
+    void read(DataInputStream in, boolean hasNegativeIds) throws IOException {
         int count = in.readInt();
         SnapshotInput.check(count >= 0 && count <= Limits.MAX_TRADERS, "traders", count);
         for (int i = 0; i < count; i++) {
             long id = in.readLong();
-            int length = in.readUnsignedByte();
-            SnapshotInput.check(length >= 1 && length <= Limits.MAX_CALLER_CHARS, "length of caller", length);
-            StringBuilder name = new StringBuilder();
-            while (name.length() < length) {
-                name.append(in.readChar());
-            }
-            String caller = name.toString();
-            SnapshotInput.check(id >= 0 && search(id) < 0 && !contains(caller), "trader", id);
+            String caller = CallerName.read(in);
+            boolean isPossible = id >= 0 || hasNegativeIds && id == -1 - i;
+            SnapshotInput.check(isPossible && search(id) < 0 && !contains(caller), "trader", id);
             register(id, caller);
         }
     }

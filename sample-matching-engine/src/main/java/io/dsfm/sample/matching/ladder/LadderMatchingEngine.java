@@ -60,6 +60,7 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
                 case SET_STATE -> setState(nowNanos);
                 case REPLACE -> orderEntry.replace(clientId, nowNanos);
                 case MASS_CANCEL -> cancellations.massCancel(clientId);
+                default -> RejectCode.UNKNOWN_CODE;
             };
         }
         if (code != RejectCode.NONE) {

@@ -153,6 +153,7 @@ public final class NaiveMatchingEngine implements StateMachine {
                         case OWN -> RejectCode.NONE;
                         case OWN_IN_SYMBOL, ALL_IN_SYMBOL -> checkSymbol();
                     };
+                default -> RejectCode.UNKNOWN_CODE;
             };
         }
 
