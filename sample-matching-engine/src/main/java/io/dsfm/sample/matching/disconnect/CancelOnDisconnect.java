@@ -1,5 +1,7 @@
 package io.dsfm.sample.matching.disconnect;
 
+import io.dsfm.sample.matching.MatchingApplication;
+import io.dsfm.sample.matching.domain.Venue;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
@@ -28,6 +30,9 @@ final class CancelOnDisconnect implements StateMachine {
     private final StateMachine engine;
     private final TreeMap<Long, Watch> byTimer = new TreeMap<>();
     private final Map<Recipient, Watch> byTrader = new HashMap<>();
+    private int version = MatchingApplication.SPECIFICATION_VERSION;
+    /** The sum of the watches' digests, which one input changes in constant time. */
+    private long watchesDigest;
 
     CancelOnDisconnect(StateMachine engine) {
         this.engine = engine;
@@ -56,7 +61,7 @@ final class CancelOnDisconnect implements StateMachine {
             }
             return Heartbeat.Status.STOPPED;
         }
-        // The engine's own timer ids are above Integer.MIN_VALUE.
+        // The engine's own timer ids are not below Integer.MIN_VALUE.
         long timerId = known == null ? Integer.MIN_VALUE - context.sequence() : known.timerId();
         Watch watch = new Watch(timerId, context.caller(), context.clientId(), intervalMillis, 0);
         put(watch);
@@ -77,7 +82,7 @@ final class CancelOnDisconnect implements StateMachine {
             outputs.scheduleTimer(timerId, context.timestampNanos() + watch.intervalNanos());
             return;
         }
-        boolean hasMoreOrders = TimerCancel.execute(engine, watch, context, outputs);
+        boolean hasMoreOrders = TimerCancel.execute(engine, watch, context, version, outputs);
         if (hasMoreOrders) {
             outputs.scheduleTimer(timerId, context.timestampNanos());
         } else {
@@ -86,12 +91,14 @@ final class CancelOnDisconnect implements StateMachine {
     }
 
     private void put(Watch watch) {
-        byTimer.put(watch.timerId(), watch);
+        Watch replaced = byTimer.put(watch.timerId(), watch);
+        watchesDigest += watch.digest() - (replaced == null ? 0 : replaced.digest());
         byTrader.put(watch.trader(), watch);
     }
 
     private void remove(Watch watch) {
         byTimer.remove(watch.timerId());
+        watchesDigest -= watch.digest();
         byTrader.remove(watch.trader());
     }
 
@@ -103,6 +110,12 @@ final class CancelOnDisconnect implements StateMachine {
     @Override
     public byte[] query(String caller, ByteBuffer query) {
         return engine.query(caller, query);
+    }
+
+    @Override
+    public void onActiveVersion(int activeVersion) {
+        version = activeVersion;
+        engine.onActiveVersion(activeVersion);
     }
 
     @Override
@@ -119,6 +132,7 @@ final class CancelOnDisconnect implements StateMachine {
     public void restoreSnapshot(InputStream in) throws IOException {
         byTimer.clear();
         byTrader.clear();
+        watchesDigest = 0;
         DataInputStream data = new DataInputStream(in);
         for (int left = data.readInt(); left > 0; left--) {
             put(Watch.read(data));
@@ -129,6 +143,10 @@ final class CancelOnDisconnect implements StateMachine {
     @Override
     public long digest() {
         long digest = engine.digest();
+        if (version >= Venue.OPERATORS_VERSION) {
+            return Digest64.append(digest, watchesDigest);
+        }
+        // Version 3 chains the watches, so its digest takes time for each.
         for (Watch watch : byTimer.values()) {
             digest = Digest64.append(digest, watch.digest());
         }

@@ -1,6 +1,5 @@
 package io.dsfm.sample.matching.disconnect;
 
-import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.sample.matching.domain.CancelScope;
 import io.dsfm.sample.matching.domain.MassCancel;
 import io.dsfm.sample.matching.domain.Reply;
@@ -24,15 +23,15 @@ final class TimerCancel implements Outputs {
         this.outputs = outputs;
     }
 
-    /** Returns whether the trader has more orders than one input may cancel. */
-    static boolean execute(StateMachine engine, Watch watch, InputContext timer, Outputs outputs) {
+    /** Returns whether the trader has more orders than one input may cancel, which happens only in version 3. */
+    static boolean execute(StateMachine engine, Watch watch, InputContext timer, int version, Outputs outputs) {
         Context context = new Context(
                 timer.index(),
                 timer.sequence(),
                 timer.timestampNanos(),
                 watch.clientId(),
                 watch.caller(),
-                MatchingApplication.SPECIFICATION_VERSION);
+                version);
         TimerCancel cancel = new TimerCancel(outputs);
         engine.execute(
                 context, ByteBuffer.wrap(new MassCancel(CancelScope.OWN, MassCancel.NO_SYMBOL).encode()), cancel);
@@ -52,6 +51,11 @@ final class TimerCancel implements Outputs {
     @Override
     public void event(Audience audience, int type, byte[] bytes, int offset, int length) {
         outputs.event(audience, type, bytes, offset, length);
+    }
+
+    @Override
+    public int remainingBytes() {
+        return outputs.remainingBytes();
     }
 
     @Override

@@ -53,7 +53,11 @@ final class Book {
     }
 
     int orders() {
-        return bids.orders() + asks.orders() + waitingBuys.orders() + waitingSells.orders();
+        return bids.orders() + asks.orders() + waitingOrders();
+    }
+
+    int waitingOrders() {
+        return waitingBuys.orders() + waitingSells.orders();
     }
 
     /** Up to {@code max} orders, in canonical order. */

@@ -1,6 +1,7 @@
 package io.dsfm.sample.matching.tree;
 
 import io.dsfm.sample.matching.domain.CommandDecoder;
+import io.dsfm.sample.matching.domain.CommandType;
 import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.NewOrder;
 import io.dsfm.sample.matching.domain.OrderKey;
@@ -8,11 +9,18 @@ import io.dsfm.sample.matching.domain.OrderType;
 import io.dsfm.sample.matching.domain.RejectCode;
 import io.dsfm.sample.matching.domain.Side;
 import io.dsfm.sample.matching.domain.SymbolState;
+import io.dsfm.sample.matching.domain.Venue;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Validates commands against the state, in the order of the specification. Never changes the state. */
-record Checks(CommandDecoder command, Map<Integer, Book> books, Orders orders, Matcher matcher, int maxRestingOrders) {
+record Checks(
+        CommandDecoder command,
+        Map<Integer, Book> books,
+        Orders orders,
+        Matcher matcher,
+        Venue venue,
+        int maxRestingOrders) {
 
     RejectCode addSymbol() {
         if (books.containsKey(command.symbolId())) {
@@ -42,7 +50,7 @@ record Checks(CommandDecoder command, Map<Integer, Book> books, Orders orders, M
         if (!book.isOpen()) {
             return notOpen(book);
         }
-        if (orders.find(key) != null) {
+        if (orders.find(key) != null || venue.isUnreported(key.clientId(), key.orderId())) {
             return RejectCode.DUPLICATE_ORDER_ID;
         }
         RejectCode prices = prices(book, command.priceTicks(), command.stopPriceTicks());
@@ -52,7 +60,7 @@ record Checks(CommandDecoder command, Map<Integer, Book> books, Orders orders, M
         if (command.deadlineNanos() != NewOrder.NO_DEADLINE && command.deadlineNanos() <= nowNanos) {
             return RejectCode.DEADLINE_PASSED;
         }
-        if (command.timeInForce().mayRest() && orders.count() >= maxRestingOrders) {
+        if (command.timeInForce().mayRest() && orders.count() + venue.unreportedOrders() >= maxRestingOrders) {
             return RejectCode.TOO_MANY_ORDERS;
         }
         if (couldOverflow()) {
@@ -62,7 +70,8 @@ record Checks(CommandDecoder command, Map<Integer, Book> books, Orders orders, M
         return isPostOnly && wouldTrade(book, command.side()) ? RejectCode.WOULD_TRADE : RejectCode.NONE;
     }
 
-    RejectCode replace(@Nullable Order order, long nowNanos) {
+    /** The checks of a replace that do not depend on the new price and quantity. */
+    RejectCode replaceable(@Nullable Order order, long nowNanos) {
         if (order == null) {
             return RejectCode.UNKNOWN_ORDER;
         }
@@ -76,9 +85,12 @@ record Checks(CommandDecoder command, Map<Integer, Book> books, Orders orders, M
         if (order.isExpired(nowNanos)) {
             return RejectCode.DEADLINE_PASSED;
         }
-        if (keepsPlace(order)) {
-            return RejectCode.NONE;
-        }
+        return isByTotal() && !order.knowsFilled() ? RejectCode.FILLED_UNKNOWN : RejectCode.NONE;
+    }
+
+    /** The checks of a replace that loses its priority. */
+    RejectCode replacement(Order order) {
+        Book book = order.book;
         RejectCode prices = prices(book, command.priceTicks(), NewOrder.NO_PRICE);
         if (prices != RejectCode.NONE) {
             return prices;
@@ -91,7 +103,12 @@ record Checks(CommandDecoder command, Map<Integer, Book> books, Orders orders, M
 
     /** Whether the replaced order keeps its time priority. */
     boolean keepsPlace(Order order) {
-        return command.priceTicks() == order.priceTicks && command.quantityLots() < order.leftLots;
+        long mostLots = isByTotal() ? order.leftLots : order.leftLots - 1;
+        return command.priceTicks() == order.priceTicks && command.quantityLots() <= mostLots;
+    }
+
+    private boolean isByTotal() {
+        return command.type() == CommandType.REPLACE_TOTAL;
     }
 
     private static RejectCode notOpen(Book book) {

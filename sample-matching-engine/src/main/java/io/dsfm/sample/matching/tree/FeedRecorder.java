@@ -15,10 +15,24 @@ final class FeedRecorder {
 
     /** Call before an order is added to, changed in or removed from its book. */
     void beforeChange(Order order) {
-        Book book = order.book;
-        if (book.terms.feed() != Feed.NONE && !order.isWaiting()) {
-            changes.computeIfAbsent(book.symbolId, id -> new Before(book)).level(order.side, order.priceTicks);
+        if (isInFeed(order)) {
+            before(order.book).level(order.side, order.priceTicks);
         }
+    }
+
+    /** Like {@link #beforeChange}, for a change that only the top of the book shows for now. */
+    void beforeUnreportedChange(Order order) {
+        if (isInFeed(order)) {
+            before(order.book);
+        }
+    }
+
+    private static boolean isInFeed(Order order) {
+        return order.book.terms.feed() != Feed.NONE && !order.isWaiting();
+    }
+
+    private Before before(Book book) {
+        return changes.computeIfAbsent(book.symbolId, id -> new Before(book));
     }
 
     void forget() {

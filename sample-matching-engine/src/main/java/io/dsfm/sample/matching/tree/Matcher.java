@@ -6,7 +6,11 @@ import io.dsfm.sample.matching.domain.ResultPublisher;
 import io.dsfm.sample.matching.domain.SelfTrade;
 import io.dsfm.sample.matching.domain.StateDigest;
 import io.dsfm.sample.matching.domain.TimeInForce;
+import io.dsfm.sample.matching.domain.Venue;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +21,7 @@ final class Matcher {
     private final Orders orders;
     private final StateDigest digest;
     private final ResultPublisher results;
+    private final Venue venue;
 
     long trades;
     long tradedLots;
@@ -28,10 +33,11 @@ final class Matcher {
     private long filledLots;
     private long restingLots;
 
-    Matcher(Orders orders, StateDigest digest, ResultPublisher results) {
+    Matcher(Orders orders, StateDigest digest, ResultPublisher results, Venue venue) {
         this.orders = orders;
         this.digest = digest;
         this.results = results;
+        this.venue = venue;
     }
 
     void begin(long newNowNanos) {
@@ -53,11 +59,14 @@ final class Matcher {
     void match(Order incoming, TimeInForce timeInForce) {
         filledLots = 0;
         restingLots = 0;
-        if (timeInForce == TimeInForce.FOK && !canFillCompletely(incoming)) {
+        Allocation allocation = venue.mergesPeaks() ? new Allocation(incoming, nowNanos, results.maxFills()) : null;
+        boolean isKilled = timeInForce == TimeInForce.FOK
+                && !(allocation == null ? canFillCompletely(incoming) : allocation.isComplete());
+        if (isKilled) {
             cancelRemainder(incoming, CancelReason.FILL_OR_KILL);
             return;
         }
-        CancelReason stopped = trade(incoming);
+        CancelReason stopped = allocation == null ? tradePeakByPeak(incoming) : carryOut(allocation, incoming);
         if (incoming.leftLots == 0) {
             return;
         }
@@ -75,11 +84,31 @@ final class Matcher {
         orders.publishCancelled(incoming, reason, incoming.leftLots, 0);
     }
 
+    /** Makes the trades of an allocation, and returns the reason if a rule stopped it. */
+    private @Nullable CancelReason carryOut(Allocation allocation, Order incoming) {
+        List<Allocation.Visit> replenished = new ArrayList<>();
+        for (Allocation.Visit visit : allocation.visits) {
+            Order maker = visit.maker;
+            if (visit.dropped != null) {
+                orders.cancel(maker, visit.dropped);
+            } else if (visit.replenishes()) {
+                replenished.add(visit);
+                countTrade(maker, incoming, visit.lots, maker.leftLots - visit.lots);
+            } else {
+                tradeWith(maker, incoming, visit.lots);
+            }
+        }
+        replenished.sort(Comparator.comparingLong(Allocation.Visit::lastRound)); // stable, so ties keep their order
+        replenished.forEach(visit -> orders.trade(visit.maker, visit.lots));
+        metInInput += allocation.visits.size();
+        return allocation.stopped();
+    }
+
     /**
-     * Matches until the order is filled or no maker crosses, and returns null. If a rule stops it first, returns the
-     * reason.
+     * The matching of versions 2 and 3. Matches until the order is filled or no maker crosses, and returns null. If a
+     * rule stops it first, returns the reason.
      */
-    private @Nullable CancelReason trade(Order incoming) {
+    private @Nullable CancelReason tradePeakByPeak(Order incoming) {
         Queues makers = incoming.book.side(incoming.side.opposite());
         int met = 0;
         Order maker = makers.first();
@@ -97,7 +126,7 @@ final class Matcher {
             } else if (isOwn && incoming.selfTrade == SelfTrade.CANCEL_OLDEST) {
                 orders.cancel(maker, CancelReason.SELF_TRADE);
             } else {
-                tradeWith(maker, incoming);
+                tradeWith(maker, incoming, Math.min(incoming.leftLots, maker.shownLots));
             }
             met++;
             metInInput++;
@@ -106,23 +135,27 @@ final class Matcher {
         return null;
     }
 
-    private void tradeWith(Order maker, Order incoming) {
+    private void tradeWith(Order maker, Order incoming, long lots) {
+        orders.trade(maker, lots);
+        countTrade(maker, incoming, lots, maker.leftLots);
+    }
+
+    /** Does all of a trade except changing the maker. */
+    private void countTrade(Order maker, Order incoming, long lots, long makerLeftLots) {
         Book book = maker.book;
-        long lots = Math.min(incoming.leftLots, maker.shownLots);
-        incoming.leftLots -= lots;
+        incoming.fill(lots);
         filledLots += lots;
         trades++;
         tradedLots += lots;
         digest.removeSymbol(book.digest());
         book.traded(maker.priceTicks, lots);
         digest.addSymbol(book.digest());
-        orders.trade(maker, lots);
-        results.maker(maker.key.clientId(), maker.key.orderId(), maker.leftLots)
+        results.maker(maker.key.clientId(), maker.key.orderId(), makerLeftLots)
                 .takerLeft(incoming.leftLots)
                 .filled(maker.priceTicks, lots, trades);
     }
 
-    /** Whether {@link #trade} would fill the order completely. Does not change the state. */
+    /** Whether {@link #tradePeakByPeak} would fill the order completely. Does not change the state. */
     private boolean canFillCompletely(Order incoming) {
         long leftLots = incoming.leftLots;
         int met = 0;
@@ -178,7 +211,7 @@ final class Matcher {
     void settle(Book book) {
         int triggered = 0;
         for (Order next = book.nextReached(); next != null; next = book.nextReached()) {
-            if (triggered == Limits.MAX_TRIGGERS_PER_INPUT || metInInput >= results.maxFills()) {
+            if (triggered == Limits.MAX_TRIGGERS_PER_INPUT || metInInput >= results.maxVisitsBeforeTrigger()) {
                 results.scheduleTimer(timerId(book), nowNanos);
                 return;
             }

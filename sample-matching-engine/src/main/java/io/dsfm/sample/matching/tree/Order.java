@@ -1,5 +1,6 @@
 package io.dsfm.sample.matching.tree;
 
+import io.dsfm.sample.matching.domain.Answer;
 import io.dsfm.sample.matching.domain.NewOrder;
 import io.dsfm.sample.matching.domain.OrderFlags;
 import io.dsfm.sample.matching.domain.OrderKey;
@@ -7,6 +8,7 @@ import io.dsfm.sample.matching.domain.OrderType;
 import io.dsfm.sample.matching.domain.SelfTrade;
 import io.dsfm.sample.matching.domain.Side;
 import io.dsfm.sample.matching.domain.StateDigest;
+import io.dsfm.sample.matching.domain.UnreportedOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,8 @@ final class Order {
 
     long leftLots;
     long shownLots;
+    /** {@link Answer.OpenOrder#UNKNOWN_LOTS} if the order was accepted before version 4. */
+    long filledLots = Answer.OpenOrder.UNKNOWN_LOTS;
 
     /** The order's level and its neighbours in the queue, maintained by {@link Level}. */
     @Nullable
@@ -85,11 +89,16 @@ final class Order {
     Order replacement(long newPriceTicks, long quantityLots) {
         Order order = new Order(key, book, side, newPriceTicks, flags(), displayLots, deadlineNanos, timerId);
         order.leftLots = quantityLots;
+        order.filledLots = filledLots;
         return order;
     }
 
     boolean isWaiting() {
         return stopPriceTicks != NewOrder.NO_PRICE;
+    }
+
+    boolean knowsFilled() {
+        return filledLots != Answer.OpenOrder.UNKNOWN_LOTS;
     }
 
     boolean hasDeadline() {
@@ -117,15 +126,29 @@ final class Order {
         shownLots = displayLots == NewOrder.DISPLAY_ALL ? leftLots : Math.min(displayLots, leftLots);
     }
 
+    /** Counts a trade. It does not change the displayed quantity. */
+    void fill(long lots) {
+        leftLots -= lots;
+        if (knowsFilled()) {
+            filledLots += lots;
+        }
+    }
+
     /** Reduces the quantity without a trade, hidden quantity first. */
     void reduce(long lots) {
         leftLots -= lots;
         shownLots = Math.min(shownLots, leftLots);
     }
 
+    UnreportedOrder unreported() {
+        long restedTicks = isWaiting() ? NewOrder.NO_PRICE : priceTicks;
+        return new UnreportedOrder(key, restedTicks, timerId, leftLots, book.symbolId, side);
+    }
+
     long digest() {
         long identity = StateDigest.identity(book.symbolId, side, key.clientId(), key.orderId(), priceTicks, arrival);
         long extension = StateDigest.extension(flags(), stopPriceTicks, displayLots, deadlineNanos, timerId);
-        return StateDigest.order(identity + extension, leftLots, isWaiting() ? 0 : leftLots - shownLots);
+        long hiddenLots = isWaiting() ? 0 : leftLots - shownLots;
+        return StateDigest.order(identity + extension + StateDigest.filled(filledLots), leftLots, hiddenLots);
     }
 }

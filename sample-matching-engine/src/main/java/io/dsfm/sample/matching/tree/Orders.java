@@ -4,6 +4,7 @@ import io.dsfm.sample.matching.domain.CancelReason;
 import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.ResultPublisher;
 import io.dsfm.sample.matching.domain.StateDigest;
+import io.dsfm.sample.matching.domain.UnreportedOrder;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * All open orders. Adding, changing or removing an order also updates its timer, the digest and the market data.
  *
- * <p>Invariants: an order is in the maps, its book's queues and the digest, or in none of them. Only orders with a
+ * <p>Invariants: an order is in the maps, the listings, its book's queues and the digest, or in none of them. Only orders with a
  * deadline are in the timer map.
  */
 final class Orders {
@@ -23,6 +24,7 @@ final class Orders {
     final Map<OrderKey, Order> byKey = new HashMap<>();
 
     final Map<Long, Order> byTimer = new HashMap<>();
+    final Listings listings = new Listings();
     private long placings;
 
     Orders(StateDigest digest, ResultPublisher results, FeedRecorder feed) {
@@ -52,6 +54,7 @@ final class Orders {
     void clear(long newPlacings) {
         byKey.clear();
         byTimer.clear();
+        listings.clear();
         placings = newPlacings;
     }
 
@@ -72,6 +75,7 @@ final class Orders {
         feed.beforeChange(order);
         order.book.queues(order).add(order);
         byKey.put(order.key, order);
+        listings.add(order);
         if (order.hasDeadline()) {
             byTimer.put(order.timerId, order);
         }
@@ -86,11 +90,23 @@ final class Orders {
         }
     }
 
+    /** Removes an order for a mass cancel, and leaves its report, its timer and its level's DEPTH to a later input. */
+    UnreportedOrder removeUnreported(Order order) {
+        feed.beforeUnreportedChange(order);
+        unlink(order);
+        return order.unreported();
+    }
+
     private void remove(Order order) {
         feed.beforeChange(order);
+        unlink(order);
+    }
+
+    private void unlink(Order order) {
         digest.remove(order.digest());
         order.book.queues(order).remove(order);
         byKey.remove(order.key);
+        listings.remove(order);
         if (order.hasDeadline()) {
             byTimer.remove(order.timerId, order);
         }
@@ -108,7 +124,7 @@ final class Orders {
         publishCancelled(order, CancelReason.EXPIRED, order.leftLots, 0);
     }
 
-    /** Reduces an order by less than its remaining quantity. It keeps its priority. */
+    /** Reduces an order by less than its remaining quantity, or by nothing. It keeps its priority. */
     void reduce(Order order, long lots) {
         feed.beforeChange(order);
         digest.remove(order.digest());
@@ -118,25 +134,26 @@ final class Orders {
         digest.add(order.digest());
     }
 
-    /** Applies a fill to a maker, which is then removed, replenished or left in place. */
+    /** Applies a fill to a maker, which is then removed, replenished or left in place. It may span many peaks. */
     void trade(Order maker, long lots) {
         if (lots == maker.leftLots) {
             leave(maker);
-            maker.leftLots = 0;
+            maker.fill(lots);
             return;
         }
         feed.beforeChange(maker);
         digest.remove(maker.digest());
         Queues queues = maker.book.queues(maker);
         if (lots < maker.shownLots) {
-            maker.leftLots -= lots;
+            maker.fill(lots);
             maker.shownLots -= lots;
             queues.changeShown(maker, -lots);
         } else {
             queues.remove(maker);
-            maker.leftLots -= lots;
+            long lotsOfLastPeak = (lots - maker.shownLots) % maker.displayLots;
+            maker.fill(lots);
             maker.arrival = ++placings;
-            maker.show();
+            maker.shownLots = Math.min(maker.displayLots - lotsOfLastPeak, maker.leftLots);
             queues.add(maker);
         }
         digest.add(maker.digest());

@@ -1,14 +1,20 @@
 package io.dsfm.sample.matching.tree;
 
 import io.dsfm.sample.matching.domain.Answer;
+import io.dsfm.sample.matching.domain.BookView;
 import io.dsfm.sample.matching.domain.Counters;
+import io.dsfm.sample.matching.domain.Feed;
 import io.dsfm.sample.matching.domain.Query;
 import io.dsfm.sample.matching.domain.RejectCode;
 import io.dsfm.sample.matching.domain.Report;
+import io.dsfm.sample.matching.domain.Side;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Answers queries. */
-record Queries(Map<Integer, Book> books, Orders orders) {
+/** Answers queries in full. The venue decides what the caller may see. */
+record Queries(Map<Integer, Book> books, Orders orders) implements BookView {
 
     Answer answer(Query query, Counters counters) {
         if (query instanceof Query.Depth depth) {
@@ -52,9 +58,10 @@ record Queries(Map<Integer, Book> books, Orders orders) {
 
     private Answer order(Query.Order query) {
         Order order = orders.find(query.key());
-        if (order == null) {
-            return new Answer.Rejected(query.queryCode(), RejectCode.UNKNOWN_ORDER);
-        }
+        return order == null ? new Answer.Rejected(query.queryCode(), RejectCode.UNKNOWN_ORDER) : describe(order);
+    }
+
+    private static Answer.Order describe(Order order) {
         return new Answer.Order(
                 order.key,
                 order.book.symbolId,
@@ -66,5 +73,31 @@ record Queries(Map<Integer, Book> books, Orders orders) {
                 order.displayLots,
                 order.deadlineNanos,
                 order.flags());
+    }
+
+    @Override
+    public long waitingOrders() {
+        return books.values().stream().mapToLong(Book::waitingOrders).sum();
+    }
+
+    @Override
+    public List<Answer.OpenOrder> openOrders(
+            long traderId, int afterSymbolId, long afterOrderId, int max, boolean includesWaiting) {
+        List<Answer.OpenOrder> listed = new ArrayList<>();
+        for (Order order : orders.listings.after(traderId, afterSymbolId, afterOrderId)) {
+            if (listed.size() == max) {
+                break;
+            }
+            if (includesWaiting || !order.isWaiting()) {
+                listed.add(new Answer.OpenOrder(describe(order), order.filledLots));
+            }
+        }
+        return listed;
+    }
+
+    @Override
+    public Answer.@Nullable Level levelInFeed(int symbolId, Side side, long priceTicks) {
+        Book book = books.get(symbolId);
+        return book != null && book.terms.feed() == Feed.DEPTH ? book.side(side).summary(priceTicks) : null;
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,13 +68,20 @@ final class Queues {
 
     /** Up to {@code max} orders, in canonical order. */
     List<Order> inOrder(int max) {
+        return inOrder(max, order -> true);
+    }
+
+    /** Up to {@code max} of the wanted orders, in canonical order. */
+    List<Order> inOrder(int max, Predicate<Order> isWanted) {
         List<Order> inOrder = new ArrayList<>();
         for (Level level : levels.values()) {
             for (Order order = level.first(); order != null; order = order.behind) {
                 if (inOrder.size() == max) {
                     return inOrder;
                 }
-                inOrder.add(order);
+                if (isWanted.test(order)) {
+                    inOrder.add(order);
+                }
             }
         }
         return inOrder;

@@ -23,6 +23,7 @@ final class Snapshots {
                         isRestingIceberg ? order.shownLots : 0,
                         order.deadlineNanos,
                         order.timerId);
+                writer.filled(order.filledLots);
                 writer.order(
                         order.key.clientId(), order.key.orderId(), order.priceTicks, order.leftLots, order.arrival);
             }
@@ -56,6 +57,7 @@ final class Snapshots {
         order.stopPriceTicks = reader.stopPriceTicks();
         order.arrival = reader.arrival();
         order.leftLots = reader.leftLots();
+        order.filledLots = reader.filledLots();
         boolean showsAll = order.displayLots == 0 && !order.isWaiting();
         order.shownLots = showsAll ? order.leftLots : reader.shownLots();
         return order;

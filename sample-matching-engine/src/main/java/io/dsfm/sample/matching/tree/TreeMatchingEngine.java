@@ -5,6 +5,7 @@ import io.dsfm.sample.matching.domain.Cancel;
 import io.dsfm.sample.matching.domain.CancelReason;
 import io.dsfm.sample.matching.domain.CancelScope;
 import io.dsfm.sample.matching.domain.CommandDecoder;
+import io.dsfm.sample.matching.domain.CommandType;
 import io.dsfm.sample.matching.domain.Counters;
 import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.NewOrder;
@@ -27,8 +28,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.Collection;
-import java.util.List;
 import java.util.TreeMap;
 
 /**
@@ -46,7 +45,9 @@ final class TreeMatchingEngine implements StateMachine {
     private final FeedRecorder feed = new FeedRecorder();
     final TreeMap<Integer, Book> books = new TreeMap<>();
     final Orders orders = new Orders(digest, results, feed);
-    private final Matcher matcher = new Matcher(orders, digest, results);
+    private final Matcher matcher = new Matcher(orders, digest, results, venue);
+    private final MassCancels massCancels = new MassCancels(command, books, orders, venue, results);
+    private final Queries queries = new Queries(books, orders);
     private final Checks checks;
     private long acceptedOrders;
 
@@ -57,25 +58,28 @@ final class TreeMatchingEngine implements StateMachine {
     /** Creates an engine with a lower order limit than the specification's, for tests. */
     TreeMatchingEngine(int maxRestingOrders) {
         this.maxRestingOrders = maxRestingOrders;
-        this.checks = new Checks(command, books, orders, matcher, maxRestingOrders);
+        this.checks = new Checks(command, books, orders, matcher, venue, maxRestingOrders);
     }
 
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-        RejectCode garbled = command.decode(input);
+        RejectCode garbled = command.decode(input, venue.version());
         long traderId = results.begin(context, outputs);
         matcher.begin(context.timestampNanos());
-        if (rejects(garbled) || rejects(venue.checkSender(context, command.type()))) {
+        if (rejects(garbled) || rejects(venue.checkCommand(context, command))) {
             return;
         }
         switch (command.type()) {
             case ADD_SYMBOL -> addSymbol();
             case NEW_ORDER -> newOrder(traderId, context);
-            case CANCEL -> cancel(traderId);
+            case CANCEL -> cancel(traderId, CancelReason.CLIENT);
             case CONFIGURE -> configure();
             case SET_STATE -> setState(context);
-            case REPLACE -> replace(traderId, context);
-            case MASS_CANCEL -> massCancel(traderId);
+            case REPLACE, REPLACE_TOTAL -> replace(traderId, context);
+            case MASS_CANCEL -> massCancel(traderId, context);
+            case CANCEL_FOR -> cancel(command.ownerId(), CancelReason.OPERATOR);
+            case MASS_CANCEL_FOR -> massCancel(command.ownerId(), context);
+            case ADD_OPERATOR, REMOVE_OPERATOR -> setOperator();
         }
     }
 
@@ -112,6 +116,7 @@ final class TreeMatchingEngine implements StateMachine {
         results.accepted();
         Book book = books.get(command.symbolId());
         Order order = new Order(key, book, (NewOrder) command.toCommand(), acceptedOrders);
+        order.filledLots = venue.initialFilledLots();
         if (order.isWaiting() && !book.isReached(order)) {
             orders.enter(order);
             matcher.settle(book);
@@ -139,8 +144,8 @@ final class TreeMatchingEngine implements StateMachine {
         results.reply(book.symbolId, filledLots, restingLots, cancelledLots);
     }
 
-    private void cancel(long traderId) {
-        Order order = orders.find(new OrderKey(traderId, command.orderId()));
+    private void cancel(long ownerId, CancelReason reason) {
+        Order order = orders.find(new OrderKey(ownerId, command.orderId()));
         if (order == null) {
             results.rejected(RejectCode.UNKNOWN_ORDER);
             return;
@@ -148,25 +153,36 @@ final class TreeMatchingEngine implements StateMachine {
         boolean all = command.quantityLots() == Cancel.ALL || command.quantityLots() >= order.leftLots;
         long lots = all ? order.leftLots : command.quantityLots();
         if (all) {
-            orders.cancel(order, CancelReason.CLIENT);
+            orders.cancel(order, reason);
         } else {
             orders.reduce(order, lots);
-            orders.publishCancelled(order, CancelReason.CLIENT, lots, order.leftLots);
+            orders.publishCancelled(order, reason, lots, order.leftLots);
         }
         reply(order.book, 0, all ? 0 : order.leftLots, lots);
     }
 
     private void replace(long traderId, InputContext context) {
         Order order = orders.find(new OrderKey(traderId, command.orderId()));
-        if (rejects(checks.replace(order, context.timestampNanos())) || order == null) {
+        if (rejects(checks.replaceable(order, context.timestampNanos())) || order == null) {
             return;
         }
         Book book = order.book;
+        if (command.type() == CommandType.REPLACE_TOTAL) {
+            command.subtractFilled(order.filledLots);
+        }
+        if (command.quantityLots() <= 0) {
+            orders.cancel(order, CancelReason.TOTAL_FILLED);
+            reply(book, 0, 0, order.leftLots);
+            return;
+        }
         if (checks.keepsPlace(order)) {
             orders.reduce(order, order.leftLots - command.quantityLots());
             results.replaced(book.symbolId, order.side, true);
             matcher.settle(book);
             reply(book, 0, command.quantityLots(), 0);
+            return;
+        }
+        if (rejects(checks.replacement(order))) {
             return;
         }
         orders.leave(order);
@@ -176,27 +192,22 @@ final class TreeMatchingEngine implements StateMachine {
         settleAndReply(book);
     }
 
-    private void massCancel(long traderId) {
+    private void massCancel(long ownerId, InputContext context) {
         boolean isOneSymbol = command.scope() != CancelScope.OWN;
         if (rejects(isOneSymbol ? checks.knownSymbol() : RejectCode.NONE)) {
             return;
         }
-        Collection<Book> booksInScope = isOneSymbol ? List.of(books.get(command.symbolId())) : books.values();
-        boolean isAllClients = command.scope() == CancelScope.ALL_IN_SYMBOL;
-        List<Order> inScope = booksInScope.stream()
-                .flatMap(book -> book.inOrder(book.orders()).stream())
-                .filter(order -> isAllClients || order.key.clientId() == traderId)
-                .limit(results.maxCancels() + 1) // one more shows that orders remain
-                .toList();
-        int cancelled = cancelFirst(inScope, CancelReason.MASS_CANCEL);
+        MassCancels.Outcome outcome = massCancels.execute(ownerId, context.timestampNanos());
         feed.publish(results);
-        results.reply(command.symbolId(), 0, inScope.size() > cancelled ? 1 : 0, cancelled);
+        results.reply(command.symbolId(), 0, outcome.hasMore() ? 1 : 0, outcome.cancelledOrders());
     }
 
-    private int cancelFirst(List<Order> inScope, CancelReason reason) {
-        int count = Math.min(inScope.size(), results.maxCancels());
-        inScope.subList(0, count).forEach(order -> orders.cancel(order, reason));
-        return count;
+    private void setOperator() {
+        if (rejects(venue.trySetOperator(command))) {
+            return;
+        }
+        results.operatorSet();
+        results.reply(0, 0, 0, 0);
     }
 
     private void configure() {
@@ -242,7 +253,7 @@ final class TreeMatchingEngine implements StateMachine {
         if (book.terms.state() != SymbolState.CLOSED) {
             return 0;
         }
-        int cancelled = cancelFirst(book.inOrder(results.maxCancels()), CancelReason.SYMBOL_CLOSED);
+        int cancelled = massCancels.cancelFirst(book.inOrder(results.maxCancels()), CancelReason.SYMBOL_CLOSED);
         if (book.orders() > 0) {
             results.scheduleTimer(Matcher.timerId(book), nowNanos);
         }
@@ -260,6 +271,8 @@ final class TreeMatchingEngine implements StateMachine {
             orders.expire(order);
         } else if (book != null) {
             resume(book, context.timestampNanos());
+        } else if (timerId == Venue.REPORTING_TIMER_ID) {
+            results.reportingStep(queries, context.timestampNanos());
         }
         feed.publish(results);
         results.endTimer();
@@ -272,8 +285,8 @@ final class TreeMatchingEngine implements StateMachine {
 
     @Override
     public byte[] query(String caller, ByteBuffer bytes) {
-        Query query = Query.decode(bytes);
-        return venue.answer(caller, query, new Queries(books, orders).answer(query, counters()))
+        Query query = Query.decode(bytes, venue.version());
+        return venue.answer(caller, query, queries.answer(query, counters()), queries)
                 .encode();
     }
 
@@ -291,7 +304,7 @@ final class TreeMatchingEngine implements StateMachine {
     public void writeSnapshot(OutputStream out) throws IOException {
         venue.writeSnapshot(out);
         SnapshotWriter writer = new SnapshotWriter(out);
-        writer.header(Venue.BOOKS_VERSION, counters());
+        writer.header(venue.booksFormat(), counters());
         for (Book book : books.values()) {
             Snapshots.write(book, writer);
         }
@@ -302,7 +315,7 @@ final class TreeMatchingEngine implements StateMachine {
     public void restoreSnapshot(InputStream in) throws IOException {
         venue.restoreSnapshot(in);
         SnapshotReader reader = new SnapshotReader(in);
-        Counters counters = reader.header(Venue.BOOKS_VERSION, maxRestingOrders);
+        Counters counters = reader.header(venue.booksFormat(), maxRestingOrders);
         books.clear();
         digest.clear();
         orders.clear(counters.placings());

@@ -9,6 +9,7 @@ import io.dsfm.sample.matching.domain.StateDigest;
 import io.dsfm.sample.matching.domain.Statistics;
 import io.dsfm.sample.matching.domain.SymbolTerms;
 import io.dsfm.sample.matching.domain.TimeInForce;
+import io.dsfm.sample.matching.domain.Venue;
 import io.dsfm.sample.matching.harness.BareBook;
 import io.dsfm.statemachine.Outputs;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +22,11 @@ public final class BareTree implements BareBook {
 
     private static final long CLIENT_ID = 1;
 
-    private final ResultPublisher results = new ResultPublisher(new CommandDecoder());
+    private final Venue venue = new Venue(Venue.BOOKS_VERSION);
+    private final ResultPublisher results = new ResultPublisher(new CommandDecoder(), venue);
     private final StateDigest digest = new StateDigest();
     private final Orders orders = new Orders(digest, results, new FeedRecorder());
-    private final Matcher matcher = new Matcher(orders, digest, results);
+    private final Matcher matcher = new Matcher(orders, digest, results, venue);
     private final Book book = new Book(1, "S", SymbolTerms.INITIAL, Statistics.NONE);
     private final Outputs outputs;
 
