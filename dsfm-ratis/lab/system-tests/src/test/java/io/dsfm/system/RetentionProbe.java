@@ -63,8 +63,8 @@ final class RetentionProbe {
             try (GroupClient client = GroupClient.connect(
                     cluster.clientOptions(shard).clientId(clientId).build())) {
                 assertThat(client.ready().join())
-                        .as("requests that the probe's session remembers")
-                        .isZero();
+                        .as("the last request number of the probe's expired session")
+                        .isEqualTo(1);
                 return true;
             } catch (CompletionException e) {
                 return false;

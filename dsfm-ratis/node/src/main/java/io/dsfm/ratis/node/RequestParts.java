@@ -3,6 +3,7 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.config.Idempotency;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.base.key.KeyUsage;
+import io.dsfm.ratis.core.base.log.Eras;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.core.base.log.KeyFormat;
 import io.dsfm.ratis.core.base.log.KeyLimits;
@@ -99,7 +100,7 @@ final class RequestParts {
                 || execution.release().problem() != null);
         inputPath.inlineCheckpointsWhile(features::supportsInlineCheckpoints);
         inputPath.recordDowntime(
-                features::supportsDowntime,
+                () -> features.supportsDowntime(Eras.differ(view.progress().term(), log.term())),
                 () -> group.leadership().acceptsRequests()
                         && group.peers().heapNotices.shortage() == null
                         && !storage.disk().isBlocked());

@@ -367,7 +367,7 @@ class FileLoadTest {
         }
     }
 
-    /** Has the effect of expiry, because the group remembers only two closed sessions. */
+    /** Has the effect of expiry, because the group keeps only two closed sessions. The request number survives. */
     private void evictSession() throws IOException {
         for (long id : List.of(checkpoint().get("clientId").asLong(), 1L, 2L)) {
             try (var client = GroupClient.connect(node.clientOptions()

@@ -25,6 +25,7 @@ final class SimClient {
     private static final int REQUESTS = 32;
     private static final int WINDOW = 5;
     private static final int IDLE_TICKS_MAX = 14;
+    private static final int DOWNTIME_INTERVAL = 5;
 
     private final long clientId;
     private final Simulation simulation;
@@ -105,6 +106,9 @@ final class SimClient {
         }
         if (inputs.isEmpty()) {
             return true;
+        }
+        if (next % DOWNTIME_INTERVAL == 0) {
+            inputs.add(new Input.Downtime(next)); // rollbacks, snapshots and digests must cover it
         }
         if (!simulation.isLost() && !node.submit(inputs, bytes.toByteArray())) {
             return false;

@@ -164,8 +164,17 @@ public final class GroupFeatures {
         used.calls().set(true);
     }
 
-    public boolean supportsDowntime() {
-        return downtime.isSupported();
+    /**
+     * Whether downtime may be written.
+     *
+     * @param isJustRestored the first entry after a restore ends an outage, and cannot wait for a member that has yet to start
+     */
+    public boolean supportsDowntime(boolean isJustRestored) {
+        return downtime.isSupported() || (isJustRestored && others.get().stream().noneMatch(this::lacksDowntime));
+    }
+
+    private boolean lacksDowntime(String node) {
+        return network.featureLevel(node).isPresent() && !downtime.supports(node);
     }
 
     public boolean supportsLoggedLimits() {
