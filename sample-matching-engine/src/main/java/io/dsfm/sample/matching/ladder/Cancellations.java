@@ -7,7 +7,7 @@ import io.dsfm.sample.matching.domain.CommandDecoder;
 import io.dsfm.sample.matching.domain.RejectCode;
 import io.dsfm.sample.matching.domain.ResultPublisher;
 
-/** Executes cancels, mass cancels and the closing of symbols. */
+/** Executes cancels, and those that work in batches: the closing of symbols, and mass cancels before version 4. */
 final class Cancellations {
 
     private final State state;
@@ -31,7 +31,7 @@ final class Cancellations {
         this.effects = effects;
     }
 
-    RejectCode cancel(long clientId) {
+    RejectCode cancel(long clientId, CancelReason why) {
         Orders orders = state.orders;
         OrderRecords records = state.records;
         int order = orders.find(clientId, command.orderId());
@@ -45,11 +45,11 @@ final class Cancellations {
         }
         long leftLots = records.leftLots(order) - takenLots;
         if (leftLots == 0) {
-            effects.cancelWhole(order, CancelReason.CLIENT);
+            effects.cancelWhole(order, why);
         } else {
             orders.change(order, leftLots, Math.min(records.shownLots(order), leftLots));
             results.order(clientId, command.orderId(), ladder.symbolId(), ladder.side())
-                    .cancelled(CancelReason.CLIENT, takenLots, leftLots);
+                    .cancelled(why, takenLots, leftLots);
         }
         effects.reply(ladder.symbolId(), 0, leftLots, takenLots);
         return RejectCode.NONE;

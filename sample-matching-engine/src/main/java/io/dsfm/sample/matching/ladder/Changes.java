@@ -6,7 +6,7 @@ import java.util.Arrays;
 
 /**
  * Computes the market data of one input. It records the previous state of each touched price level and top of book, in
- * publication order, and publishes the differences at the end. The arrays stay small because one input affects a
+ * publication order, and publishes the differences at the end. The arrays stay small because one input reports a
  * bounded number of orders.
  *
  * <p>Threading: one thread.
@@ -25,6 +25,7 @@ final class Changes {
     /* The touched books, by ascending symbol. Each has four words: bid price, bid lots, ask price, ask lots. */
     private static final int TOP_WORDS = 4;
     private int[] symbols = new int[8];
+    private PriceLadder[] bidLadders = new PriceLadder[8];
     private long[] tops = new long[8 * TOP_WORDS];
     private int books;
 
@@ -56,7 +57,7 @@ final class Changes {
                 high = middle;
             }
         }
-        beforeBook(ladder);
+        beforeTop(ladder);
         if (touched == keys.length) {
             growLevels();
         }
@@ -82,7 +83,11 @@ final class Changes {
                 : ladder.side().compareTo(other.side());
     }
 
-    private void beforeBook(PriceLadder ladder) {
+    /** Records the top of a book before one of its ladders changes. */
+    void beforeTop(PriceLadder ladder) {
+        if (ladder.feed() == Feed.NONE) {
+            return;
+        }
         int found = Arrays.binarySearch(symbols, 0, books, ladder.symbolId());
         if (found >= 0) {
             return;
@@ -90,13 +95,16 @@ final class Changes {
         int at = -1 - found;
         if (books == symbols.length) {
             symbols = Arrays.copyOf(symbols, books * 2);
+            bidLadders = Arrays.copyOf(bidLadders, books * 2);
             tops = Arrays.copyOf(tops, books * 2 * TOP_WORDS);
         }
         System.arraycopy(symbols, at, symbols, at + 1, books - at);
+        System.arraycopy(bidLadders, at, bidLadders, at + 1, books - at);
         System.arraycopy(tops, at * TOP_WORDS, tops, (at + 1) * TOP_WORDS, (books - at) * TOP_WORDS);
         symbols[at] = ladder.symbolId();
         PriceLadder bids = bids(ladder);
         PriceLadder asks = levels.ladder(bids.ordinal() + 1);
+        bidLadders[at] = bids;
         tops[at * TOP_WORDS] = bestTicks(bids);
         tops[at * TOP_WORDS + 1] = bestLots(bids);
         tops[at * TOP_WORDS + 2] = bestTicks(asks);
@@ -114,12 +122,12 @@ final class Changes {
 
     /** Publishes the differences and resets. */
     void publish(ResultPublisher results) {
-        if (touched == 0) {
+        if (books == 0) {
             return;
         }
         int position = 0;
         for (int book = 0; book < books; book++) {
-            PriceLadder bids = bids(ladders[position]);
+            PriceLadder bids = bidLadders[book];
             while (position < touched && ladders[position].symbolId() == symbols[book]) {
                 if (ladders[position].feed() == Feed.DEPTH) {
                     publishLevel(results, position);

@@ -1,5 +1,6 @@
 package io.dsfm.sample.matching.ladder;
 
+import io.dsfm.sample.matching.domain.Answer.OpenOrder;
 import io.dsfm.sample.matching.domain.CommandDecoder;
 import io.dsfm.sample.matching.domain.OrderFlags;
 import io.dsfm.sample.matching.domain.OrderType;
@@ -26,6 +27,9 @@ final class Incoming {
     /** The displayed quantity of an iceberg order; undefined for other orders. */
     long shownLots;
 
+    /** What the order has traded since it was accepted; {@link OpenOrder#UNKNOWN_LOTS} if that is unknown. */
+    long totalFilledLots;
+
     long arrival;
     /** 0 unless this is an untriggered stop order. */
     long stopPriceTicks;
@@ -43,7 +47,7 @@ final class Incoming {
     long restingLots;
     long cancelledLots;
 
-    void loadNew(CommandDecoder command, long sender, long number) {
+    void loadNew(CommandDecoder command, long sender, long number, long initialFilledLots) {
         clientId = sender;
         orderId = command.orderId();
         side = command.side();
@@ -51,6 +55,7 @@ final class Incoming {
         flags = OrderFlags.of(selfTrade, command.orderType() == OrderType.POST_ONLY);
         priceTicks = command.priceTicks();
         leftLots = command.quantityLots();
+        totalFilledLots = initialFilledLots;
         stopPriceTicks = command.stopPriceTicks();
         displayLots = command.displayLots();
         deadlineNanos = command.deadlineNanos();
@@ -68,11 +73,23 @@ final class Incoming {
         priceTicks = reader.priceTicks();
         leftLots = reader.leftLots();
         shownLots = reader.shownLots();
+        totalFilledLots = reader.filledLots();
         arrival = reader.arrival();
         stopPriceTicks = reader.stopPriceTicks();
         displayLots = reader.displayLots();
         deadlineNanos = reader.deadlineNanos();
         timerId = reader.timerId();
+    }
+
+    void fill(long lots) {
+        leftLots -= lots;
+        filledLots += lots;
+        totalFilledLots = plus(totalFilledLots, lots);
+    }
+
+    /** Adds a trade to a filled quantity. An unknown quantity stays unknown. */
+    static long plus(long filledLots, long lots) {
+        return filledLots == OpenOrder.UNKNOWN_LOTS ? filledLots : filledLots + lots;
     }
 
     /** Prepares a replaced or triggered order for matching, and clears its stop price. */

@@ -6,7 +6,7 @@ import java.util.Arrays;
  * An undo log of all changes since the oldest mark. Nothing is recorded while there is no mark.
  *
  * <p>Each step takes a few words in a ring buffer, and its last word holds the kind of step and the order or symbol. A
- * removed order takes ten words, plus eight for an extension. A symbol's terms and statistics are saved in full, once
+ * removed order takes eleven words, plus nine for an extension. A symbol's terms and statistics are saved in full, once
  * per mark after which they change. The ring doubles when full and never shrinks.
  *
  * <p>Threading: one thread.
@@ -60,10 +60,11 @@ final class Journal {
         }
     }
 
-    void changed(int order, long leftLots, long shownLots) {
+    void changed(int order, long leftLots, long shownLots, long filledLots) {
         if (isOn()) {
             push(leftLots);
             push(shownLots);
+            push(filledLots);
             push(step(CHANGED, order));
         }
     }
@@ -121,8 +122,9 @@ final class Journal {
         switch ((int) (step >>> 32)) {
             case ADDED -> state.orders.undoAddition(subject);
             case CHANGED -> {
+                long filledLots = pop();
                 long shownLots = pop();
-                state.orders.changeLots(subject, pop(), shownLots);
+                state.orders.changeLots(subject, pop(), shownLots, filledLots);
             }
             case REMOVED -> {
                 long key = popWhole();

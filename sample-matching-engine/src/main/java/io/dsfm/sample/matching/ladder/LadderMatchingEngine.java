@@ -1,5 +1,6 @@
 package io.dsfm.sample.matching.ladder;
 
+import io.dsfm.sample.matching.domain.CancelReason;
 import io.dsfm.sample.matching.domain.CommandDecoder;
 import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.Query;
@@ -7,6 +8,7 @@ import io.dsfm.sample.matching.domain.RejectCode;
 import io.dsfm.sample.matching.domain.ResultPublisher;
 import io.dsfm.sample.matching.domain.SymbolState;
 import io.dsfm.sample.matching.domain.SymbolTerms;
+import io.dsfm.sample.matching.domain.Venue;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.Revertible;
@@ -17,8 +19,8 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * A matching engine built on primitive arrays. Once its pools have grown, orders, cancels and timers allocate nothing.
- * It rolls back to a mark by undoing the steps in its journal.
+ * A matching engine built on primitive arrays. Once its pools have grown, orders, cancels and expiries allocate
+ * nothing. It rolls back to a mark by undoing the steps in its journal.
  */
 final class LadderMatchingEngine implements StateMachine, Revertible {
 
@@ -30,6 +32,8 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
     private final Matcher matcher = new Matcher(state, results, effects);
     private final Triggers triggers = new Triggers(state, results, effects, matcher);
     private final Cancellations cancellations = new Cancellations(state, command, results, effects);
+    private final MassCancels massCancels = new MassCancels(state, command, results, effects);
+    private final Queries queries = new Queries(state);
     private final OrderEntry orderEntry;
 
     LadderMatchingEngine() {
@@ -45,22 +49,27 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         long nowNanos = context.timestampNanos();
-        RejectCode code = command.decode(input);
+        RejectCode code = command.decode(input, state.venue.version());
         long clientId = results.begin(context, outputs);
         matcher.begin(nowNanos);
         if (code == RejectCode.NONE) {
-            code = state.venue.checkSender(context, command.type());
+            code = state.venue.checkCommand(context, command);
         }
         if (code == RejectCode.NONE) {
             code = switch (command.type()) {
                 case ADD_SYMBOL -> addSymbol();
                 case NEW_ORDER -> orderEntry.newOrder(clientId, nowNanos);
-                case CANCEL -> cancellations.cancel(clientId);
+                case CANCEL -> cancellations.cancel(clientId, CancelReason.CLIENT);
                 case CONFIGURE -> configure();
                 case SET_STATE -> setState(nowNanos);
-                case REPLACE -> orderEntry.replace(clientId, nowNanos);
-                case MASS_CANCEL -> cancellations.massCancel(clientId);
-                default -> RejectCode.UNKNOWN_CODE;
+                case REPLACE, REPLACE_TOTAL -> orderEntry.replace(clientId, nowNanos);
+                case MASS_CANCEL ->
+                    state.venue.cancelsAtOnce()
+                            ? massCancels.cancel(clientId, nowNanos)
+                            : cancellations.massCancel(clientId);
+                case CANCEL_FOR -> cancellations.cancel(command.ownerId(), CancelReason.OPERATOR);
+                case MASS_CANCEL_FOR -> massCancels.cancel(command.ownerId(), nowNanos);
+                case ADD_OPERATOR, REMOVE_OPERATOR -> setOperator();
             };
         }
         if (code != RejectCode.NONE) {
@@ -78,6 +87,8 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
             if (order != RecordPool.NONE) {
                 effects.expire(order);
             }
+        } else if (timerId == Venue.REPORTING_TIMER_ID) {
+            results.reportingStep(queries, nowNanos);
         } else if (timerId < 0 && timerId >= -Integer.MAX_VALUE) {
             Book book = state.books.find((int) -timerId);
             if (book != null) {
@@ -108,6 +119,15 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
         results.symbolAdded();
         effects.reply(command.symbolId(), 0, 0, 0);
         return RejectCode.NONE;
+    }
+
+    private RejectCode setOperator() {
+        RejectCode code = state.venue.trySetOperator(command);
+        if (code == RejectCode.NONE) {
+            results.operatorSet();
+            effects.reply(0, 0, 0, 0);
+        }
+        return code;
     }
 
     private RejectCode configure() {
@@ -156,10 +176,8 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
 
     @Override
     public byte[] query(String caller, ByteBuffer bytes) {
-        Query query = Query.decode(bytes);
-        return state.venue
-                .answer(caller, query, new Queries(state).answer(query))
-                .encode();
+        Query query = Query.decode(bytes, state.venue.version());
+        return state.venue.answer(caller, query, queries.answer(query), queries).encode();
     }
 
     @Override
@@ -194,6 +212,6 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
 
     @Override
     public void forgetBefore(long point) {
-        state.journal.forgetBefore(point);
+        state.forgetBefore(point);
     }
 }

@@ -3,6 +3,7 @@ package io.dsfm.sample.matching.ladder;
 import io.dsfm.sample.matching.domain.CancelReason;
 import io.dsfm.sample.matching.domain.ResultPublisher;
 import io.dsfm.sample.matching.domain.SelfTrade;
+import org.agrona.collections.IntArrayList;
 
 /**
  * Matches an incoming order against the book, then rests or cancels the remainder.
@@ -14,7 +15,11 @@ final class Matcher {
     private final State state;
     private final ResultPublisher results;
     private final Effects effects;
-    private final FillOrKill fillOrKill;
+    private final Allocation allocation;
+    private final PeakwiseFillOrKill peakwiseFillOrKill;
+    /** The iceberg orders that outlast the rounds at a level, in the order of the queue. */
+    private final IntArrayList replenished = new IntArrayList();
+
     private long nowNanos;
     private int metInInput;
 
@@ -22,7 +27,8 @@ final class Matcher {
         this.state = state;
         this.results = results;
         this.effects = effects;
-        fillOrKill = new FillOrKill(state, results);
+        allocation = new Allocation(state);
+        peakwiseFillOrKill = new PeakwiseFillOrKill(state, results);
     }
 
     void begin(long now) {
@@ -46,7 +52,7 @@ final class Matcher {
             };
         }
         long limitKey = makers.key(limitTicks);
-        if (incoming.isFillOrKill && !fillOrKill.canFillCompletely(incoming, makers, limitKey, nowNanos)) {
+        if (incoming.isFillOrKill && !canFillCompletely(incoming, makers, limitKey)) {
             effects.cancelRemainder(incoming, book.symbolId, CancelReason.FILL_OR_KILL);
             return;
         }
@@ -65,77 +71,123 @@ final class Matcher {
         return makers.bestLevel() != RecordPool.NONE && makers.bestKey() >= makers.key(priceTicks);
     }
 
+    private boolean canFillCompletely(Incoming incoming, PriceLadder makers, long limitKey) {
+        return state.venue.mergesPeaks()
+                ? allocation.canFillCompletely(incoming, makers, limitKey, nowNanos)
+                : peakwiseFillOrKill.canFillCompletely(incoming, makers, limitKey, nowNanos);
+    }
+
+    /**
+     * Trades with one maker after the other, for its displayed quantity. Only a level at which the order gets to hidden
+     * quantity needs an allocation. Versions 2 and 3 have none, and visit a replenished order again instead.
+     */
     private void trade(Book book, Incoming incoming, PriceLadder makers, long limitKey) {
         int met = 0;
-        boolean hasTraded = false;
+        boolean mayReachHidden = state.venue.mergesPeaks();
         while (incoming.leftLots > 0 && makers.bestLevel() != RecordPool.NONE && makers.bestKey() >= limitKey) {
             if (met == results.maxFills()) {
                 effects.cancelRemainder(incoming, book.symbolId, CancelReason.FILL_LIMIT);
                 break;
             }
-            int maker = state.levels.first(makers.bestLevel());
-            long[] page = state.records.orders.page(maker);
-            int offset = RecordPool.offset(maker);
-            boolean isExtended = OrderRecords.isExtended(page, offset);
-            if (isExtended && isExpired(maker)) {
-                effects.cancelWhole(maker, CancelReason.EXPIRED);
-            } else if (isOwn(maker, incoming)) {
-                if (incoming.selfTrade == SelfTrade.CANCEL_NEWEST) {
-                    effects.cancelRemainder(incoming, book.symbolId, CancelReason.SELF_TRADE);
-                    break;
+            int level = makers.bestLevel();
+            int maker = state.levels.first(level);
+            if (mayReachHidden && state.records.hiddenLots(maker) > 0) {
+                mayReachHidden = allocation.tryAllocate(incoming, level, met, nowNanos);
+                if (mayReachHidden) {
+                    met += state.levels.count(level);
+                    tradeInRounds(book, incoming, makers);
+                    continue;
                 }
+            }
+            if (state.records.isExpired(maker, nowNanos)) {
+                effects.cancelWhole(maker, CancelReason.EXPIRED);
+            } else if (!state.records.isSelfTrade(maker, incoming)) {
+                tradeShown(book, incoming, makers, maker);
+            } else if (incoming.selfTrade == SelfTrade.CANCEL_OLDEST) {
                 effects.cancelWhole(maker, CancelReason.SELF_TRADE);
             } else {
-                if (!hasTraded) {
-                    state.beforeChange(book);
-                    hasTraded = true;
-                }
-                long clientId = page[offset + OrderRecords.CLIENT_ID];
-                long orderId = page[offset + OrderRecords.ORDER_ID];
-                long priceTicks = makers.priceTicks(makers.bestKey());
-                long leftLots = (int) page[offset + OrderRecords.LOTS];
-                long shownLots = isExtended ? state.records.shownLots(page, offset) : leftLots;
-                long lots = Math.min(incoming.leftLots, shownLots);
-                leftLots -= lots;
-                incoming.leftLots -= lots;
-                incoming.filledLots += lots;
-                long number = state.nextTrade(lots);
-                book.traded(priceTicks, lots);
-                if (leftLots > 0 || isExtended) {
-                    tradePart(maker, leftLots, shownLots - lots);
-                } else {
-                    state.orders.removeFirst(makers, maker);
-                }
-                results.maker(clientId, orderId, leftLots)
-                        .takerLeft(incoming.leftLots)
-                        .filled(priceTicks, lots, number);
+                effects.cancelRemainder(incoming, book.symbolId, CancelReason.SELF_TRADE);
+                break;
             }
             met++;
         }
         metInInput += met;
-        if (hasTraded) {
+        if (incoming.filledLots > 0) {
             state.afterChange(book);
         }
     }
 
-    private boolean isExpired(int maker) {
-        long deadlineNanos = state.records.extra(maker, OrderRecords.DEADLINE_NANOS);
-        return deadlineNanos > 0 && deadlineNanos <= nowNanos;
+    /** Trades with the first maker of the best level, for at most its displayed quantity. */
+    private void tradeShown(Book book, Incoming incoming, PriceLadder makers, int maker) {
+        long[] page = state.records.orders.page(maker);
+        int offset = RecordPool.offset(maker);
+        long priceTicks = makers.priceTicks(makers.bestKey());
+        long shownLots = state.records.shownLots(page, offset);
+        long lots = Math.min(incoming.leftLots, shownLots);
+        long leftLots = (int) page[offset + OrderRecords.LOTS] - lots;
+        results.maker(page[offset + OrderRecords.CLIENT_ID], page[offset + OrderRecords.ORDER_ID], leftLots);
+        if (leftLots == 0 && !OrderRecords.isExtended(page, offset)) {
+            state.orders.removeFirst(makers, maker);
+        } else if (leftLots == 0) {
+            effects.leave(maker);
+        } else if (lots < shownLots) {
+            state.orders.fill(maker, lots, shownLots - lots);
+        } else {
+            state.orders.fill(maker, lots, Math.min(state.records.extra(maker, OrderRecords.DISPLAY_LOTS), leftLots));
+            state.orders.requeue(maker, state.nextArrival());
+        }
+        finishTrade(book, incoming, priceTicks, lots);
     }
 
-    private boolean isOwn(int maker, Incoming incoming) {
-        return incoming.selfTrade != SelfTrade.ALLOWED
-                && state.records.get(maker, OrderRecords.CLIENT_ID) == incoming.clientId;
+    /** Carries out the allocation of the best level, which visits all of its makers. */
+    private void tradeInRounds(Book book, Incoming incoming, PriceLadder makers) {
+        long priceTicks = makers.priceTicks(makers.bestKey());
+        replenished.clear();
+        int inLastRound = 0;
+        int maker = state.levels.first(makers.bestLevel());
+        while (maker != RecordPool.NONE) {
+            int behind = state.records.behind(maker);
+            if (state.records.isExpired(maker, nowNanos)) {
+                effects.cancelWhole(maker, CancelReason.EXPIRED);
+            } else if (state.records.isSelfTrade(maker, incoming)) {
+                effects.cancelWhole(maker, CancelReason.SELF_TRADE);
+            } else {
+                long lastRound = tradeAllocated(book, incoming, maker, priceTicks);
+                inLastRound += lastRound > allocation.fullRounds() ? 1 : 0;
+            }
+            maker = behind;
+        }
+        // The partial round replenished the orders at the front once more, which puts them behind the others.
+        for (int i = 0; i < replenished.size(); i++) {
+            state.orders.requeue(replenished.getInt((inLastRound + i) % replenished.size()), state.nextArrival());
+        }
     }
 
-    /** Updates a maker after a fill, on the slow path: the fill was partial or the maker has an extension. */
-    private void tradePart(int maker, long leftLots, long shownLots) {
+    /** Returns the round in which the maker was last replenished, or 0 if it is filled. It keeps its place for now. */
+    private long tradeAllocated(Book book, Incoming incoming, int maker, long priceTicks) {
+        OrderRecords records = state.records;
+        long hiddenLots = allocation.takeHiddenLots(maker);
+        long lots = records.shownLots(maker) + hiddenLots;
+        long leftLots = records.leftLots(maker) - lots;
+        results.maker(records.get(maker, OrderRecords.CLIENT_ID), records.get(maker, OrderRecords.ORDER_ID), leftLots);
+        long lastRound = 0;
         if (leftLots == 0) {
             effects.leave(maker);
-        } else if (shownLots == 0) {
-            state.orders.replenish(maker, leftLots, state.nextArrival());
         } else {
-            state.orders.change(maker, leftLots, shownLots);
+            long displayLots = records.extra(maker, OrderRecords.DISPLAY_LOTS);
+            state.orders.fill(maker, lots, Math.min(displayLots - hiddenLots % displayLots, leftLots));
+            replenished.addInt(maker);
+            lastRound = hiddenLots / displayLots;
         }
+        finishTrade(book, incoming, priceTicks, lots);
+        return lastRound;
+    }
+
+    /** Counts and publishes a trade whose maker has been updated and named to the publisher. */
+    private void finishTrade(Book book, Incoming incoming, long priceTicks, long lots) {
+        state.beforeChange(book);
+        book.traded(priceTicks, lots);
+        incoming.fill(lots);
+        results.takerLeft(incoming.leftLots).filled(priceTicks, lots, state.nextTrade(lots));
     }
 }

@@ -1,6 +1,9 @@
 package io.dsfm.sample.matching.ladder;
 
+import io.dsfm.sample.matching.domain.Answer.OpenOrder;
+import io.dsfm.sample.matching.domain.CancelReason;
 import io.dsfm.sample.matching.domain.CommandDecoder;
+import io.dsfm.sample.matching.domain.CommandType;
 import io.dsfm.sample.matching.domain.OrderFlags;
 import io.dsfm.sample.matching.domain.OrderType;
 import io.dsfm.sample.matching.domain.RejectCode;
@@ -8,7 +11,7 @@ import io.dsfm.sample.matching.domain.ResultPublisher;
 import io.dsfm.sample.matching.domain.Side;
 import io.dsfm.sample.matching.domain.SymbolState;
 
-/** Executes the NEW_ORDER and REPLACE commands. */
+/** Executes the NEW_ORDER, REPLACE and REPLACE_TOTAL commands. */
 final class OrderEntry {
 
     private final State state;
@@ -46,7 +49,7 @@ final class OrderEntry {
         if (code != RejectCode.NONE) {
             return code;
         }
-        incoming.loadNew(command, clientId, state.nextAccepted());
+        incoming.loadNew(command, clientId, state.nextAccepted(), state.venue.initialFilledLots());
         results.accepted();
         if (incoming.stopPriceTicks == 0) {
             matcher.match(book, incoming);
@@ -67,7 +70,8 @@ final class OrderEntry {
         if (code != RejectCode.NONE) {
             return code;
         }
-        if (state.orders.find(clientId, command.orderId()) != RecordPool.NONE) {
+        if (state.orders.find(clientId, command.orderId()) != RecordPool.NONE
+                || state.venue.isUnreported(clientId, command.orderId())) {
             return RejectCode.DUPLICATE_ORDER_ID;
         }
         code = checkTerms(book, command.priceTicks(), command.stopPriceTicks());
@@ -77,7 +81,7 @@ final class OrderEntry {
         if (command.deadlineNanos() > 0 && command.deadlineNanos() <= nowNanos) {
             return RejectCode.DEADLINE_PASSED;
         }
-        if (command.timeInForce().mayRest() && state.orders.count() >= maxOrders) {
+        if (command.timeInForce().mayRest() && state.orders.count() + state.venue.unreportedOrders() >= maxOrders) {
             return RejectCode.TOO_MANY_ORDERS;
         }
         return checkTrade(book, command.side(), command.orderType() == OrderType.POST_ONLY);
@@ -130,22 +134,26 @@ final class OrderEntry {
             throw new IllegalStateException("an order refers to an unknown symbol: symbolId=" + ladder.symbolId());
         }
         orders.load(order, incoming);
-        boolean keepsPlace = command.priceTicks() == incoming.priceTicks && command.quantityLots() < incoming.leftLots;
-        RejectCode code = checkReplaced(book, keepsPlace, nowNanos);
+        RejectCode code = checkReplaceable(book, nowNanos);
         if (code != RejectCode.NONE) {
             return code;
         }
-        if (keepsPlace) {
-            reduce(order);
-        } else {
-            resubmit(book, order);
+        if (isByTotal()) {
+            command.subtractFilled(incoming.totalFilledLots);
         }
-        triggers.settle(book, nowNanos);
-        effects.reply(book.symbolId, incoming);
-        return RejectCode.NONE;
+        if (command.quantityLots() <= 0) {
+            effects.cancelWhole(order, CancelReason.TOTAL_FILLED);
+            effects.reply(book.symbolId, 0, 0, incoming.leftLots);
+            return RejectCode.NONE;
+        }
+        return change(book, order, nowNanos);
     }
 
-    private RejectCode checkReplaced(Book book, boolean keepsPlace, long nowNanos) {
+    private boolean isByTotal() {
+        return command.type() == CommandType.REPLACE_TOTAL;
+    }
+
+    private RejectCode checkReplaceable(Book book, long nowNanos) {
         RejectCode code = checkOpen(book);
         if (code != RejectCode.NONE) {
             return code;
@@ -153,10 +161,33 @@ final class OrderEntry {
         if (incoming.deadlineNanos > 0 && incoming.deadlineNanos <= nowNanos) {
             return RejectCode.DEADLINE_PASSED;
         }
-        if (keepsPlace) {
-            return RejectCode.NONE;
+        boolean isFilledUnknown = incoming.totalFilledLots == OpenOrder.UNKNOWN_LOTS;
+        return isByTotal() && isFilledUnknown ? RejectCode.FILLED_UNKNOWN : RejectCode.NONE;
+    }
+
+    /** Gives the loaded order the command's price and remaining quantity. */
+    private RejectCode change(Book book, int order, long nowNanos) {
+        if (keepsPlace()) {
+            reduce(order);
+        } else {
+            RejectCode code = checkResubmitted(book);
+            if (code != RejectCode.NONE) {
+                return code;
+            }
+            resubmit(book, order);
         }
-        code = checkTerms(book, command.priceTicks(), 0);
+        triggers.settle(book, nowNanos);
+        effects.reply(book.symbolId, incoming);
+        return RejectCode.NONE;
+    }
+
+    private boolean keepsPlace() {
+        long maxLots = isByTotal() ? incoming.leftLots : incoming.leftLots - 1;
+        return command.priceTicks() == incoming.priceTicks && command.quantityLots() <= maxLots;
+    }
+
+    private RejectCode checkResubmitted(Book book) {
+        RejectCode code = checkTerms(book, command.priceTicks(), 0);
         return code == RejectCode.NONE ? checkTrade(book, incoming.side, OrderFlags.isPostOnly(incoming.flags)) : code;
     }
 

@@ -1,5 +1,6 @@
 package io.dsfm.sample.matching.ladder;
 
+import io.dsfm.sample.matching.domain.SelfTrade;
 import io.dsfm.sample.matching.domain.StateDigest;
 
 /**
@@ -27,10 +28,12 @@ final class OrderRecords {
     static final int BEHIND = 4;
     /** The level in the lower half, the extension in the upper. A resting order's price is stored in its level. */
     static final int PLACE = 5;
-    /** The part of the order's digest that is constant while it keeps its queue position. */
+    /** The part of the order's digest that is constant until it trades or loses its queue position. */
     static final int IDENTITY = 6;
-    /** Last because most removals do not read it, and a record can straddle two cache lines. */
+    /** This word and the next are last because most removals do not read them, and a record straddles cache lines. */
     static final int ARRIVAL = 7;
+    /** The filled quantity, which is negative if it is unknown. */
+    static final int FILLED_LOTS = 8;
 
     /* The words of an extension. */
     static final int STOP_PRICE_TICKS = 0;
@@ -64,6 +67,24 @@ final class OrderRecords {
 
     long leftLots(int order) {
         return (int) orders.get(order, LOTS);
+    }
+
+    long filledLots(int order) {
+        return orders.get(order, FILLED_LOTS);
+    }
+
+    long hiddenLots(int order) {
+        return leftLots(order) - shownLots(order);
+    }
+
+    boolean isExpired(int order, long nowNanos) {
+        long deadlineNanos = extra(order, DEADLINE_NANOS);
+        return deadlineNanos > 0 && deadlineNanos <= nowNanos;
+    }
+
+    /** Whether the incoming order's self-trade mode forbids a trade with this maker. */
+    boolean isSelfTrade(int maker, Incoming incoming) {
+        return incoming.selfTrade != SelfTrade.ALLOWED && get(maker, CLIENT_ID) == incoming.clientId;
     }
 
     private static int flags(long lots) {
@@ -123,6 +144,7 @@ final class OrderRecords {
         into.flags = flags(page[offset + LOTS]);
         into.leftLots = (int) page[offset + LOTS];
         into.arrival = page[offset + ARRIVAL];
+        into.totalFilledLots = page[offset + FILLED_LOTS];
         boolean isExtended = isExtended(page, offset);
         into.shownLots = isExtended ? extra(order, SHOWN_LOTS) : 0;
         into.priceTicks = isExtended ? extra(order, LIMIT_TICKS) : 0;
@@ -163,6 +185,7 @@ final class OrderRecords {
         int extension = upper(page[offset + PLACE]);
         page[offset + LOTS] = pair(ladder.ordinal() << FLAG_BITS | incoming.flags, (int) incoming.leftLots);
         page[offset + ARRIVAL] = incoming.arrival;
+        page[offset + FILLED_LOTS] = incoming.totalFilledLots;
         page[offset + BEFORE] = last;
         page[offset + BEHIND] = RecordPool.NONE;
         page[offset + PLACE] = pair(extension, level);
@@ -174,6 +197,7 @@ final class OrderRecords {
                 incoming.priceTicks,
                 incoming.arrival);
         page[offset + IDENTITY] = identity
+                + StateDigest.filled(incoming.totalFilledLots)
                 + StateDigest.extension(
                         incoming.flags,
                         incoming.stopPriceTicks,
@@ -188,7 +212,7 @@ final class OrderRecords {
     }
 
     /**
-     * Like {@link #place}, for an order that changes only its price (by {@code deltaTicks}), quantity and arrival
+     * Like {@link #place}, for an order that changes only its price (by {@code deltaTicks}), quantities and arrival
      * number.
      */
     void move(long[] page, int offset, int level, int last, long deltaTicks, Incoming incoming) {
@@ -198,6 +222,12 @@ final class OrderRecords {
         page[offset + BEHIND] = RecordPool.NONE;
         page[offset + PLACE] = pair(upper(page[offset + PLACE]), level);
         lots(page, offset, incoming.leftLots, incoming.shownLots);
+        filledLots(page, offset, incoming.totalFilledLots);
+    }
+
+    static void filledLots(long[] page, int offset, long filledLots) {
+        page[offset + IDENTITY] += StateDigest.filled(filledLots) - StateDigest.filled(page[offset + FILLED_LOTS]);
+        page[offset + FILLED_LOTS] = filledLots;
     }
 
     /** Sets the remaining and displayed quantities. */

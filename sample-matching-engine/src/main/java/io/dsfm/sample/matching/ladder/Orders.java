@@ -1,12 +1,13 @@
 package io.dsfm.sample.matching.ladder;
 
+import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.StateDigest;
 
 /**
  * The operations on open orders. Each one updates the order's record, its level's queue, the indexes and the digest,
  * and writes to the journal.
  *
- * <p>Invariants: an order is in the index, its level's queue and the digest, or in none of them.
+ * <p>Invariants: an order is in the indexes, its level's queue and the digest, or in none of them.
  *
  * <p>Threading: one thread.
  */
@@ -16,6 +17,8 @@ final class Orders {
     private final OrderIndex index;
     /** Extensions by timer id, which serves as both parts of the key. */
     private final OrderIndex timers;
+
+    final Holdings holdings;
 
     private final Incoming moved = new Incoming();
     private final Levels levels;
@@ -30,6 +33,7 @@ final class Orders {
         this.journal = journal;
         index = new OrderIndex(records.orders, OrderRecords.CLIENT_ID, OrderRecords.ORDER_ID);
         timers = new OrderIndex(records.extensions, OrderRecords.TIMER_ID, OrderRecords.TIMER_ID);
+        holdings = new Holdings(records, index);
         queues = new Queues(records, levels, digest);
     }
 
@@ -38,6 +42,7 @@ final class Orders {
         records.clear();
         index.clear();
         timers.clear();
+        holdings.clear();
         levels.clear();
     }
 
@@ -47,7 +52,10 @@ final class Orders {
 
     /** The order with this key, or {@link RecordPool#NONE}. */
     int find(long clientId, long orderId) {
-        return index.find(OrderIndex.hash(clientId, orderId), clientId, orderId);
+        // A query or an operator can name any id, even one that marks a free record.
+        return clientId < -Limits.MAX_TRADERS
+                ? RecordPool.NONE
+                : index.find(OrderIndex.hash(clientId, orderId), clientId, orderId);
     }
 
     /** The order with this positive timer id, or {@link RecordPool#NONE}. */
@@ -84,7 +92,7 @@ final class Orders {
         int offset = RecordPool.offset(order);
         records.place(page, offset, ladder, level, levels.last(level), incoming);
         queues.append(ladder, order, page, offset);
-        addToIndexes(order, page, offset);
+        addToIndexes(ladder, order, page, offset);
         journal.added(order);
     }
 
@@ -100,6 +108,16 @@ final class Orders {
         leave(ladder, order, page, offset);
     }
 
+    /** Like {@link #remove}, but the market data of this input covers only the top of the book. */
+    void removeUnreported(int order) {
+        long[] page = records.orders.page(order);
+        int offset = RecordPool.offset(order);
+        PriceLadder ladder = ladderOf(order);
+        changes.beforeTop(ladder);
+        journal.removed(order, levels.key(records.level(order)), page, offset, records.extensions);
+        leave(ladder, order, page, offset);
+    }
+
     /** A fast path of {@link #remove}, for the first order at the best level if it has no extension. */
     void removeFirst(PriceLadder ladder, int order) {
         long[] page = records.orders.page(order);
@@ -107,6 +125,7 @@ final class Orders {
         changes.before(ladder, ladder.bestKey(), ladder.bestLevel());
         journal.removed(order, ladder.bestKey(), page, offset, records.extensions);
         index.removeLater(hash(page, offset), order);
+        holdings.remove(order);
         queues.leaveFirst(ladder, page, offset);
         records.orders.free(order);
     }
@@ -116,9 +135,18 @@ final class Orders {
      * priority.
      */
     void change(int order, long leftLots, long shownLots) {
+        change(order, leftLots, shownLots, records.filledLots(order));
+    }
+
+    /** Like {@link #change}, for a maker that has traded {@code lots}. */
+    void fill(int order, long lots, long shownLots) {
+        change(order, records.leftLots(order) - lots, shownLots, Incoming.plus(records.filledLots(order), lots));
+    }
+
+    private void change(int order, long leftLots, long shownLots, long filledLots) {
         beforeChange(records.orders.page(order), RecordPool.offset(order));
-        journal.changed(order, records.leftLots(order), records.icebergShownLots(order));
-        changeLots(order, leftLots, shownLots);
+        journal.changed(order, records.leftLots(order), records.icebergShownLots(order), records.filledLots(order));
+        changeLots(order, leftLots, shownLots, filledLots);
     }
 
     /**
@@ -149,11 +177,9 @@ final class Orders {
         queues.append(ladder, order, page, offset);
     }
 
-    /** Replenishes an iceberg order whose displayed quantity was filled, and moves it to the back of its queue. */
-    void replenish(int order, long leftLots, long arrival) {
+    /** Moves a replenished iceberg order to the back of its queue. */
+    void requeue(int order, long arrival) {
         load(order, moved);
-        moved.leftLots = leftLots;
-        moved.shownLots = Math.min(moved.displayLots, leftLots);
         moved.arrival = arrival;
         move(order, moved);
     }
@@ -163,8 +189,8 @@ final class Orders {
     }
 
     /** Sets the quantities without journaling. Used by {@link #change} and to undo it. */
-    void changeLots(int order, long leftLots, long shownLots) {
-        queues.change(records.orders.page(order), RecordPool.offset(order), leftLots, shownLots);
+    void changeLots(int order, long leftLots, long shownLots, long filledLots) {
+        queues.change(records.orders.page(order), RecordPool.offset(order), leftLots, shownLots, filledLots);
     }
 
     /**
@@ -183,7 +209,7 @@ final class Orders {
         long[] page = records.orders.page(order);
         int offset = RecordPool.offset(order);
         queues.join(ladder, order, page, offset);
-        addToIndexes(order, page, offset);
+        addToIndexes(ladder, order, page, offset);
     }
 
     /** Undoes the last {@link #move}; the parameters are those of {@link #undoRemoval}. */
@@ -229,8 +255,10 @@ final class Orders {
         return ladder;
     }
 
-    private void addToIndexes(int order, long[] page, int offset) {
+    private void addToIndexes(PriceLadder ladder, int order, long[] page, int offset) {
         index.add(hash(page, offset), order);
+        holdings.add(
+                order, page[offset + OrderRecords.CLIENT_ID], ladder.symbolId(), page[offset + OrderRecords.ORDER_ID]);
         if (OrderRecords.isExtended(page, offset)) {
             int extension = OrderRecords.upper(page[offset + OrderRecords.PLACE]);
             long timerId = records.extensions.get(extension, OrderRecords.TIMER_ID);
@@ -244,6 +272,7 @@ final class Orders {
     private void leave(PriceLadder ladder, int order, long[] page, int offset) {
         queues.leave(ladder, page, offset);
         index.remove(hash(page, offset), order);
+        holdings.remove(order);
         if (OrderRecords.isExtended(page, offset)) {
             int extension = OrderRecords.upper(page[offset + OrderRecords.PLACE]);
             long timerId = records.extensions.get(extension, OrderRecords.TIMER_ID);

@@ -62,11 +62,12 @@ record Queues(OrderRecords records, Levels levels, StateDigest digest) {
         }
     }
 
-    /** Changes an order's remaining and displayed quantities in place. */
-    void change(long[] page, int offset, long leftLots, long shownLots) {
+    /** Changes an order's remaining, displayed and filled quantities in place. */
+    void change(long[] page, int offset, long leftLots, long shownLots, long filledLots) {
         long shownBefore = records.shownLots(page, offset);
         digest.remove(records.digest(page, offset));
         records.lots(page, offset, leftLots, shownLots);
+        OrderRecords.filledLots(page, offset, filledLots);
         digest.add(records.digest(page, offset));
         levels.change((int) page[offset + PLACE], records.shownLots(page, offset) - shownBefore, 0);
     }

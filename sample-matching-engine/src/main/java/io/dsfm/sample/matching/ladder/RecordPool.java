@@ -3,7 +3,7 @@ package io.dsfm.sample.matching.ladder;
 import java.util.Arrays;
 
 /**
- * A pool of eight-word records, addressed by handles from 1. Pages are allocated on demand and never moved or freed.
+ * A pool of nine-word records, addressed by handles from 1. Pages are allocated on demand and never moved or freed.
  * The most recently freed record is reused first, since it is the most likely to be in the CPU cache.
  *
  * <p>Threading: one thread.
@@ -16,9 +16,10 @@ final class RecordPool {
      */
     static final int NONE = 0;
 
-    private static final int WORDS_SHIFT = 3;
+    static final int WORDS = 9;
 
-    static final int WORDS = 1 << WORDS_SHIFT;
+    /** Word 0 of a free record is this plus the next free handle, which is far below any trader id. */
+    private static final long FREE = Long.MIN_VALUE;
 
     private static final int PAGE_SHIFT = 12;
     private static final int PAGE_RECORDS = 1 << PAGE_SHIFT;
@@ -34,21 +35,20 @@ final class RecordPool {
         used++;
         int record = firstFree;
         if (record != NONE) {
-            firstFree = (int) ~get(record, 0);
+            firstFree = (int) get(record, 0);
             return record;
         }
         record = nextUnused++;
         int page = record >>> PAGE_SHIFT;
         if (page == pages.length) {
             pages = Arrays.copyOf(pages, page + 1);
-            pages[page] = new long[PAGE_RECORDS << WORDS_SHIFT];
+            pages[page] = new long[PAGE_RECORDS * WORDS];
         }
         return record;
     }
 
-    /** Frees a record. Word 0 becomes negative, so it cannot match a client id. */
     void free(int record) {
-        set(record, 0, ~(firstFree & 0xffff_ffffL));
+        set(record, 0, FREE + firstFree);
         firstFree = record;
         used--;
     }
@@ -70,11 +70,11 @@ final class RecordPool {
     }
 
     long get(int record, int word) {
-        return pages[record >>> PAGE_SHIFT][(record & PAGE_MASK) << WORDS_SHIFT | word];
+        return pages[record >>> PAGE_SHIFT][offset(record) + word];
     }
 
     void set(int record, int word, long value) {
-        pages[record >>> PAGE_SHIFT][(record & PAGE_MASK) << WORDS_SHIFT | word] = value;
+        pages[record >>> PAGE_SHIFT][offset(record) + word] = value;
     }
 
     /** The page that holds the record, for access to several words; see {@link #offset}. */
@@ -84,6 +84,6 @@ final class RecordPool {
 
     /** The index of the record's first word in its page. */
     static int offset(int record) {
-        return (record & PAGE_MASK) << WORDS_SHIFT;
+        return (record & PAGE_MASK) * WORDS;
     }
 }

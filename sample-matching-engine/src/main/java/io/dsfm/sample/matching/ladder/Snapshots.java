@@ -3,7 +3,6 @@ package io.dsfm.sample.matching.ladder;
 import io.dsfm.sample.matching.domain.Counters;
 import io.dsfm.sample.matching.domain.SnapshotReader;
 import io.dsfm.sample.matching.domain.SnapshotWriter;
-import io.dsfm.sample.matching.domain.Venue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,7 +13,7 @@ record Snapshots(State state) {
     void write(OutputStream out) throws IOException {
         state.venue.writeSnapshot(out);
         SnapshotWriter writer = new SnapshotWriter(out);
-        writer.header(Venue.BOOKS_VERSION, state.counters());
+        writer.header(state.venue.booksFormat(), state.counters());
         for (int i = 0; i < state.books.count(); i++) {
             Book book = state.books.at(i);
             writer.symbol(book.symbolId, book.name, book.terms(), book.statistics());
@@ -47,6 +46,7 @@ record Snapshots(State state) {
                     order.shownLots,
                     order.deadlineNanos,
                     order.timerId);
+            writer.filled(order.totalFilledLots);
             writer.order(order.clientId, order.orderId, order.priceTicks, order.leftLots, order.arrival);
         }
     }
@@ -56,7 +56,7 @@ record Snapshots(State state) {
         state.clear();
         state.venue.restoreSnapshot(in);
         SnapshotReader reader = new SnapshotReader(in);
-        Counters counters = reader.header(Venue.BOOKS_VERSION, maxOrders);
+        Counters counters = reader.header(state.venue.booksFormat(), maxOrders);
         state.counters(counters);
         for (int i = 0; i < counters.symbols(); i++) {
             reader.nextSymbol();

@@ -13,15 +13,12 @@ import io.dsfm.sample.matching.domain.Venue;
 final class State {
 
     /** The number of counters, excluding the symbol and order counts. */
-    static final int COUNTERS = 6;
+    static final int COUNTERS = 4;
 
     private static final int ACCEPTED_ORDERS = 0;
     private static final int TRADES = 1;
     private static final int TRADED_LOTS = 2;
     private static final int PLACINGS = 3;
-    /* Copies of the venue's values, which are current only in a mark. */
-    private static final int SEQUENCE = 4;
-    private static final int TRADERS = 5;
 
     final Venue venue = new Venue(MatchingApplication.SPECIFICATION_VERSION);
     final Books books = new Books();
@@ -123,9 +120,8 @@ final class State {
     }
 
     void mark(long point) {
-        counters[SEQUENCE] = venue.sequence();
-        counters[TRADERS] = venue.traderCount();
         journal.mark(point, counters);
+        venue.mark(point);
     }
 
     void revertTo(long point) {
@@ -134,6 +130,11 @@ final class State {
             journal.undoLast(this);
         }
         journal.returnTo(mark, counters);
-        venue.revertTo(counters[SEQUENCE], (int) counters[TRADERS]);
+        venue.revertTo(point);
+    }
+
+    void forgetBefore(long point) {
+        journal.forgetBefore(point);
+        venue.forgetBefore(point);
     }
 }

@@ -28,7 +28,7 @@ final class Triggers {
                 closeRange(book);
                 return;
             }
-            if (count == Limits.MAX_TRIGGERS_PER_INPUT || matcher.metInInput() >= results.maxFills()) {
+            if (count == Limits.MAX_TRIGGERS_PER_INPUT || matcher.metInInput() >= results.maxVisitsBeforeTrigger()) {
                 results.scheduleTimer(-book.symbolId, nowNanos);
                 return;
             }

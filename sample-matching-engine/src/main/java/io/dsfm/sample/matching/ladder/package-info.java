@@ -1,7 +1,7 @@
 /**
  * The {@code ladder} variant, built on primitive arrays for low and predictable latency. It depends only on the domain.
  *
- * <p>Orders are eight-word records in pages that never move. They are linked into the queue of their price level, and
+ * <p>Orders are nine-word records in pages that never move. They are linked into the queue of their price level, and
  * found through an open-addressing index in which consecutive ids are adjacent. Optional fields (stop price, peak size,
  * deadline) are in a second record, which is indexed by timer id. Stop orders have separate ladders, keyed by stop
  * price. Each side's levels are stored in sorted chunks with the best price last, so activity near the top of the book
@@ -10,13 +10,14 @@
  *
  * <p>Time, with L levels on a side: adding, filling or cancelling an order at an existing level takes constant time,
  * plus O(log L) to find the price. Adding or removing a level moves at most two chunks of 128 levels, and sometimes the
- * directory of at most L / 32 + 1 chunks. A mass cancel of one client's orders scans its scope until it has found
- * enough. A fill-or-kill order first scans the makers that it would match.
+ * directory of at most L / 32 + 1 chunks. A fill-or-kill order first scans the makers that it would match. Orders are
+ * also linked by trader and symbol, so a mass cancel reads only the orders that it cancels. It sorts them first unless
+ * they were added by ascending id, and so does a list of open orders.
  *
- * <p>Memory depends on peak usage and not on prices: at most 64 bytes per order, 96 more per extension, and per level
- * 32 bytes plus 48 in chunks and 24 in the directory, counting the 64 empty levels that may be retained. The fixed cost
- * is one page of each kind (256 KB of orders, 256 KB of extensions, 128 KB of levels), a 1.5 KB chunk per side in use,
- * and about 400 KB at startup.
+ * <p>Memory depends on peak usage and not on prices: at most 80 bytes per order, and 104 more per extension, per trader
+ * with orders and per symbol in which it has them. A level takes 32 bytes plus 48 in chunks and 24 in the directory,
+ * counting the 64 empty levels that may be retained. The fixed cost is one page of each kind (about 1 MB in all), a
+ * 1.5 KB chunk per side in use, and about 530 KB at startup.
  *
  * <p>With non-adversarial ids, the index takes 32 bytes per order, and one resize moves at most one of its 64 segments.
  * Segments never shrink. Adversarial ids can fill a single segment, at the normal cost per order. Orders that find no

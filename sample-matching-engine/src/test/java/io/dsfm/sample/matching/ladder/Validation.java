@@ -2,6 +2,10 @@ package io.dsfm.sample.matching.ladder;
 
 import io.dsfm.sample.matching.domain.StateDigest;
 import io.dsfm.statemachine.StateMachine;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Checks every invariant and recomputes the digest from scratch. */
 final class Validation {
@@ -9,6 +13,8 @@ final class Validation {
     private final State state;
     private final StateDigest computed = new StateDigest();
     private final Incoming order = new Incoming();
+    private final Set<Long> traders = new TreeSet<>();
+    private final Set<List<Long>> tradersAndSymbols = new HashSet<>();
     private long walkedOrders;
     private int walkedLevels;
     private int walkedExtensions;
@@ -33,6 +39,7 @@ final class Validation {
             }
             validateBest(book);
         }
+        validateHoldings();
         check(walkedOrders == state.orders.count(), "order count differs from the orders in books", walkedOrders);
         check(walkedLevels == state.levels.used(), "level count differs from the levels on ladders", walkedLevels);
         check(
@@ -40,6 +47,17 @@ final class Validation {
                 "extension count differs from the extended orders",
                 walkedExtensions);
         check(computed.value(state.counters()) == state.digest(), "the digest does not match the state", 0);
+    }
+
+    /** Does not read the holdings' orders, because that sorts them, and would hide faults of unsorted lists. */
+    private void validateHoldings() {
+        Holdings holdings = state.orders.holdings;
+        int records = traders.size();
+        for (long trader : traders) {
+            records += holdings.symbolIds(trader).length;
+        }
+        check(records == holdings.used(), "a trader without orders has holdings", holdings.used());
+        check(records == traders.size() + tradersAndSymbols.size(), "a holding is missing or empty", records);
     }
 
     private void validateLadder(Book book, PriceLadder ladder, int section) {
@@ -106,6 +124,8 @@ final class Validation {
             check(records.ladder(handle) == ladder.ordinal(), "an order points to the wrong ladder", handle);
             check(records.before(handle) == before, "a queue link is broken", handle);
             check(orders.find(order.clientId, order.orderId) == handle, "an order cannot be looked up", handle);
+            traders.add(order.clientId);
+            tradersAndSymbols.add(List.of(order.clientId, (long) ladder.symbolId()));
             shownLots += validateOrder(ladder, handle);
             lastArrival = order.arrival;
             count++;
@@ -143,8 +163,9 @@ final class Validation {
                 ladder.symbolId(), ladder.side(), order.clientId, order.orderId, order.priceTicks, order.arrival);
         long extension = StateDigest.extension(
                 order.flags, order.stopPriceTicks, order.displayLots, order.deadlineNanos, order.timerId);
+        long filled = StateDigest.filled(order.totalFilledLots);
         long hiddenLots = isIceberg ? order.leftLots - order.shownLots : 0;
-        computed.add(StateDigest.order(identity + extension, order.leftLots, hiddenLots));
+        computed.add(StateDigest.order(identity + extension + filled, order.leftLots, hiddenLots));
         long shownLots = ladder.isWaiting() ? 0 : order.leftLots - hiddenLots;
         check(shownLots == state.records.shownLots(handle), "an order has the wrong displayed quantity", handle);
         return shownLots;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The books before an input, to be compared with those after it; those that nobody is told of are left out. No input changes
@@ -32,10 +33,25 @@ final class NaiveFeed {
 
     private final Map<Integer, Book> before = new TreeMap<>();
 
+    /** Null unless the input is a mass cancel that removes more than it reports. */
+    private @Nullable List<NaiveOrder> reported;
+
     NaiveFeed(NaiveState state) {
         state.symbols.values().stream()
                 .filter(symbol -> symbol.terms.feed() != Feed.NONE)
                 .forEach(symbol -> before.put(symbol.symbolId, Book.of(symbol)));
+    }
+
+    /** Leaves out the levels at which none of these orders rested. */
+    void restrictDepthTo(List<NaiveOrder> orders) {
+        reported = orders;
+    }
+
+    private boolean isReported(int symbolId, Side side, Level level) {
+        return reported == null
+                || reported.stream()
+                        .filter(order -> order.symbolId == symbolId && order.side == side && !order.isWaiting())
+                        .anyMatch(order -> order.priceTicks == level.priceTicks());
     }
 
     void publish(NaiveState state, ResultPublisher publisher) {
@@ -65,8 +81,7 @@ final class NaiveFeed {
                 || old.best(side).lots() != now.best(side).lots();
     }
 
-    private static void publishDepth(
-            int symbolId, Side side, List<Level> old, List<Level> now, ResultPublisher publisher) {
+    private void publishDepth(int symbolId, Side side, List<Level> old, List<Level> now, ResultPublisher publisher) {
         TreeMap<Long, Level> changed = new TreeMap<>();
         old.forEach(level -> changed.put(level.priceTicks(), new Level(level.priceTicks(), 0, 0)));
         now.forEach(level -> changed.put(level.priceTicks(), level));
@@ -74,7 +89,9 @@ final class NaiveFeed {
         List<Level> levels =
                 new ArrayList<>(side == Side.BUY ? changed.descendingMap().values() : changed.values());
         for (Level level : levels) {
-            publisher.depth(symbolId, side, level.priceTicks(), level.lots(), (int) level.orders());
+            if (isReported(symbolId, side, level)) {
+                publisher.depth(symbolId, side, level.priceTicks(), level.lots(), (int) level.orders());
+            }
         }
     }
 }

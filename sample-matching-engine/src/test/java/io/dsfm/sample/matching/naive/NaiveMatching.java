@@ -3,9 +3,10 @@ package io.dsfm.sample.matching.naive;
 import io.dsfm.sample.matching.domain.CancelReason;
 import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.ResultPublisher;
-import io.dsfm.sample.matching.domain.SelfTrade;
 import io.dsfm.sample.matching.domain.Side;
 import io.dsfm.sample.matching.domain.TimeInForce;
+import io.dsfm.sample.matching.domain.UnreportedOrder;
+import io.dsfm.sample.matching.domain.Venue;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class NaiveMatching {
 
     private final NaiveState state;
+    private final Venue venue;
     private final ResultPublisher publisher;
     private final long nowNanos;
     /** Makers met by all incoming orders of the input together. */
@@ -24,8 +26,9 @@ final class NaiveMatching {
     /** What became of an incoming order before settling. */
     record Outcome(long filledLots, long restingLots, long cancelledLots) {}
 
-    NaiveMatching(NaiveState state, ResultPublisher publisher, long nowNanos) {
+    NaiveMatching(NaiveState state, Venue venue, ResultPublisher publisher, long nowNanos) {
         this.state = state;
+        this.venue = venue;
         this.publisher = publisher;
         this.nowNanos = nowNanos;
     }
@@ -56,11 +59,13 @@ final class NaiveMatching {
     /** Matches an incoming order; it enters, or what is left of it is cancelled. */
     Outcome match(NaiveSymbol symbol, NaiveOrder taker, TimeInForce timeInForce) {
         long quantityLots = taker.leftLots;
-        if (timeInForce == TimeInForce.FOK && !wouldFillWhole(symbol, taker)) {
+        NaiveAllocation allocation = allocate(symbol, taker);
+        if (timeInForce == TimeInForce.FOK && allocation.unallocatedLots > 0) {
             cancelWhole(taker, CancelReason.FILL_OR_KILL);
             return new Outcome(0, 0, quantityLots);
         }
-        CancelReason reason = matchLots(symbol, taker);
+        carryOut(symbol, taker, allocation);
+        CancelReason reason = allocation.stopped;
         long filledLots = quantityLots - taker.leftLots;
         if (taker.leftLots == 0) {
             return new Outcome(filledLots, 0, 0);
@@ -80,93 +85,47 @@ final class NaiveMatching {
         return taker.side == Side.BUY ? symbol.terms.highestTicks() : symbol.terms.lowestTicks();
     }
 
-    /** Gives why what is left is cancelled, or null if it is not. */
-    private @Nullable CancelReason matchLots(NaiveSymbol symbol, NaiveOrder taker) {
+    private NaiveAllocation allocate(NaiveSymbol symbol, NaiveOrder taker) {
         long limitTicks = limitTicks(symbol, taker);
-        int ownMet = 0;
-        while (taker.leftLots > 0) {
-            List<NaiveOrder> makers = symbol.resting(taker.side.opposite());
-            if (makers.isEmpty() || !taker.side.crosses(limitTicks, makers.get(0).priceTicks)) {
-                return null;
-            }
-            NaiveOrder maker = makers.get(0);
-            if (ownMet == publisher.maxFills()) {
-                return CancelReason.FILL_LIMIT;
-            }
-            boolean isOwn = maker.key.clientId() == taker.key.clientId();
-            if (maker.isExpired(nowNanos)) {
-                leave(symbol, maker);
-                cancelWhole(maker, CancelReason.EXPIRED);
-            } else if (isOwn && taker.selfTrade == SelfTrade.CANCEL_NEWEST) {
-                return CancelReason.SELF_TRADE;
-            } else if (isOwn && taker.selfTrade == SelfTrade.CANCEL_OLDEST) {
-                leave(symbol, maker);
-                cancelWhole(maker, CancelReason.SELF_TRADE);
-            } else {
-                trade(symbol, taker, maker);
-            }
-            ownMet++;
-            met++;
-        }
-        return null;
+        NaiveAllocation allocation = new NaiveAllocation(taker, publisher.maxFills(), venue.mergesPeaks(), nowNanos);
+        allocation.allocate(symbol.resting(taker.side.opposite()).stream()
+                .filter(maker -> taker.side.crosses(limitTicks, maker.priceTicks))
+                .toList());
+        return allocation;
     }
 
-    private void trade(NaiveSymbol symbol, NaiveOrder taker, NaiveOrder maker) {
-        long lots = Math.min(taker.leftLots, maker.shown());
-        taker.leftLots -= lots;
-        maker.leftLots -= lots;
-        maker.shownLots -= maker.isIceberg() ? lots : 0;
+    private void carryOut(NaiveSymbol symbol, NaiveOrder taker, NaiveAllocation allocation) {
+        for (NaiveAllocation.Visit visit : allocation.visits) {
+            if (visit.dropped == null) {
+                trade(symbol, taker, visit.maker, visit.lots);
+                visit.maker.shownLots = visit.shownLots;
+            } else {
+                leave(symbol, visit.maker);
+                cancelWhole(visit.maker, visit.dropped);
+            }
+        }
+        for (NaiveAllocation.Visit visit : allocation.replenished) {
+            // Before version 4, a replenishment took an arrival even if the same order went on to fill the maker.
+            if (visit.maker.leftLots > 0 || !venue.mergesPeaks()) {
+                visit.maker.arrival = ++state.placings;
+            }
+        }
+        met += allocation.visits.size();
+    }
+
+    private void trade(NaiveSymbol symbol, NaiveOrder taker, NaiveOrder maker, long lots) {
+        taker.fill(lots);
+        maker.fill(lots);
         state.trades++;
         state.tradedLots += lots;
         symbol.onTrade(maker.priceTicks, lots);
         if (maker.leftLots == 0) {
             leave(symbol, maker);
-        } else if (maker.isIceberg() && maker.shownLots == 0) {
-            maker.shownLots = Math.min(maker.displayLots, maker.leftLots);
-            maker.arrival = ++state.placings;
         }
         publisher
                 .maker(maker.key.clientId(), maker.key.orderId(), maker.leftLots)
                 .takerLeft(taker.leftLots)
                 .filled(maker.priceTicks, lots, state.trades);
-    }
-
-    /** Tries on a copy of the other side. */
-    private boolean wouldFillWhole(NaiveSymbol symbol, NaiveOrder taker) {
-        long limitTicks = limitTicks(symbol, taker);
-        NaiveSymbol copy = new NaiveSymbol(symbol.symbolId, symbol.name);
-        symbol.resting(taker.side.opposite()).forEach(order -> copy.orders.add(order.copy()));
-        long leftLots = taker.leftLots;
-        long arrivals = state.placings;
-        for (int ownMet = 0; leftLots > 0; ownMet++) {
-            List<NaiveOrder> makers = copy.resting(taker.side.opposite());
-            if (makers.isEmpty()
-                    || !taker.side.crosses(limitTicks, makers.get(0).priceTicks)
-                    || ownMet == publisher.maxFills()) {
-                return false;
-            }
-            NaiveOrder maker = makers.get(0);
-            boolean isOwn = maker.key.clientId() == taker.key.clientId();
-            if (maker.isExpired(nowNanos)) {
-                copy.orders.remove(maker);
-            } else if (isOwn && taker.selfTrade == SelfTrade.CANCEL_NEWEST) {
-                return false;
-            } else if (isOwn && taker.selfTrade == SelfTrade.CANCEL_OLDEST) {
-                copy.orders.remove(maker);
-            } else {
-                long lots = Math.min(leftLots, maker.shown());
-                leftLots -= lots;
-                maker.leftLots -= lots;
-                maker.shownLots -= maker.isIceberg() ? lots : 0;
-                if (maker.leftLots == 0) {
-                    copy.orders.remove(maker);
-                } else if (maker.isIceberg() && maker.shownLots == 0) {
-                    maker.shownLots = Math.min(maker.displayLots, maker.leftLots);
-                    maker.arrival = ++arrivals;
-                }
-            }
-        }
-        return true;
     }
 
     /** Triggers an order that does not wait, or not any more. */
@@ -183,7 +142,7 @@ final class NaiveMatching {
                 symbol.onSettled();
                 return;
             }
-            if (triggered == Limits.MAX_TRIGGERS_PER_INPUT || met >= publisher.maxFills()) {
+            if (triggered == Limits.MAX_TRIGGERS_PER_INPUT || met >= publisher.maxVisitsBeforeTrigger()) {
                 publisher.scheduleTimer(-symbol.symbolId, nowNanos);
                 return;
             }
@@ -220,6 +179,17 @@ final class NaiveMatching {
             cancelWhole(order, reason);
         }
         return first.size();
+    }
+
+    /** Removes orders without a word, and leaves their reports to the timer. */
+    void removeUnreported(List<NaiveOrder> orders) {
+        for (NaiveOrder order : orders) {
+            Objects.requireNonNull(state.symbols.get(order.symbolId)).orders.remove(order);
+            long restedAtTicks = order.isWaiting() ? 0 : order.priceTicks;
+            venue.reportLater(new UnreportedOrder(
+                    order.key, restedAtTicks, order.timerId, order.leftLots, order.symbolId, order.side));
+        }
+        publisher.scheduleTimer(Venue.REPORTING_TIMER_ID, nowNanos);
     }
 
     /** One step of closing; gives how many orders were cancelled. */

@@ -1,8 +1,11 @@
 package io.dsfm.sample.matching.naive;
 
 import io.dsfm.sample.matching.MatchingApplication;
+import io.dsfm.sample.matching.domain.Answer.OpenOrder;
 import io.dsfm.sample.matching.domain.CancelReason;
+import io.dsfm.sample.matching.domain.CancelScope;
 import io.dsfm.sample.matching.domain.CommandDecoder;
+import io.dsfm.sample.matching.domain.CommandType;
 import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.OrderType;
@@ -34,6 +37,7 @@ public final class NaiveMatchingEngine implements StateMachine {
 
     private final int maxRestingOrders;
     private final NaiveState state = new NaiveState();
+    private final NaiveQueries queries = new NaiveQueries(state);
     private final CommandDecoder command = new CommandDecoder();
     private final Venue venue = new Venue(MatchingApplication.SPECIFICATION_VERSION);
     private final ResultPublisher publisher = new ResultPublisher(command, venue);
@@ -50,11 +54,11 @@ public final class NaiveMatchingEngine implements StateMachine {
 
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-        RejectCode code = command.decode(input);
+        RejectCode code = command.decode(input, venue.version());
         long traderId = publisher.begin(context, outputs);
         NaiveInput running = new NaiveInput(traderId, context.timestampNanos());
         if (code == RejectCode.NONE) {
-            code = venue.checkSender(context, command.type());
+            code = venue.checkCommand(context, command);
         }
         if (code == RejectCode.NONE) {
             code = running.check();
@@ -70,7 +74,7 @@ public final class NaiveMatchingEngine implements StateMachine {
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
         publisher.beginTimer(context, outputs);
         NaiveFeed feed = new NaiveFeed(state);
-        NaiveMatching matching = new NaiveMatching(state, publisher, context.timestampNanos());
+        NaiveMatching matching = new NaiveMatching(state, venue, publisher, context.timestampNanos());
         if (timerId > 0) {
             Optional<NaiveOrder> order = state.orderOfTimer(timerId);
             order.ifPresent(expired -> {
@@ -78,6 +82,8 @@ public final class NaiveMatchingEngine implements StateMachine {
                 symbol(expired.symbolId).orders.remove(expired);
                 matching.cancelWhole(expired, CancelReason.EXPIRED);
             });
+        } else if (timerId == Venue.REPORTING_TIMER_ID) {
+            publisher.reportingStep(queries, context.timestampNanos());
         } else if (timerId < 0 && timerId >= -Integer.MAX_VALUE) {
             NaiveSymbol symbol = state.symbols.get((int) -timerId);
             if (symbol != null && symbol.terms.state() == SymbolState.OPEN) {
@@ -101,8 +107,8 @@ public final class NaiveMatchingEngine implements StateMachine {
 
     @Override
     public byte[] query(String caller, ByteBuffer bytes) {
-        Query query = Query.decode(bytes);
-        return venue.answer(caller, query, NaiveQueries.answer(state, query)).encode();
+        Query query = Query.decode(bytes, venue.version());
+        return venue.answer(caller, query, queries.answer(query), queries).encode();
     }
 
     @Override
@@ -113,13 +119,13 @@ public final class NaiveMatchingEngine implements StateMachine {
     @Override
     public void writeSnapshot(OutputStream out) throws IOException {
         venue.writeSnapshot(out);
-        NaiveSnapshots.write(state, out);
+        NaiveSnapshots.write(state, venue.booksFormat(), out);
     }
 
     @Override
     public void restoreSnapshot(InputStream in) throws IOException {
         venue.restoreSnapshot(in);
-        NaiveSnapshots.read(state, in, maxRestingOrders);
+        NaiveSnapshots.read(state, venue.booksFormat(), in, maxRestingOrders);
     }
 
     @Override
@@ -137,28 +143,35 @@ public final class NaiveMatchingEngine implements StateMachine {
         NaiveInput(long clientId, long nowNanos) {
             this.clientId = clientId;
             this.nowNanos = nowNanos;
-            this.matching = new NaiveMatching(state, publisher, nowNanos);
+            this.matching = new NaiveMatching(state, venue, publisher, nowNanos);
         }
 
         RejectCode check() {
             return switch (command.type()) {
                 case ADD_SYMBOL -> checkAddSymbol();
                 case NEW_ORDER -> checkNewOrder();
-                case CANCEL -> own().isPresent() ? RejectCode.NONE : RejectCode.UNKNOWN_ORDER;
+                case CANCEL, CANCEL_FOR -> own().isPresent() ? RejectCode.NONE : RejectCode.UNKNOWN_ORDER;
                 case CONFIGURE -> checkSymbol();
                 case SET_STATE -> checkSetState();
-                case REPLACE -> own().map(this::checkReplace).orElse(RejectCode.UNKNOWN_ORDER);
-                case MASS_CANCEL ->
+                case REPLACE, REPLACE_TOTAL -> own().map(this::checkReplace).orElse(RejectCode.UNKNOWN_ORDER);
+                case MASS_CANCEL, MASS_CANCEL_FOR ->
                     switch (command.scope()) {
                         case OWN -> RejectCode.NONE;
                         case OWN_IN_SYMBOL, ALL_IN_SYMBOL -> checkSymbol();
                     };
-                default -> RejectCode.UNKNOWN_CODE;
+                case ADD_OPERATOR, REMOVE_OPERATOR -> venue.trySetOperator(command);
             };
         }
 
+        /** The trader whose orders the command is about. */
+        private long ownerId() {
+            boolean isForOther =
+                    command.type() == CommandType.CANCEL_FOR || command.type() == CommandType.MASS_CANCEL_FOR;
+            return isForOther ? command.ownerId() : clientId;
+        }
+
         private Optional<NaiveOrder> own() {
-            return state.order(new OrderKey(clientId, command.orderId()));
+            return state.order(new OrderKey(ownerId(), command.orderId()));
         }
 
         private RejectCode checkSymbol() {
@@ -190,7 +203,7 @@ public final class NaiveMatchingEngine implements StateMachine {
             if (notOpen != RejectCode.NONE) {
                 return notOpen;
             }
-            if (own().isPresent()) {
+            if (own().isPresent() || venue.isUnreported(clientId, command.orderId())) {
                 return RejectCode.DUPLICATE_ORDER_ID;
             }
             RejectCode price = checkPrices(symbol, command.priceTicks(), command.stopPriceTicks());
@@ -200,10 +213,10 @@ public final class NaiveMatchingEngine implements StateMachine {
             if (command.timeInForce() == TimeInForce.GTT && command.deadlineNanos() <= nowNanos) {
                 return RejectCode.DEADLINE_PASSED;
             }
-            if (command.timeInForce().mayRest() && state.orders().size() >= maxRestingOrders) {
+            if (command.timeInForce().mayRest() && state.orders().size() + venue.unreportedOrders() >= maxRestingOrders) {
                 return RejectCode.TOO_MANY_ORDERS;
             }
-            return checkLots(symbol, command.side(), command.orderType() == OrderType.POST_ONLY);
+            return checkLots(symbol, command.side(), command.quantityLots(), command.orderType() == OrderType.POST_ONLY);
         }
 
         private static RejectCode checkOpen(NaiveSymbol symbol) {
@@ -231,8 +244,8 @@ public final class NaiveMatchingEngine implements StateMachine {
             return RejectCode.NONE;
         }
 
-        private RejectCode checkLots(NaiveSymbol symbol, Side side, boolean isPostOnly) {
-            if (state.tradedLots > Long.MAX_VALUE - command.quantityLots()) {
+        private RejectCode checkLots(NaiveSymbol symbol, Side side, long lots, boolean isPostOnly) {
+            if (state.tradedLots > Long.MAX_VALUE - lots) {
                 return RejectCode.COUNTER_OVERFLOW;
             }
             List<NaiveOrder> makers = symbol.resting(side.opposite());
@@ -242,7 +255,18 @@ public final class NaiveMatchingEngine implements StateMachine {
         }
 
         private boolean keepsPlace(NaiveOrder order) {
-            return command.priceTicks() == order.priceTicks && command.quantityLots() < order.leftLots;
+            boolean isSmaller = newLeftLots(order) < order.leftLots;
+            boolean isSameTotal = isByTotal() && newLeftLots(order) == order.leftLots;
+            return command.priceTicks() == order.priceTicks && (isSmaller || isSameTotal);
+        }
+
+        private boolean isByTotal() {
+            return command.type() == CommandType.REPLACE_TOTAL;
+        }
+
+        /** The remaining quantity after a replace; the order ends unless it is positive. */
+        private long newLeftLots(NaiveOrder order) {
+            return isByTotal() ? command.quantityLots() - order.filledLots : command.quantityLots();
         }
 
         private RejectCode checkReplace(NaiveOrder order) {
@@ -257,11 +281,14 @@ public final class NaiveMatchingEngine implements StateMachine {
             if (order.isExpired(nowNanos)) {
                 return RejectCode.DEADLINE_PASSED;
             }
-            if (keepsPlace(order)) {
+            if (isByTotal() && order.filledLots == OpenOrder.UNKNOWN_LOTS) {
+                return RejectCode.FILLED_UNKNOWN;
+            }
+            if (newLeftLots(order) <= 0 || keepsPlace(order)) {
                 return RejectCode.NONE;
             }
             RejectCode price = checkPrices(symbol, command.priceTicks());
-            return price == RejectCode.NONE ? checkLots(symbol, order.side, order.isPostOnly) : price;
+            return price == RejectCode.NONE ? checkLots(symbol, order.side, newLeftLots(order), order.isPostOnly) : price;
         }
 
         /** The command is accepted. */
@@ -275,19 +302,20 @@ public final class NaiveMatchingEngine implements StateMachine {
                     publisher.symbolAdded();
                 }
                 case NEW_ORDER -> outcome = newOrder(symbol(symbolId));
-                case CANCEL -> {
+                case CANCEL, CANCEL_FOR -> {
                     NaiveOrder order = own().orElseThrow();
                     symbolId = order.symbolId;
                     outcome = cancel(symbol(symbolId), order);
                 }
                 case CONFIGURE -> configure(symbol(symbolId));
                 case SET_STATE -> outcome = setState(symbol(symbolId));
-                case REPLACE -> {
+                case REPLACE, REPLACE_TOTAL -> {
                     NaiveOrder order = own().orElseThrow();
                     symbolId = order.symbolId;
                     outcome = replace(symbol(symbolId), order);
                 }
-                case MASS_CANCEL -> outcome = massCancel();
+                case MASS_CANCEL, MASS_CANCEL_FOR -> outcome = venue.cancelsAtOnce() ? cancelAll(feed) : cancelFirst();
+                case ADD_OPERATOR, REMOVE_OPERATOR -> publisher.operatorSet();
             }
             feed.publish(state, publisher);
             publisher.reply(symbolId, outcome.filledLots(), outcome.restingLots(), outcome.cancelledLots());
@@ -308,6 +336,7 @@ public final class NaiveMatchingEngine implements StateMachine {
                     command.deadlineNanos() > 0 ? number : 0);
             order.priceTicks = command.priceTicks();
             order.leftLots = command.quantityLots();
+            order.filledLots = venue.initialFilledLots();
             Outcome outcome;
             if (!type.hasStopPrice()) {
                 outcome = matching.match(symbol, order, command.timeInForce());
@@ -330,9 +359,10 @@ public final class NaiveMatchingEngine implements StateMachine {
             if (order.leftLots == 0) {
                 matching.leave(symbol, order);
             }
+            CancelReason reason = command.type() == CommandType.CANCEL ? CancelReason.CLIENT : CancelReason.OPERATOR;
             publisher
-                    .order(clientId, order.key.orderId(), order.symbolId, order.side)
-                    .cancelled(CancelReason.CLIENT, takenLots, order.leftLots);
+                    .order(ownerId(), order.key.orderId(), order.symbolId, order.side)
+                    .cancelled(reason, takenLots, order.leftLots);
             return new Outcome(0, order.leftLots, takenLots);
         }
 
@@ -364,8 +394,17 @@ public final class NaiveMatchingEngine implements StateMachine {
         }
 
         private Outcome replace(NaiveSymbol symbol, NaiveOrder order) {
+            if (newLeftLots(order) <= 0) {
+                matching.leave(symbol, order);
+                matching.cancelWhole(order, CancelReason.TOTAL_FILLED);
+                return new Outcome(0, 0, order.leftLots);
+            }
+            boolean keepsPlace = keepsPlace(order);
+            if (isByTotal()) {
+                command.subtractFilled(order.filledLots);
+            }
             Outcome outcome;
-            if (keepsPlace(order)) {
+            if (keepsPlace) {
                 order.leftLots = command.quantityLots();
                 order.shownLots = Math.min(order.shownLots, order.leftLots);
                 publisher.replaced(symbol.symbolId, order.side, true);
@@ -381,7 +420,23 @@ public final class NaiveMatchingEngine implements StateMachine {
             return outcome;
         }
 
-        private Outcome massCancel() {
+        private Outcome cancelAll(NaiveFeed feed) {
+            List<NaiveOrder> scope = command.scope() == CancelScope.ALL_IN_SYMBOL
+                    ? inScope()
+                    : state.listed(ownerId()).stream()
+                            .filter(order -> command.symbolId() == 0 || order.symbolId == command.symbolId())
+                            .toList();
+            publisher.massCancelled(ownerId(), scope.size());
+            int reported = (int) matching.cancelFirst(scope, CancelReason.MASS_CANCEL);
+            if (reported < scope.size()) {
+                matching.removeUnreported(scope.subList(reported, scope.size()));
+                feed.restrictDepthTo(scope.subList(0, reported));
+            }
+            return new Outcome(0, 0, scope.size());
+        }
+
+        /** The mass cancel of versions 2 and 3. */
+        private Outcome cancelFirst() {
             List<NaiveOrder> scope = inScope();
             long cancelled = matching.cancelFirst(scope, CancelReason.MASS_CANCEL);
             return new Outcome(0, cancelled < scope.size() ? 1 : 0, cancelled);

@@ -1,5 +1,6 @@
 package io.dsfm.sample.matching.naive;
 
+import io.dsfm.sample.matching.domain.Answer.OpenOrder;
 import io.dsfm.sample.matching.domain.OrderFlags;
 import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.SelfTrade;
@@ -26,6 +27,7 @@ final class NaiveOrder {
     /** Of an iceberg order that rests. */
     long shownLots;
 
+    long filledLots;
     long arrival;
 
     NaiveOrder(
@@ -54,8 +56,31 @@ final class NaiveOrder {
         copy.stopPriceTicks = stopPriceTicks;
         copy.leftLots = leftLots;
         copy.shownLots = shownLots;
+        copy.filledLots = filledLots;
         copy.arrival = arrival;
         return copy;
+    }
+
+    /** Leaves the displayed quantity as it is. */
+    void fill(long lots) {
+        leftLots -= lots;
+        if (filledLots != OpenOrder.UNKNOWN_LOTS) {
+            filledLots += lots;
+        }
+    }
+
+    /** Trades as a maker, for at most the displayed quantity; gives whether the order was replenished. */
+    boolean fillShown(long lots) {
+        fill(lots);
+        if (!isIceberg()) {
+            return false;
+        }
+        shownLots -= lots;
+        if (shownLots > 0 || leftLots == 0) {
+            return false;
+        }
+        shownLots = Math.min(displayLots, leftLots);
+        return true;
     }
 
     boolean isWaiting() {
@@ -86,6 +111,6 @@ final class NaiveOrder {
         long identity = StateDigest.identity(symbolId, side, key.clientId(), key.orderId(), priceTicks, arrival);
         long extension = StateDigest.extension(flags(), stopPriceTicks, displayLots, deadlineNanos, timerId);
         long hiddenLots = isIceberg() && !isWaiting() ? leftLots - shownLots : 0;
-        return StateDigest.order(identity + extension, leftLots, hiddenLots);
+        return StateDigest.order(identity + extension + StateDigest.filled(filledLots), leftLots, hiddenLots);
     }
 }

@@ -1,18 +1,19 @@
 package io.dsfm.sample.matching.naive;
 
 import io.dsfm.sample.matching.domain.Answer;
+import io.dsfm.sample.matching.domain.BookView;
+import io.dsfm.sample.matching.domain.Feed;
 import io.dsfm.sample.matching.domain.Query;
 import io.dsfm.sample.matching.domain.RejectCode;
 import io.dsfm.sample.matching.domain.Report;
 import io.dsfm.sample.matching.domain.Side;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Answers questions. */
-final class NaiveQueries {
+record NaiveQueries(NaiveState state) implements BookView {
 
-    private NaiveQueries() {}
-
-    static Answer answer(NaiveState state, Query query) {
+    Answer answer(Query query) {
         if (query instanceof Query.Garbled garbled) {
             return new Answer.Rejected(garbled.queryCode(), garbled.code());
         } else if (query instanceof Query.Order asked) {
@@ -34,6 +35,35 @@ final class NaiveQueries {
                     : describe(symbol);
         }
         return state.counters();
+    }
+
+    @Override
+    public long waitingOrders() {
+        return state.orders().stream().filter(NaiveOrder::isWaiting).count();
+    }
+
+    @Override
+    public List<Answer.OpenOrder> openOrders(
+            long traderId, int afterSymbolId, long afterOrderId, int max, boolean includesWaiting) {
+        return state.listed(traderId).stream()
+                .filter(order -> order.symbolId > afterSymbolId
+                        || (order.symbolId == afterSymbolId && order.key.orderId() > afterOrderId))
+                .filter(order -> includesWaiting || !order.isWaiting())
+                .limit(max)
+                .map(order -> new Answer.OpenOrder(describe(order), order.filledLots))
+                .toList();
+    }
+
+    @Override
+    public Answer.@Nullable Level levelInFeed(int symbolId, Side side, long priceTicks) {
+        NaiveSymbol symbol = state.symbols.get(symbolId);
+        if (symbol == null || symbol.terms.feed() != Feed.DEPTH) {
+            return null;
+        }
+        return symbol.levels(side).stream()
+                .filter(level -> level.priceTicks() == priceTicks)
+                .findFirst()
+                .orElse(new Answer.Level(priceTicks, 0, 0));
     }
 
     private static List<Answer.Level> first(List<Answer.Level> levels, int count) {

@@ -5,7 +5,6 @@ import io.dsfm.sample.matching.domain.OrderFlags;
 import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.SnapshotReader;
 import io.dsfm.sample.matching.domain.SnapshotWriter;
-import io.dsfm.sample.matching.domain.Venue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,9 +19,9 @@ final class NaiveSnapshots {
 
     private NaiveSnapshots() {}
 
-    static void write(NaiveState state, OutputStream out) throws IOException {
+    static void write(NaiveState state, int format, OutputStream out) throws IOException {
         SnapshotWriter writer = new SnapshotWriter(out);
-        writer.header(Venue.BOOKS_VERSION, state.counters());
+        writer.header(format, state.counters());
         for (NaiveSymbol symbol : state.symbols.values()) {
             writer.symbol(symbol.symbolId, symbol.name, symbol.terms, symbol.statistics);
             for (List<NaiveOrder> section : symbol.sections()) {
@@ -43,13 +42,14 @@ final class NaiveSnapshots {
                 order.isIceberg() ? order.shown() : 0,
                 order.deadlineNanos,
                 order.timerId);
+        writer.filled(order.filledLots);
         writer.order(order.key.clientId(), order.key.orderId(), order.priceTicks, order.leftLots, order.arrival);
     }
 
-    static void read(NaiveState state, InputStream in, int maxRestingOrders) throws IOException {
+    static void read(NaiveState state, int format, InputStream in, int maxRestingOrders) throws IOException {
         state.clear();
         SnapshotReader reader = new SnapshotReader(in);
-        Counters counters = reader.header(Venue.BOOKS_VERSION, maxRestingOrders);
+        Counters counters = reader.header(format, maxRestingOrders);
         state.acceptedOrders = counters.acceptedOrders();
         state.trades = counters.trades();
         state.tradedLots = counters.tradedLots();
@@ -85,6 +85,7 @@ final class NaiveSnapshots {
         order.stopPriceTicks = reader.stopPriceTicks();
         order.leftLots = reader.leftLots();
         order.shownLots = reader.shownLots();
+        order.filledLots = reader.filledLots();
         order.arrival = reader.arrival();
         return order;
     }

@@ -4,6 +4,7 @@ import io.dsfm.sample.matching.domain.Counters;
 import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.StateDigest;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -29,6 +30,15 @@ final class NaiveState {
         List<NaiveOrder> all = new ArrayList<>();
         symbols.values().forEach(symbol -> all.addAll(symbol.orders));
         return all;
+    }
+
+    /** A trader's orders in listing order. */
+    List<NaiveOrder> listed(long traderId) {
+        return orders().stream()
+                .filter(order -> order.key.clientId() == traderId)
+                .sorted(Comparator.<NaiveOrder>comparingInt(order -> order.symbolId)
+                        .thenComparingLong(order -> order.key.orderId()))
+                .toList();
     }
 
     Optional<NaiveOrder> order(OrderKey key) {

@@ -51,7 +51,11 @@ final class ExchangeCoreBook implements MeasuredBook {
     }
 
     static ExchangeCoreBook naive(int capacity) {
-        return new ExchangeCoreBook(new OrderBookNaiveImpl(symbol(), LoggingConfiguration.DEFAULT), capacity);
+        return new ExchangeCoreBook(naiveBook(), capacity);
+    }
+
+    static IOrderBook naiveBook() {
+        return new OrderBookNaiveImpl(symbol(), LoggingConfiguration.DEFAULT);
     }
 
     /** Futures, since a book of currencies would check the risk of a new price. */

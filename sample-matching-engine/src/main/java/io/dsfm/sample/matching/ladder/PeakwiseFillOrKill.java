@@ -3,8 +3,11 @@ package io.dsfm.sample.matching.ladder;
 import io.dsfm.sample.matching.domain.ResultPublisher;
 import io.dsfm.sample.matching.domain.SelfTrade;
 
-/** Simulates matching, without changing the state, to decide whether a fill-or-kill order can be filled. */
-final class FillOrKill {
+/**
+ * Decides whether a fill-or-kill order can be filled in versions 2 and 3, where every peak of an iceberg order counts as a
+ * visit. Later versions use {@link Allocation}.
+ */
+final class PeakwiseFillOrKill {
 
     private final State state;
     private final ResultPublisher results;
@@ -14,7 +17,7 @@ final class FillOrKill {
     private int met;
     private boolean isDecided;
 
-    FillOrKill(State state, ResultPublisher results) {
+    PeakwiseFillOrKill(State state, ResultPublisher results) {
         this.state = state;
         this.results = results;
     }
@@ -62,11 +65,8 @@ final class FillOrKill {
             isDecided = true;
             return false;
         }
-        long deadlineNanos = records.extra(maker, OrderRecords.DEADLINE_NANOS);
-        boolean isExpired = deadlineNanos > 0 && deadlineNanos <= nowNanos;
-        boolean isOwn = incoming.selfTrade != SelfTrade.ALLOWED
-                && records.get(maker, OrderRecords.CLIENT_ID) == incoming.clientId;
-        if (isExpired || isOwn) {
+        boolean isExpired = records.isExpired(maker, nowNanos);
+        if (isExpired || records.isSelfTrade(maker, incoming)) {
             if (round == 0) {
                 met++;
             }
