@@ -214,16 +214,16 @@ final class GrpcApiPortTest {
 
     @Test
     void subscribersAreLimitedAndACancelledOneMakesRoom() throws Exception {
-        for (int i = 0; i < 255; i++) {
+        for (int i = 0; i < 1_023; i++) {
             stub.call(SUBSCRIBE, SubscribeRequest.getDefaultInstance());
         }
         Call last = stub.call(SUBSCRIBE, SubscribeRequest.getDefaultInstance());
-        eventually("all are open", () -> host.gauge("api.subscribers") == 256);
+        eventually("all are open", () -> host.gauge("api.subscribers") == 1_024);
 
         assertThat(stub.call(SUBSCRIBE, SubscribeRequest.getDefaultInstance()).end())
                 .isEqualTo("RESOURCE_EXHAUSTED not-executed");
         last.grpc.cancel("gone", null);
-        eventually("there is room", () -> host.gauge("api.subscribers") == 255);
+        eventually("there is room", () -> host.gauge("api.subscribers") == 1_023);
     }
 
     @Test

@@ -35,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -127,10 +128,21 @@ final class ServiceAudienceTest {
     private void assertRefusals(int node) throws Exception {
         assertThat(subscribe(node, "eve", SubscribeRequest.newBuilder()).end()).startsWith("PERMISSION_DENIED");
         assertThat(subscribe(node, "eve", own().addClientIds(1)).end()).startsWith("INVALID_ARGUMENT");
-        for (int i = 0; i < 16; i++) {
-            subscribe(node, "greedy", own()).next(SubscribeResponse.parser());
+        assertGreedMakesRoom(node);
+    }
+
+    private void assertGreedMakesRoom(int node) throws Exception {
+        String token = bearer("greedy");
+        Supplier<Stub.Call> greedy =
+                () -> stubs.get(node).call("dsfm.v1.Group/Subscribe", own().build(), "authorization", token);
+        for (int i = 0; i < 20; i++) {
+            greedy.get().next(SubscribeResponse.parser());
         }
-        assertThat(subscribe(node, "greedy", own()).end()).startsWith("RESOURCE_EXHAUSTED");
+        for (int i = 0; i < 1_000; i++) {
+            greedy.get();
+        }
+        assertThat(greedy.get().end()).startsWith("RESOURCE_EXHAUSTED");
+        assertThat(texts(firstEvents(node, "eve", own()))).containsExactly("news");
     }
 
     @Test

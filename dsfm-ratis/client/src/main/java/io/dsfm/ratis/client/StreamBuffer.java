@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: thread-safe. The flow-control window bounds the buffer's size.
  *
- * <p>Invariants: {@code nextSequence} is one above the last result that was taken or skipped by the filter.
+ * <p>Invariants: {@code nextSequence} is one above the last result that was taken or skipped by the filter. Once it or
+ * the chain digest has been read, only {@link #take} changes them, so that a consumer reads a consistent pair.
  */
 final class StreamBuffer {
 
@@ -30,6 +31,9 @@ final class StreamBuffer {
 
     private long nextSequence;
     private @Nullable Long chainDigest;
+    /** Whether the consumer may rely on the position: it has read it, or has just taken the result before it. */
+    private boolean isPinned;
+
     private @Nullable StreamEndedException end;
 
     StreamBuffer(long nextSequence, int windowBytes) {
@@ -71,29 +75,42 @@ final class StreamBuffer {
     synchronized @Nullable StreamResult take(Duration timeout) throws InterruptedException {
         long deadlineNanos = ClientClock.after(timeout);
         while (true) {
-            Object item = items.poll();
-            if (item instanceof StreamResult result) {
+            passWatermarks();
+            if (items.poll() instanceof StreamResult result) {
+                isPinned = true;
                 waitingBytes -= result.encoded().length;
                 takenBytes += result.encoded().length;
                 nextSequence = result.sequence() + 1;
                 chainDigest = result.chainDigest();
                 return result;
             }
-            if (item instanceof Watermark passed) {
-                if (passed.next() >= nextSequence) {
-                    nextSequence = passed.next();
-                    chainDigest = passed.chainDigest();
-                }
-                continue;
-            }
             if (end != null) {
                 throw end;
             }
             long leftMillis = (deadlineNanos - ClientClock.nanos() + 999_999) / 1_000_000;
             if (leftMillis <= 0) {
+                isPinned = false;
                 return null;
             }
             wait(leftMillis);
+        }
+    }
+
+    private void passWatermarks() {
+        while (items.peek() instanceof Watermark passed) {
+            items.remove();
+            if (passed.next() >= nextSequence) {
+                nextSequence = passed.next();
+                chainDigest = passed.chainDigest();
+            }
+        }
+    }
+
+    /** Brings the position up to date for its first reader, who then need not wait in {@link #take} to see it. */
+    private void pin() {
+        if (!isPinned) {
+            passWatermarks();
+            isPinned = true;
         }
     }
 
@@ -102,11 +119,13 @@ final class StreamBuffer {
     }
 
     synchronized long nextSequence() {
+        pin();
         return nextSequence;
     }
 
     /** The chain digest at {@code nextSequence - 1}; null until a result has been taken or skipped. */
     synchronized @Nullable Long chainDigest() {
+        pin();
         return chainDigest;
     }
 

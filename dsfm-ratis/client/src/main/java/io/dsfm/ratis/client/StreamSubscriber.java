@@ -39,13 +39,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamSubscriber implements NodeLink.Listener {
 
-    private static final long TICK_MILLIS = 50;
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LONGEST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /** How long to insist on the preferred kind of node before accepting any node. */
     private static final long PREFERENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** How long a connected node may take to confirm the subscription. */
     private static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /** How often to ask the node for the leader, which doubles as a heartbeat, and to grant credit. */
+    /** How often to ask the node for the leader, which doubles as a heartbeat, and to grant credit. See {@link #askNanos}. */
     private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** A node that has known no leader for this long may be partitioned from its group. */
     private static final long LEADERLESS_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
@@ -91,10 +91,15 @@ final class StreamSubscriber implements NodeLink.Listener {
     private long atNanos;
 
     private long askedNanos;
+    /** Whether results have arrived, or were still unread, since the node was last asked. */
+    private boolean isActive;
+
     private boolean hasLeader;
     private long leaderlessNanos;
     private boolean isClosed;
-    private @Nullable Future<?> ticks;
+    private @Nullable Future<?> timer;
+    /** Whether the timer is set for the next question, instead of the next tick. */
+    private boolean isResting;
     /** When the stream was disconnected, or {@link #CONNECTED}. Written by the event loop. */
     private volatile long disconnectedNanos;
 
@@ -122,7 +127,7 @@ final class StreamSubscriber implements NodeLink.Listener {
     }
 
     void start() {
-        ticks = eventLoop.scheduleWithFixedDelay(this::onTimer, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        setTimer(TICK_NANOS);
         connect(ClientClock.nanos());
     }
 
@@ -189,8 +194,45 @@ final class StreamSubscriber implements NodeLink.Listener {
                 transport, eventLoop, route, routes, options.group(), options.tls(), options.token(), this, nowNanos);
     }
 
+    private void setTimer(long delayNanos) {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        isResting = false;
+        if (!isClosed) {
+            timer = eventLoop.schedule(this::onTimer, delayNanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /** A healthy stream does not tick, because an API port runs a thousand of them on the node's CPU. */
     private void onTimer() {
+        setTimer(TICK_NANOS);
         long nowNanos = ClientClock.nanos();
+        check(nowNanos);
+        NodeLink open = link;
+        if (open != null && isSubscribed && hasLeader && open.askedNanos() == NodeLink.NOT_ASKED) {
+            setTimer(askedNanos + askNanos(open) - nowNanos);
+            isResting = true;
+        }
+    }
+
+    private void stopResting() {
+        if (isResting) {
+            setTimer(TICK_NANOS);
+        }
+    }
+
+    /** A node with many subscribers has the idle ones ask less often. */
+    private long askNanos(NodeLink open) {
+        Welcome welcome = open.welcome();
+        if (isActive || !hasLeader || welcome == null) {
+            return ASK_NANOS;
+        }
+        long wantedNanos = TimeUnit.MILLISECONDS.toNanos(welcome.getIdleProbeMillis());
+        return Math.max(ASK_NANOS, Math.min(wantedNanos, NodeLink.PING_NANOS));
+    }
+
+    private void check(long nowNanos) {
         NodeLink open = link;
         if (isClosed) {
             return;
@@ -209,8 +251,9 @@ final class StreamSubscriber implements NodeLink.Listener {
             open.close("subscription timed out: afterMillis=" + TimeUnit.NANOSECONDS.toMillis(BEGIN_NANOS));
         } else if (!hasLeader && nowNanos - leaderlessNanos >= LEADERLESS_NANOS && !endpoints.isOnlyOne()) {
             open.close("has no leader: afterMillis=" + TimeUnit.NANOSECONDS.toMillis(LEADERLESS_NANOS));
-        } else if (isSubscribed && nowNanos - askedNanos >= ASK_NANOS) {
+        } else if (isSubscribed && nowNanos - askedNanos >= askNanos(open)) {
             askedNanos = nowNanos;
+            isActive = buffer.waitingBytes() > 0;
             open.askLeader(nowNanos);
             giveCredit();
         }
@@ -227,12 +270,12 @@ final class StreamSubscriber implements NodeLink.Listener {
         if (isRequested) {
             return;
         }
-        if (options.filter().recipient() != null && !welcome.getSupportsAudiences()) {
-            from.close("runs a version without audiences; upgrade dsfm on it");
-            return;
-        }
         if (options.filter().isDelegated() && !welcome.getSupportsDelegation()) {
             from.close("runs a version without the right 'delegate'; upgrade dsfm on it");
+            return;
+        }
+        if (options.filter().recipient() != null && !welcome.getSupportsAudiences()) {
+            from.close("runs a version without audiences; upgrade dsfm on it");
             return;
         }
         boolean leads = welcome.getLeader().getNode().equals(welcome.getNode());
@@ -280,6 +323,7 @@ final class StreamSubscriber implements NodeLink.Listener {
         } else if (hasLeader) {
             hasLeader = false;
             leaderlessNanos = ClientClock.nanos();
+            stopResting();
         }
     }
 
@@ -313,6 +357,10 @@ final class StreamSubscriber implements NodeLink.Listener {
     private void onResults(NodeLink from, StreamResults results) {
         ByteBuffer records = results.getRecords().asReadOnlyByteBuffer();
         long through = results.getThroughSequence();
+        if (records.hasRemaining() && !isActive) {
+            isActive = true;
+            stopResting();
+        }
         while (records.hasRemaining()) {
             StreamResult result;
             try {
@@ -367,8 +415,8 @@ final class StreamSubscriber implements NodeLink.Listener {
         if (link != null) {
             link.close(detail);
         }
-        if (ticks != null) {
-            ticks.cancel(false); // the event loop may be shared
+        if (timer != null) {
+            timer.cancel(false); // the event loop may be shared
         }
         onAvailable.run();
     }
@@ -387,10 +435,7 @@ final class StreamSubscriber implements NodeLink.Listener {
                 disconnectedNanos = nowNanos;
             }
             atNanos = isRoundOver ? nowNanos + backoff.nextNanos() : nowNanos;
-            if (!isClosed) {
-                // Deferred, because the next link may fail synchronously.
-                eventLoop.schedule(this::onTimer, atNanos - nowNanos, TimeUnit.NANOSECONDS);
-            }
+            setTimer(atNanos - nowNanos); // deferred, because the next link may fail synchronously
         }
     }
 

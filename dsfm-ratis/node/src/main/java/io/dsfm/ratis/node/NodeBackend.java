@@ -74,6 +74,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeBackend implements NodeService {
 
+    /** Asks all idle subscribers together to probe at most 100 times per second. */
+    private static final long PROBE_MILLIS_PER_SUBSCRIBER = 10;
+
     private final NodeConfig config;
     private final RatisReplica log;
     private final Execution execution;
@@ -156,6 +159,7 @@ final class NodeBackend implements NodeService {
                 .setSpecificationVersion(versions.version())
                 .setSupportsInputs(true)
                 .setSupportsAudiences(true)
+                .setIdleProbeMillis(idleProbeMillis())
                 .setSupportsKeys(true)
                 .setSupportsVouchers(true)
                 .setSupportsDelegation(true)
@@ -165,6 +169,11 @@ final class NodeBackend implements NodeService {
                 .setLeader(leader())
                 .addAllMembers(directory.all())
                 .build();
+    }
+
+    private int idleProbeMillis() {
+        long limitMillis = config.timeouts().idle().toMillis() / 2;
+        return (int) Math.min(execution.stream().subscribers() * PROBE_MILLIS_PER_SUBSCRIBER, limitMillis);
     }
 
     @Override

@@ -141,6 +141,19 @@ final class ResultStreamTest {
     }
 
     @Test
+    void doesNotAskAnOlderNodeForADelegatedStream() {
+        sends(0, 5);
+        StreamOptions options = StreamOptions.builder(addresses())
+                .from(5)
+                .filter(ResultFilter.DELEGATED)
+                .build();
+        try (ResultStream stream = ResultStream.open(options)) {
+            eventually(() -> stream.lastFailure().contains("without the right 'delegate'"));
+            assertThat(requests).isEmpty();
+        }
+    }
+
+    @Test
     void keepsItsStartThroughAFailoverBeforeTheFirstResult() throws Exception {
         node(0).onSubscribe((request, sink) -> begin(request, sink, 5));
         sends(1, 5);

@@ -10,9 +10,9 @@ import io.dsfm.ratis.api.method.MethodTable;
 import io.dsfm.ratis.api.v1.SubscribeRequest;
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.network.api.ApiHost;
+import io.dsfm.ratis.network.gateway.FairShare;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.wire.Transport;
-import io.dsfm.statemachine.Recipient;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -39,9 +39,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GrpcServices extends HandlerRegistry {
 
-    private static final int SUBSCRIBERS_MAX = 256;
+    private static final int SUBSCRIBERS_MAX = 1_024;
+    /** Only for callers with the right {@code follow}, so that end users cannot lock out a worker. */
     private static final int SUBSCRIBERS_RESERVED = 16;
-    private static final int SUBSCRIBERS_PER_RECIPIENT_MAX = 16;
+
     private static final int REFLECTIONS_MAX = 256;
 
     private final ApiHost host;
@@ -49,7 +50,9 @@ public final class GrpcServices extends HandlerRegistry {
     private final UnaryHandler unary;
     private final UnaryHandler healthCheck;
     private final Supplier<Transport> transport;
-    private final OpenStreams subscribers = new OpenStreams("subscribers", SUBSCRIBERS_MAX);
+    /** Limited by {@link #makeRoom}, since that depends on the caller. */
+    private final OpenStreams subscribers = new OpenStreams("subscribers", Integer.MAX_VALUE);
+
     private final OpenStreams reflections = new OpenStreams("reflection calls", REFLECTIONS_MAX);
     private final OpenStreams watches;
 
@@ -117,21 +120,26 @@ public final class GrpcServices extends HandlerRegistry {
         List.of(watches, subscribers, reflections).forEach(OpenStreams::drain);
     }
 
-    /** Keeps one end user from locking out the others, and all of them from locking out a worker. */
-    private void requireShare(Recipient recipient) throws Refusal {
-        if (subscribers.count() >= SUBSCRIBERS_MAX - SUBSCRIBERS_RESERVED) {
+    /** If the port is full, ends a subscription of a caller that has more than its share, or else refuses. */
+    private void makeRoom(Caller caller) throws Refusal {
+        boolean mayFollow = caller.may(Right.FOLLOW);
+        int limit = mayFollow ? SUBSCRIBERS_MAX : SUBSCRIBERS_MAX - SUBSCRIBERS_RESERVED;
+        if (subscribers.count() < limit) {
+            return;
+        }
+        ResultFeed displaced =
+                FairShare.displacedBy(ownerOf(caller), subscribers.list(ResultFeed.class), ResultFeed::owner);
+        if (displaced == null) {
             throw new Refusal(
                     Status.Code.RESOURCE_EXHAUSTED,
-                    "too many subscribers on this node: accepted without the right 'follow': up to "
-                            + (SUBSCRIBERS_MAX - SUBSCRIBERS_RESERVED));
+                    "too many subscribers on this node: accepted" + (mayFollow ? "" : " without the right 'follow'")
+                            + ": up to " + limit);
         }
-        if (subscribers.count(stream -> stream instanceof ResultFeed feed && feed.isFor(recipient))
-                >= SUBSCRIBERS_PER_RECIPIENT_MAX) {
-            throw new Refusal(
-                    Status.Code.RESOURCE_EXHAUSTED,
-                    "too many subscriptions of one caller on this node: accepted: up to "
-                            + SUBSCRIBERS_PER_RECIPIENT_MAX);
-        }
+        subscribers.end(displaced, Replies.status(Status.Code.RESOURCE_EXHAUSTED, FairShare.DISPLACED));
+    }
+
+    private static String ownerOf(Caller caller) {
+        return FairShare.ownerOf(caller, "");
     }
 
     private ResultFeed subscribe(ServerCall<byte[], byte[]> call, Metadata headers, byte[] request) throws Refusal {
@@ -140,16 +148,15 @@ public final class GrpcServices extends HandlerRegistry {
         if (!wanted.getOwnEvents() || !caller.mayReceive()) {
             Checks.requireRight(host, caller, Right.FOLLOW);
         }
-        if (!caller.may(Right.FOLLOW)) {
-            requireShare(Recipient.named(caller.identity()));
-        }
         OwnShard shard = OwnShard.of(host.config());
         if (shard != null) {
             shard.requireNamed(CallOptions.shardOf(name -> UnaryHandler.values(headers, name)));
         }
         Selection selection = Selection.of(wanted, caller, methods.schema());
+        makeRoom(caller);
         return new ResultFeed(
                 call,
+                ownerOf(caller),
                 selection,
                 () -> methods.schema() != null,
                 host.clientOptions().build(),

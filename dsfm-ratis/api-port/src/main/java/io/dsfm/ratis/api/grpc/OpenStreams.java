@@ -11,7 +11,6 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,8 +43,14 @@ final class OpenStreams implements ServerInterceptor {
         return streams.size();
     }
 
-    long count(Predicate<EndableCall<?, ?>> isCounted) {
-        return streams.stream().filter(isCounted).count();
+    <T> List<T> list(Class<T> type) {
+        return streams.stream().map(type::cast).toList();
+    }
+
+    /** Ends a stream, and frees its place even if its caller does not read. */
+    void end(EndableCall<?, ?> stream, Status status) {
+        stream.end(status);
+        remove(stream);
     }
 
     private void requireRoom() throws Refusal {

@@ -9,7 +9,6 @@ import io.dsfm.ratis.client.StreamEndedException;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.wire.Transport;
-import io.dsfm.statemachine.Recipient;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -32,6 +31,7 @@ final class ResultFeed extends EndableCall<byte[], byte[]> {
 
     private static final long NOTHING_SENT = -1;
 
+    private final String owner;
     private final Selection selection;
     private final BooleanSupplier isService;
     private final ResultStream stream;
@@ -41,16 +41,19 @@ final class ResultFeed extends EndableCall<byte[], byte[]> {
     /**
      * Subscribes.
      *
+     * @param owner whose share the subscription counts against
      * @param group how to reach the group
      * @param transport a transport on the port's event loop
      */
     ResultFeed(
             ServerCall<byte[], byte[]> call,
+            String owner,
             Selection selection,
             BooleanSupplier isService,
             ClientOptions group,
             Transport transport) {
         super(call);
+        this.owner = owner;
         this.selection = selection;
         this.isService = isService;
         StreamOptions options = StreamOptions.builder(group.addresses())
@@ -64,8 +67,8 @@ final class ResultFeed extends EndableCall<byte[], byte[]> {
         this.stream = ResultStream.open(options, transport, selection.chainDigest(), this::pump);
     }
 
-    boolean isFor(Recipient recipient) {
-        return recipient.equals(selection.recipient());
+    String owner() {
+        return owner;
     }
 
     /** The headers wait for the first position, because a caller may take them as the signal to submit. */

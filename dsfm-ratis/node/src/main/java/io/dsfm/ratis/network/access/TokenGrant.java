@@ -28,6 +28,8 @@ public record TokenGrant(Caller caller, long expiryMillis, BooleanSupplier isSig
 
     /** Returns the time until {@link #whyEnded} is due again. */
     public long nextCheckMillis() {
-        return Math.max(1, Math.min(CHECK_MILLIS_MAX, expiryMillis - System.currentTimeMillis()));
+        long nowMillis = System.currentTimeMillis();
+        // Aligned, so that one wake-up of an event loop checks the tokens of all its connections.
+        return Math.max(1, Math.min(CHECK_MILLIS_MAX - nowMillis % CHECK_MILLIS_MAX, expiryMillis - nowMillis));
     }
 }

@@ -32,7 +32,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -57,8 +56,6 @@ public final class StreamAgent implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamAgent.class);
 
-    private static final int SUBSCRIPTIONS_MAX = 1_024;
-
     private static final int RESULTS_PER_TURN = 4_096;
     private static final long IDLE_NANOS = 50_000_000L;
     private static final long STOP_MILLIS = 5_000;
@@ -81,8 +78,7 @@ public final class StreamAgent implements Runnable {
     private final StateDigests stateDigests = new StateDigests();
     private final Wake wake = new Wake();
     private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
-    /** Written by the stream thread, and also read by the {@link StreamWatch}. */
-    private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
+    private final Subscribers subscriptions;
     /** Increases while the stream thread makes progress. */
     private final AtomicLong steps = new AtomicLong();
 
@@ -129,6 +125,7 @@ public final class StreamAgent implements Runnable {
         this.nanoClock = nanoClock;
         this.store = new ResultStore(new StoreLimits(
                 config.memoryResults(), config.memoryBytes(), config.diskResults(), config.diskBytes()));
+        this.subscriptions = new Subscribers(store);
         this.gapRecord = new GapRecord(directory, store);
     }
 
@@ -222,7 +219,7 @@ public final class StreamAgent implements Runnable {
     void onBlocked(boolean isNowBlocked) {
         isBlocked = isNowBlocked;
         if (isNowBlocked) {
-            subscriptions.forEach(subscription -> subscription.redirect(oldest, BLOCKED));
+            subscriptions.redirectAll(oldest, BLOCKED);
         }
     }
 
@@ -231,17 +228,15 @@ public final class StreamAgent implements Runnable {
     }
 
     public void credit(long subscriptionId, long bytes, long maxBytes, StreamSink sink) {
-        command(() -> subscriptions.stream()
-                .filter(subscription -> subscription.is(sink, subscriptionId))
-                .forEach(subscription -> subscription.credit(bytes, maxBytes)));
+        command(() -> subscriptions.credit(sink, subscriptionId, bytes, maxBytes));
     }
 
     public void unsubscribe(long subscriptionId, StreamSink sink) {
-        command(() -> subscriptions.removeIf(subscription -> subscription.is(sink, subscriptionId)));
+        command(() -> subscriptions.unsubscribe(sink, subscriptionId));
     }
 
     public void unsubscribe(StreamSink sink) {
-        command(() -> subscriptions.removeIf(subscription -> subscription.isOf(sink)));
+        command(() -> subscriptions.unsubscribe(sink));
     }
 
     /** This node's results contradict a checkpoint. Only under a leader of version 1.0 can they have been streamed. */
@@ -274,13 +269,10 @@ public final class StreamAgent implements Runnable {
             LOG.warn("removing revoked results from the stream: from={}, through={}", sequence, store.last());
             store.truncate(sequence - 1);
             newest = store.last();
-            subscriptions.stream()
-                    .filter(each -> each.hasPassed(sequence))
-                    .forEach(each -> each.end(
-                            StreamEndReason.STREAM_CONTRADICTED,
-                            store,
-                            "an operator has revoked results: fromSequence=" + sequence));
-            subscriptions.removeIf(each -> each.hasPassed(sequence));
+            subscriptions.endFrom(
+                    sequence,
+                    StreamEndReason.STREAM_CONTRADICTED,
+                    "an operator has revoked results: fromSequence=" + sequence);
         }
         if (store.hasUnopenedFiles()) {
             revocation.onUncertain();
@@ -514,9 +506,9 @@ public final class StreamAgent implements Runnable {
         store.flush();
         store.maintain(nanoClock.getAsLong());
         isBusy |= gapRecord.searchNextFile();
-        isBusy |= serve();
+        isBusy |= subscriptions.serve(nanoClock.getAsLong(), stall, this::afterRead);
         store.flush();
-        subscribers = subscriptions.size();
+        subscribers = subscriptions.count();
         publish();
         newest = store.last(); // last, since a snapshot that sees it then compacts the log
         if (config.diskBytes() == 0) {
@@ -624,58 +616,29 @@ public final class StreamAgent implements Runnable {
 
     /** Discards all results through {@code sequence} and ends all subscriptions, because sent results may be wrong. */
     private void discard(long sequence, String why) {
-        if (store.discard(sequence) || !subscriptions.isEmpty()) {
+        if (store.discard(sequence) || subscriptions.count() > 0) {
             LOG.error("THE RESULT STREAM WAS WRONG on this node and has been reset: {}: sequence={}", why, sequence);
         }
         endAll(StreamEndReason.STREAM_CONTRADICTED, why);
     }
 
     private void endAll(StreamEndReason reason, String detail) {
-        subscriptions.forEach(subscription -> subscription.end(reason, store, detail));
-        subscriptions.clear();
+        subscriptions.endFrom(Long.MIN_VALUE, reason, detail);
         subscribers = 0;
     }
 
-    private boolean serve() {
-        if (subscriptions.isEmpty()) {
-            return false;
+    /** Keeps the queue from overflowing while subscribers catch up from disk, or many get the same results. */
+    private void afterRead() {
+        steps.incrementAndGet();
+        for (int taken = 0; queue.isFilling() && taken <= StreamQueue.RESULTS_MAX; taken += RESULTS_PER_TURN) {
+            takeResults();
         }
-        long nowNanos = nanoClock.getAsLong();
-        boolean isBusy = false;
-        for (Subscription subscription : subscriptions.toArray(new Subscription[0])) {
-            if (queue.isFilling()) {
-                takeResults(); // the queue must not overflow while many subscribers catch up from disk
-            }
-            if (subscriptions.isEmpty()) {
-                return true; // all subscriptions have been ended
-            }
-            Subscription.Served served = subscription.serve(store, nowNanos);
-            if (served == Subscription.Served.BUSY) {
-                isBusy = true;
-                steps.incrementAndGet();
-            }
-            String reason = stall;
-            if (reason != null) {
-                subscription.redirectIfAtEnd(store, reason, nowNanos);
-            }
-            if (served == Subscription.Served.ENDED) {
-                subscriptions.remove(subscription);
-            }
-        }
-        return isBusy;
     }
 
     private void onSubscribe(Subscribe request, StreamSink sink) {
-        // Recipients have a limit of their own, so that they cannot lock out an exporter.
-        long ofSameKind = subscriptions.stream()
-                .filter(each -> each.isOfRecipient() == request.hasRecipient())
-                .count();
-        boolean isFull = ofSameKind == SUBSCRIPTIONS_MAX;
-        String problem =
-                isFull ? "too many subscriptions on this node: accepted: " + SUBSCRIPTIONS_MAX : validate(request, sink.subscriber());
+        String problem = validate(request, sink.subscriber());
         if (!problem.isEmpty()) {
-            StreamEndReason reason = isFull ? StreamEndReason.STREAM_TOO_MANY : StreamEndReason.STREAM_INVALID;
-            reject(request, sink, reason, problem);
+            reject(request, sink, StreamEndReason.STREAM_INVALID, problem);
             return;
         }
         takeWaitingResults();
@@ -703,9 +666,13 @@ public final class StreamAgent implements Runnable {
         if (subscription.endIfUncheckable(store)) {
             return; // without a confirmation, for the same reason
         }
+        if (!subscriptions.tryMakeRoom(subscription)) {
+            redirect(request, sink, "too many subscriptions on this node: accepted: " + Subscribers.SUBSCRIPTIONS_MAX);
+            return;
+        }
         store.startCaching();
         subscriptions.add(subscription);
-        subscribers = subscriptions.size();
+        subscribers = subscriptions.count();
         subscription.begin(store);
     }
 

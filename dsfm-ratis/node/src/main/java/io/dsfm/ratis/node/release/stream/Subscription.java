@@ -1,20 +1,23 @@
 package io.dsfm.ratis.node.release.stream;
 
 import com.google.protobuf.ByteString;
+import io.dsfm.ratis.network.gateway.FairShare;
 import io.dsfm.ratis.network.gateway.StreamSink;
 import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribed;
 import io.dsfm.ratis.stored.results.ResultStore;
+import io.dsfm.ratis.stream.ResultCodec;
+import io.dsfm.statemachine.Recipient;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One subscriber's position in the result stream. Results are read from the store only within the subscriber's credit,
- * so a slow subscriber uses no memory.
+ * so a slow subscriber uses no memory. It either {@linkplain #serve reads} them by itself, or is {@linkplain #offer offered} them.
  *
  * <p>Threading: the stream thread, except for {@link #redirect}. The lock orders the calls of the sink, and is never held for I/O.
  *
- * <p>Invariants: every result below {@code next} was sent or filtered out.
+ * <p>Invariants: every result below {@code next} was sent or filtered out, or is in the batch.
  */
 final class Subscription {
 
@@ -22,12 +25,13 @@ final class Subscription {
     private static final int BATCH_BYTES = 64 << 10;
     /** The maximum bytes scanned per turn, so that a selective filter does not starve other subscribers. */
     private static final int SCANNED_BYTES = 1 << 20;
-    /** How often to report progress to a subscriber whose filter matches nothing. */
+    /** How often to report progress to a subscriber whose filter matches nothing while it catches up. */
     private static final long PROGRESS_NANOS = 200_000_000L;
 
     private final long id;
     private final StreamSink sink;
     private final StreamView view;
+    private final String owner;
     private final long stallNanos;
     /** The subscriber's chain digest before its first result; null if it gave none or once it has been checked. */
     private @Nullable Long previousChain;
@@ -35,6 +39,9 @@ final class Subscription {
     private long next;
     /** The chain digest at {@code next - 1}, valid after the first read. */
     private long chain;
+
+    /** The records that the next delivery will send, or null. */
+    private ByteString.@Nullable Output batch;
 
     private long creditBytes;
     /** The last sequence up to which progress has been reported to the subscriber. */
@@ -59,6 +66,8 @@ final class Subscription {
         this.id = id;
         this.sink = sink;
         this.view = view;
+        Recipient recipient = view.filter().recipient();
+        this.owner = FairShare.ownerOf(sink.subscriber(), recipient == null ? "" : recipient.caller());
         this.next = next;
         this.previousChain = previousChain;
         this.creditBytes = creditBytes;
@@ -66,12 +75,34 @@ final class Subscription {
         this.reportedThrough = next - 1;
     }
 
-    boolean is(StreamSink of, long subscriptionId) {
-        return sink == of && id == subscriptionId;
+    long id() {
+        return id;
     }
 
-    boolean isOf(StreamSink of) {
-        return sink == of;
+    StreamSink sink() {
+        return sink;
+    }
+
+    StreamView view() {
+        return view;
+    }
+
+    /** Returns whose {@linkplain FairShare share} this subscription counts against. */
+    String owner() {
+        return owner;
+    }
+
+    long next() {
+        return next;
+    }
+
+    boolean isEnded() {
+        return isEnded;
+    }
+
+    /** Whether the subscriber's previous chain digest needs no further check. */
+    boolean isChecked() {
+        return previousChain == null;
     }
 
     boolean isOfRecipient() {
@@ -100,49 +131,82 @@ final class Subscription {
                 .build());
     }
 
-    enum Served {
-        /** There is nothing to send now. */
-        IDLE,
-        /** There may be more to send. */
-        BUSY,
-        /** The subscription has ended, and the sink has been notified. */
-        ENDED
-    }
-
-    /** Sends results, up to a limit per call. */
-    Served serve(ResultStore store, long nowNanos) {
+    /** Reads and sends results, up to a limit per call. The subscription may end. */
+    void serve(ResultStore store, long nowNanos) {
         if (isEnded || !checkPrevious(store)) {
-            return Served.ENDED;
+            return;
         }
         if (next > store.last()) {
             isWaiting = false;
-            reportProgress(nowNanos);
-            return Served.IDLE;
-        }
-        if (!store.isRetained(next)) {
+        } else if (!store.isRetained(next)) {
             endAtGap(store, nowNanos);
-            return Served.ENDED;
+        } else if (creditBytes <= 0) {
+            endIfStalled(store, nowNanos);
+        } else {
+            isWaiting = false;
+            if (!trySend(store, nowNanos)) {
+                endAtGap(store, nowNanos);
+            }
         }
-        if (creditBytes <= 0) {
-            return isStalled(store, nowNanos) ? Served.ENDED : Served.IDLE;
-        }
+    }
+
+    /** From now on, results are offered. */
+    void onCaughtUp(long nowNanos) {
         isWaiting = false;
-        if (!trySend(store, nowNanos)) {
-            endAtGap(store, nowNanos);
-            return Served.ENDED;
+        flush(nowNanos);
+    }
+
+    enum Offer {
+        /** The result is sent by the next {@link Subscription#flush}, if not before. */
+        TAKEN,
+        /** The filter does not pass the result. */
+        UNWANTED,
+        /** The subscription has not moved, and has to read the result once it has credit. */
+        NO_CREDIT
+    }
+
+    /** Offers a result at or after {@link #next()}. The filter must pass none in between. */
+    Offer offer(byte[] record, long nowNanos) {
+        byte[] wanted = view.apply(record);
+        if (wanted != null && creditBytes <= 0) {
+            return Offer.NO_CREDIT;
         }
-        return next <= store.last() ? Served.BUSY : Served.IDLE;
+        skipThrough(record);
+        if (wanted == null) {
+            return Offer.UNWANTED;
+        }
+        if (addToBatch(wanted) >= BATCH_BYTES) {
+            flush(nowNanos);
+        }
+        return Offer.TAKEN;
+    }
+
+    /** Moves past a result, unless it already has. */
+    void skipThrough(byte[] record) {
+        long sequence = ResultCodec.sequence(record);
+        if (sequence >= next) {
+            next = sequence + 1;
+            chain = view.digest(record);
+        }
+    }
+
+    /** Returns the batch's new size. */
+    private int addToBatch(byte[] wanted) {
+        if (batch == null) {
+            batch = ByteString.newOutput();
+        }
+        creditBytes -= wanted.length;
+        batch.write(wanted, 0, wanted.length);
+        return batch.size();
     }
 
     private void endAtGap(ResultStore store, long nowNanos) {
-        if (next - 1 > reportedThrough) {
-            deliver(ByteString.EMPTY, nowNanos); // or it would come back for the results that were filtered out
-        }
+        flush(nowNanos); // or it would come back for the results that were filtered out
         MissingResult missing = MissingResult.at(next, store);
         end(missing.reason(), next, missing.nextRetained(), missing.detail());
     }
 
-    private boolean isStalled(ResultStore store, long nowNanos) {
+    private void endIfStalled(ResultStore store, long nowNanos) {
         if (!isWaiting) {
             isWaiting = true;
             waitingNanos = nowNanos;
@@ -152,9 +216,7 @@ final class Subscription {
                     store,
                     "subscriber reads too slowly: waitingMillis=" + (nowNanos - waitingNanos) / 1_000_000 + ", behind="
                             + (store.last() - next + 1));
-            return true;
         }
-        return false;
     }
 
     /**
@@ -198,34 +260,25 @@ final class Subscription {
 
     /** Returns false if the next result cannot be read. */
     private boolean trySend(ResultStore store, long nowNanos) {
-        Batch batch = new Batch();
+        long[] scannedBytes = {0};
         boolean isRead = store.read(next, record -> {
             byte[] wanted = view.apply(record);
-            batch.scannedBytes += record.length;
-            chain = view.digest(record);
-            next++;
-            if (wanted != null) {
-                creditBytes -= wanted.length;
-                batch.records.write(wanted, 0, wanted.length);
-            }
-            return creditBytes > 0 && batch.records.size() < BATCH_BYTES && batch.scannedBytes < SCANNED_BYTES;
+            scannedBytes[0] += record.length;
+            skipThrough(record);
+            boolean isFull = wanted != null && addToBatch(wanted) >= BATCH_BYTES;
+            return creditBytes > 0 && !isFull && scannedBytes[0] < SCANNED_BYTES;
         });
-        if (batch.records.size() > 0) {
-            deliver(batch.records.toByteString(), nowNanos);
-        } else {
-            reportProgress(nowNanos);
+        if (batch != null || nowNanos - reportedNanos > PROGRESS_NANOS) {
+            flush(nowNanos);
         }
         return isRead;
     }
 
-    private void reportProgress(long nowNanos) {
-        if (next - 1 > reportedThrough && nowNanos - reportedNanos > PROGRESS_NANOS) {
-            deliver(ByteString.EMPTY, nowNanos);
-        }
-    }
-
-    private synchronized void deliver(ByteString records, long nowNanos) {
-        if (isEnded) {
+    /** Sends the batch and the position, unless the subscriber already knows that position. */
+    synchronized void flush(long nowNanos) {
+        ByteString records = batch == null ? ByteString.EMPTY : batch.toByteString();
+        batch = null;
+        if (isEnded || next - 1 <= reportedThrough) {
             return;
         }
         reportedThrough = next - 1;
@@ -233,17 +286,10 @@ final class Subscription {
         sink.onResults(id, records, reportedThrough, chain);
     }
 
-    private static final class Batch {
-        private final ByteString.Output records = ByteString.newOutput();
-        private long scannedBytes;
-    }
-
     /** Redirects the subscriber if the store has nothing more for it. */
     void redirectIfAtEnd(ResultStore store, String detail, long nowNanos) {
         if (next > store.last()) {
-            if (next - 1 > reportedThrough) {
-                deliver(ByteString.EMPTY, nowNanos); // or it would come back for the results that were filtered out
-            }
+            flush(nowNanos); // or it would come back for the results that were filtered out
             redirect(store.oldest(), detail);
         }
     }

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.dsfm.ratis.core.base.log.Decisions;
 import io.dsfm.ratis.core.base.log.Input;
 import io.dsfm.ratis.network.gateway.StreamSink;
-import io.dsfm.ratis.node.release.stream.Subscription.Served;
 import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribed;
@@ -70,12 +69,18 @@ final class SubscriptionTest implements StreamSink {
         return new StreamView(filter, null, true, () -> choices);
     }
 
+    private enum Served {
+        IDLE,
+        ENDED
+    }
+
     private Served serve(Subscription subscription) {
-        Served served = Served.BUSY;
-        while (served == Served.BUSY) {
-            served = subscription.serve(store, nowNanos);
-        }
-        return served;
+        long before;
+        do {
+            before = subscription.next();
+            subscription.serve(store, nowNanos);
+        } while (subscription.next() != before);
+        return subscription.isEnded() ? Served.ENDED : Served.IDLE;
     }
 
     @Test
@@ -193,15 +198,13 @@ final class SubscriptionTest implements StreamSink {
         Subscription subscription =
                 new Subscription(1, this, view(new ResultFilter(Set.of(99L), Set.of())), 1, null, 1 << 20, STALL_NANOS);
         fill(5);
-        serve(subscription);
         nowNanos += 300_000_000L;
         serve(subscription);
         assertThat(through).isEqualTo(5);
         fill(5);
         serve(subscription);
         assertThat(through).as("not that often").isEqualTo(5);
-        nowNanos += 300_000_000L;
-        serve(subscription);
+        subscription.onCaughtUp(nowNanos);
         assertThat(through).isEqualTo(10);
         assertThat(sentBytes).isZero();
     }
