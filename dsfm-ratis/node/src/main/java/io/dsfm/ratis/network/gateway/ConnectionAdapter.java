@@ -58,7 +58,7 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     private boolean isTunnelRequested;
     /** Once set, the connection carries another member's bytes, so this node must not send frames. */
     private boolean isTunnelOpen;
-    /** The caller whose share this connection counts towards; empty for a node or an anonymous client. Read by any thread. */
+    /** Whose share this connection counts towards; empty for a node or an anonymous client. Read by any thread. */
     private volatile String holder = "";
 
     ConnectionAdapter(Channel channel, FrameDecoder decoder, GatewayContext gateway) {

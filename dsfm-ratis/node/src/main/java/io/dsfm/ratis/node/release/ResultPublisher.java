@@ -177,7 +177,8 @@ public final class ResultPublisher implements ReleaseEffects {
                         .setClientId(outcome.clientId())
                         .setCorrelationId(outcome.correlationId())
                         .setDetail("too many sessions: sessions=" + outcome.detail()
-                                + "; close unused clients, wait for idle sessions to expire (sessions.timeout), or"
+                                + ", of which a tenth is reserved for callers with few; close unused clients,"
+                                + " wait for idle sessions to expire (sessions.timeout), or"
                                 + " raise sessions.sessions in the nodes' configuration")
                         .build());
             case FOREIGN_CLIENT ->
@@ -186,7 +187,8 @@ public final class ResultPublisher implements ReleaseEffects {
                         .setClientId(outcome.clientId())
                         .setRequestNumber(outcome.number())
                         .setCorrelationId(outcome.correlationId())
-                        .setDetail("the client id is owned by another client name: clientId=" + outcome.clientId())
+                        .setDetail("the client id is owned by another client name: clientId=" + outcome.clientId()
+                                + "; an id keeps its owner after its session ends, so choose another")
                         .setMissingRight(MissingRight.MISSING_CLIENT_ID)
                         .build());
             default -> sink.onOutcome(OutcomePublisher.encode(outcome, isProvisional));

@@ -31,7 +31,6 @@ public final class GroupFeatures {
     private final FeatureSupport calls;
     private final FeatureSupport decisions;
     private final FeatureSupport loggedLimits;
-    private final FeatureSupport downtime;
     private final UsedFeatures used;
 
     /** Cached, because the leader asks for each entry. */
@@ -58,8 +57,9 @@ public final class GroupFeatures {
         keyText = support(FeatureLevel.KEY_TEXT, used::hasKeyText);
         calls = support(FeatureLevel.CALLS, used.calls()::get);
         decisions = support(FeatureLevel.DISPUTES, used.decisions());
-        downtime = support(FeatureLevel.LOGGED_LIMITS, used.downtime());
-        loggedLimits = support(FeatureLevel.LOGGED_LIMITS, used.outputLimit());
+        loggedLimits = support(
+                FeatureLevel.LOGGED_LIMITS,
+                () -> used.downtime().getAsBoolean() || used.outputLimit().getAsBoolean());
         supportsInlineCheckpoints = decisions.isSupported();
     }
 
@@ -92,9 +92,12 @@ public final class GroupFeatures {
         return jarsAndCallers.isSupported();
     }
 
-    /** Whether certificates alone name callers: no member was last seen with a version up to 1.1, which would not name them. */
+    /** Whether certificates alone name callers: no member was last seen with 1.1 or earlier, which would not. */
     public boolean mayImplyCallers() {
-        if (!mayImplyCallers && others.get().stream().noneMatch(this::wasSeenWithoutImpliedCallers)) {
+        if (mayImplyCallers) {
+            return true;
+        }
+        if (loggedLimits.isSupported() || others.get().stream().noneMatch(this::wasSeenWithoutImpliedCallers)) {
             mayImplyCallers = true;
         }
         return mayImplyCallers;
@@ -170,11 +173,11 @@ public final class GroupFeatures {
      * @param isJustRestored the first entry after a restore ends an outage, and cannot wait for a member that has yet to start
      */
     public boolean supportsDowntime(boolean isJustRestored) {
-        return downtime.isSupported() || (isJustRestored && others.get().stream().noneMatch(this::lacksDowntime));
+        return loggedLimits.isSupported() || (isJustRestored && others.get().stream().noneMatch(this::lacksDowntime));
     }
 
     private boolean lacksDowntime(String node) {
-        return network.featureLevel(node).isPresent() && !downtime.supports(node);
+        return network.featureLevel(node).isPresent() && !loggedLimits.supports(node);
     }
 
     public boolean supportsLoggedLimits() {
@@ -198,7 +201,6 @@ public final class GroupFeatures {
         keyText.remember();
         calls.remember();
         decisions.remember();
-        downtime.remember();
         supportsInlineCheckpoints = decisions.isSupported();
         if (expiresReplies) {
             replyExpiry.remember();

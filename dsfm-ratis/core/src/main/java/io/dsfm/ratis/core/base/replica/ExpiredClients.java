@@ -6,15 +6,20 @@ import io.dsfm.statemachine.Digest64;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last request numbers of the client ids whose sessions have expired. Part of the replicated state.
+ * The owners and last request numbers of the client ids whose sessions have expired. Part of the replicated state.
  *
  * <p>At its limit, the table forgets the highest id, and not the oldest. Random ids therefore never displace the small
- * ones that people choose, and one number says which ids may have been forgotten.
+ * ones that people choose, and one number says which ids may have been forgotten. An owner of more than half of the table
+ * loses its own highest id instead, so that one caller cannot displace the ids of the others.
  *
  * <p>Threading: the replica's thread.
  */
@@ -33,6 +38,10 @@ final class ExpiredClients {
 
     private final UndoLog undo;
     private final NavigableMap<Long, Client> byId = new TreeMap<>();
+    /** The ids in {@code byId} that have an owner. */
+    private final Map<Owner, NavigableSet<Long>> byOwner = new HashMap<>();
+    /** The ids of the owner that has more than half of {@link #CLIENTS_MAX}, or null. There is at most one. */
+    private @Nullable NavigableSet<Long> majority;
     /** False until the log has feature level 9, because earlier versions forget an id with its session. */
     private boolean isEnabled;
     /** No id up to this one, inclusive, has been forgotten. */
@@ -58,8 +67,19 @@ final class ExpiredClients {
         isEnabled = true;
     }
 
+    boolean isEnabled() {
+        return isEnabled;
+    }
+
+    /** Returns the owner of an expired id; {@link Owner#NONE} if it had none, or is unknown. */
+    Owner ownerOf(long clientId) {
+        Client client = byId.get(clientId);
+        return client == null ? Owner.NONE : client.owner;
+    }
+
     void add(Session expired) {
-        if (!isEnabled || expired.lastNumber == 0) {
+        boolean isBlank = expired.lastNumber == 0 && expired.owner.isNone();
+        if (!isEnabled || isBlank) {
             return;
         }
         Client client = new Client(expired.clientId, expired.lastNumber, expired.owner);
@@ -68,7 +88,7 @@ final class ExpiredClients {
             undo.record(() -> unlink(client));
         }
         if (byId.size() > CLIENTS_MAX) {
-            long highest = byId.lastKey();
+            long highest = majority == null ? byId.lastKey() : majority.last();
             remove(highest);
             completeThrough = Math.min(completeThrough, highest - 1);
         }
@@ -94,11 +114,29 @@ final class ExpiredClients {
     private void link(Client client) {
         byId.put(client.clientId, client);
         summedDigest += client.digest();
+        if (!client.owner.isNone()) {
+            NavigableSet<Long> owned = byOwner.computeIfAbsent(client.owner, owner -> new TreeSet<>());
+            owned.add(client.clientId);
+            if (owned.size() > CLIENTS_MAX / 2) {
+                majority = owned;
+            }
+        }
     }
 
     private void unlink(Client client) {
         byId.remove(client.clientId);
         summedDigest -= client.digest();
+        NavigableSet<Long> owned = byOwner.get(client.owner);
+        if (owned == null) {
+            return;
+        }
+        if (owned.size() == CLIENTS_MAX / 2 + 1) {
+            majority = null;
+        }
+        owned.remove(client.clientId);
+        if (owned.isEmpty()) {
+            byOwner.remove(client.owner);
+        }
     }
 
     /** Returns 0 while the table is not enabled. */
@@ -123,6 +161,8 @@ final class ExpiredClients {
 
     void readFrom(DataInputStream in, boolean wasEnabled) throws IOException {
         byId.clear();
+        byOwner.clear();
+        majority = null;
         summedDigest = 0;
         isEnabled = wasEnabled;
         completeThrough = wasEnabled ? in.readLong() : Long.MAX_VALUE;

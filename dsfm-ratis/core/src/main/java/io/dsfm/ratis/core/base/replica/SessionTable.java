@@ -31,13 +31,17 @@ import org.jspecify.annotations.Nullable;
  * retained, for a process that reuses the client id. Closed sessions expire like open ones and have a separate limit of
  * the same size.
  *
- * <p>A client id belongs to the owner that opened it until it expires. Inputs from other owners have no effect.
+ * <p>A client id belongs to the owner that opened it, for as long as {@link ExpiredClients} remembers it. Inputs from other
+ * owners have no effect.
  *
  * <p>Invariants: every session in the map is in {@code open} or {@code closed}, both ordered by {@code lastHeardNanos}.
  * {@code summed} is the sum of all {@code summedDigest}s, and sessions with a stale one are in {@code changed}. The
  * digest is computed lazily, because it is rarely needed and a session may change with every input.
  */
 class SessionTable {
+
+    /** The last part in this many of all sessions is reserved. Another value needs a new feature level. */
+    private static final int RESERVE_DIVISOR = 10;
 
     private final UndoLog undo;
     private final Long2ObjectHashMap<Session> byClient = new Long2ObjectHashMap<>();
@@ -88,9 +92,10 @@ class SessionTable {
         }
     }
 
-    /** Returns the log time from which a session may soon be dropped, or {@link Long#MAX_VALUE} if there is none. */
+    /** Returns the log time from which a session may soon be dropped or refused, or {@link Long#MAX_VALUE} if there is none. */
     long nearExpiryNanos(Settings settings) {
-        if (closed.size() >= settings.sessionsMax() / 2) {
+        boolean needsReserve = hasOwners && open.size() >= settings.sessionsMax() / 2;
+        if (needsReserve || closed.size() >= settings.sessionsMax() / 2) {
             return 0;
         }
         long heardNanos = Math.min(oldestHeardNanos(open), oldestHeardNanos(closed));
@@ -138,7 +143,8 @@ class SessionTable {
     /** Whether the sender may use the client id: the id is unowned or belongs to the sender. */
     boolean isOpenTo(long clientId, Owner sender) {
         Session session = byClient.get(clientId);
-        return session == null || session.owner.agreesWith(sender);
+        Owner owner = session == null ? expired.ownerOf(clientId) : session.owner;
+        return owner.agreesWith(sender);
     }
 
     void setOwner(Session session, Owner owner) {
@@ -180,7 +186,7 @@ class SessionTable {
     @Nullable
     Session open(Input.OpenSession opening, long nowNanos, int sessionsMax) {
         Session session = byClient.get(opening.clientId());
-        if ((session == null || !session.isOpen()) && open.size() >= sessionsMax) {
+        if ((session == null || !session.isOpen()) && !hasRoomFor(opening.owner(), sessionsMax)) {
             return null;
         }
         if (session == null) {
@@ -200,6 +206,25 @@ class SessionTable {
         session.lastHeardNanos = nowNanos;
         open.moveToNewest(session);
         return session;
+    }
+
+    /**
+     * Whether an owner may open one more session. The reserve is closed to an owner that already has as many sessions as it
+     * holds, so that one caller cannot lock out the others. Earlier feature levels have no reserve.
+     */
+    private boolean hasRoomFor(Owner owner, int sessionsMax) {
+        int reserve = Math.max(1, sessionsMax / RESERVE_DIVISOR);
+        int free = sessionsMax - open.size();
+        if (free <= 0 || free > reserve || owner.isNone() || !expired.isEnabled()) {
+            return free > 0;
+        }
+        int held = 0;
+        for (Session session = open.oldest(); session != null && held < reserve; session = session.later) {
+            if (session.owner.equals(owner)) {
+                held++;
+            }
+        }
+        return held < reserve;
     }
 
     private Session newSession(long clientId) {

@@ -63,7 +63,7 @@ public final class SequentialModel {
     /** The start and the end of each outage. */
     private final List<long[]> outages = new ArrayList<>();
 
-    private final Map<Long, Long> expiredNumbers = new HashMap<>();
+    private final Map<Long, ModelSession> expired = new HashMap<>();
     private long sessionsOpened;
     private long sessionsClosed;
     private long sequence;
@@ -121,7 +121,7 @@ public final class SequentialModel {
     private void drop(Predicate<ModelSession> isDropped) {
         sessions.forEach((client, session) -> {
             if (isDropped.test(session) && !outages.isEmpty()) {
-                expiredNumbers.put(client, session.last);
+                expired.put(client, session);
             }
         });
         sessions.values().removeIf(isDropped);
@@ -254,17 +254,17 @@ public final class SequentialModel {
 
     private String open(Input.OpenSession open) {
         ModelSession session = sessions.get(open.clientId());
-        if (session != null && !isTheirs(session, open.owner())) {
+        ModelSession earlier = session == null ? expired.get(open.clientId()) : session;
+        if (earlier != null && !isTheirs(earlier, open.owner())) {
             return line(OutcomeKind.FOREIGN_CLIENT, open.clientId(), 0, 0, open.correlationId(), null);
         }
-        long opened = sessions.values().stream().filter(other -> other.id != 0).count();
-        if ((session == null || session.id == 0) && opened >= settings.sessionsMax()) {
+        if ((session == null || session.id == 0) && isFullFor(open.owner())) {
             return line(
                     OutcomeKind.SESSIONS_FULL, open.clientId(), 0, settings.sessionsMax(), open.correlationId(), null);
         }
         if (session == null) {
             session = new ModelSession();
-            session.last = expiredNumbers.getOrDefault(open.clientId(), 0L);
+            session.last = earlier == null ? 0 : earlier.last;
         }
         session.owner = open.owner();
         sessions.put(open.clientId(), session);
@@ -274,6 +274,15 @@ public final class SequentialModel {
         }
         session.heardNanos = nowNanos;
         return line(OutcomeKind.SESSION_OPENED, open.clientId(), session.last, session.id, open.correlationId(), null);
+    }
+
+    private boolean isFullFor(Owner owner) {
+        List<ModelSession> opened =
+                sessions.values().stream().filter(other -> other.id != 0).toList();
+        long held = opened.stream().filter(other -> other.owner.equals(owner)).count();
+        int reserve = Math.max(1, settings.sessionsMax() / 10);
+        boolean hasItsShare = !outages.isEmpty() && !owner.equals(Owner.NONE) && held >= reserve;
+        return opened.size() >= settings.sessionsMax() - (hasItsShare ? reserve : 0);
     }
 
     private void fire(Input.FireTimers fire, List<String> lines) {
