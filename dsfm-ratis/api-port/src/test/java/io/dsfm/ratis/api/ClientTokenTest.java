@@ -79,6 +79,8 @@ final class ClientTokenTest {
           - {name: 'token:*', may: [submit, query]}
           - {name: 'token:worker', may: [follow]}
           - {name: 'token:worker', may: [submit], methods: [Cancel]}
+          - {name: 'token:gateway', may: [delegate], for: ['token:*']}
+          - {name: 'token:broker', may: [submit, delegate], methods: [Cancel], for: ['token:*']}
         members:
           - {node: n0, raft-address: '127.0.0.1:%d', client-address: '127.0.0.1:%d'}
           - {node: n1, raft-address: '127.0.0.1:%d', client-address: '127.0.0.1:%d'}
@@ -142,6 +144,26 @@ final class ClientTokenTest {
                 NodeClient admin = admin(ofAnn)) {
             assertThatThrownBy(stream::take).hasMessageContaining("the right 'follow' is missing");
             assertThatThrownBy(admin.snapshot()::join).hasCauseInstanceOf(NotPermittedException.class);
+        }
+    }
+
+    @Test
+    void aDelegatedCallNeedsTheMethodFromBothTheGatewayAndItsCaller() throws Exception {
+        SubmitOptions forWorker = SubmitOptions.DEFAULT.onBehalfOf("token:worker");
+        SubmitOptions forAnn = SubmitOptions.DEFAULT.onBehalfOf("token:ann");
+        try (GroupClient gateway = connect(ClientToken.of(sign(key, claims("gateway"))));
+                GroupClient broker = connect(ClientToken.of(sign(key, claims("broker"))))) {
+            assertThatThrownBy(gateway.submit(call("Cancel"), forWorker)::join)
+                    .hasMessageContaining("method=Cancel, name=token:gateway");
+            assertThatThrownBy(broker.submit(call("Cancel"), forAnn)::join)
+                    .hasMessageContaining("method=Cancel, name=token:ann");
+            assertThatThrownBy(broker.submit(call("$Found"), forWorker)::join).hasMessageContaining("own nodes");
+
+            assertThat(caller(broker.submit(call("Cancel"), forWorker).join().reply()))
+                    .isEqualTo("token:worker");
+            assertThat(caller(gateway.queryOnBehalfOf("token:ann", call("Who"), Stub.TIMEOUT)
+                            .join()))
+                    .isEqualTo("token:ann");
         }
     }
 

@@ -90,15 +90,15 @@ final class ShardedCallersTest {
     }
 
     @Test
-    void idempotencyKeysBelongToTheCertificateEvenWithoutPermissions() throws Exception {
+    void aCertificateHasItsOwnNameAndKeysEvenWithoutPermissions() throws Exception {
         start(shard -> "");
         Int64Value key = shards.newKey(1);
 
-        assertThat(call(0, "ann", "Visit", key)).isEqualTo("till-1 1");
-        assertThat(call(1, "bob", "Visit", key)).isEqualTo("till-1 2");
+        assertThat(call(0, "ann", "Visit", key)).isEqualTo("till-1 1 ann");
+        assertThat(call(1, "bob", "Visit", key)).isEqualTo("till-1 2 bob");
 
-        assertThat(call(1, "ann", "Visit", key)).isEqualTo("till-1 1");
-        assertThat(call(0, "bob", "Visit", key)).isEqualTo("till-1 2");
+        assertThat(call(1, "ann", "Visit", key)).isEqualTo("till-1 1 ann");
+        assertThat(call(0, "bob", "Visit", key)).isEqualTo("till-1 2 bob");
     }
 
     private void start(IntFunction<String> settings) throws Exception {

@@ -5,9 +5,13 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.dsfm.ratis.proto.InputTiming;
 import io.dsfm.ratis.proto.OutcomeKind;
+import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * A submitted input and the future of its final result.
@@ -18,6 +22,9 @@ final class Request extends CompletableFuture<Result> {
 
     /** Marks a request that is not numbered yet. Real numbers are higher. */
     static final long NO_NUMBER = 0;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Request.class);
+    private static final RateLimitedWarning IGNORED_CALLER = new RateLimitedWarning();
 
     /** In {@link ClientClock} time. */
     final long deadlineNanos;
@@ -98,6 +105,14 @@ final class Request extends CompletableFuture<Result> {
         this.key = requireNonNullElse(options.idempotencyKey(), "");
         this.caller = key.isEmpty() ? "" : options.caller();
         this.deadlineNanos = deadlineNanos;
+        if (key.isEmpty() && !options.caller().isEmpty() && voucher.isEmpty()) {
+            IGNORED_CALLER.log(
+                    LOG,
+                    Level.WARN,
+                    "withCaller",
+                    "SubmitOptions.withCaller is ignored without an idempotency key, because it only names the key's"
+                            + " owner; to act for a caller, use onBehalfOf: caller=" + options.caller());
+        }
     }
 
     /** Adds a future for the first released result. Call it once, before the request is queued. */

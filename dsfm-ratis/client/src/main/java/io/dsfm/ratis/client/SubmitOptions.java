@@ -69,7 +69,7 @@ public record SubmitOptions(
 
     /**
      * Returns a copy whose idempotency key belongs to this name. <b>This only names the key's owner.</b> The state machine
-     * still sees this client as the caller, and without a key the name is ignored. To act for another caller, use
+     * still sees this client as the caller, and without a key the name is ignored, with a warning. To act for another caller, use
      * {@link #onBehalfOf}.
      */
     public SubmitOptions withCaller(String value) {
