@@ -99,8 +99,8 @@ public interface StateMachineProvider {
     }
 
     /**
-     * The smallest {@code limits.output-bytes} that this variant needs. A node with a lower limit does not start. The
-     * default, 0, accepts any limit.
+     * The smallest {@code limits.output-bytes} that this variant needs. A node with a lower limit does not start,
+     * unless {@link #outputBytes} declares as much. Prefer that method. The default, 0, accepts any limit.
      */
     default int requiredOutputBytes() {
         return 0;

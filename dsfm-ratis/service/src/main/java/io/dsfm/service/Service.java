@@ -71,8 +71,8 @@ public @interface Service {
 
     /**
      * The maximum size of one call's response, events and timer changes, from 1 KiB to 16 MiB. A call that exceeds it is
-     * rejected with {@link Code#RESOURCE_EXHAUSTED}. Every node's {@code limits.output-bytes}, which has the same default,
-     * must be at least as large, or the node does not start. Changing it requires a new {@link #version}.
+     * rejected with {@link Code#RESOURCE_EXHAUSTED}. Changing it requires a new {@link #version}. A node before 1.2 also needs
+     * a {@code limits.output-bytes} that is at least as large.
      */
     int outputBytes() default 256 * 1024;
 

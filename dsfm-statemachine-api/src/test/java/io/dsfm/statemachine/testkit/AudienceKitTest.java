@@ -73,6 +73,25 @@ final class AudienceKitTest {
                 .hasMessageContaining("bytes=66");
     }
 
+    @Test
+    void aFallbackReplacesAnOversizedOutput() {
+        StateMachineProvider guarded = emitting("a", outputs -> {
+            try {
+                outputs.event(Audience.named("x".repeat(10)), 1, EVENT);
+                outputs.event(1, new byte[outputs.remainingBytes() - 7]);
+            } catch (IllegalStateException e) {
+                outputs.markFailed(e);
+                outputs.reply(new byte[0]);
+            }
+        });
+
+        kit(guarded)
+                .replay(Recording.of("input ff"))
+                .outputBytes(64)
+                .outputInvariant("no events", (machine, output) -> output.events().isEmpty())
+                .run();
+    }
+
     private static StateMachineTestKit kit(StateMachineProvider... providers) {
         return StateMachineTestKit.of(providers)
                 .inputs(Provided::inputs)

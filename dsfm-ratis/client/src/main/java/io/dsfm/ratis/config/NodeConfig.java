@@ -437,7 +437,8 @@ public record NodeConfig(
      * Size and capacity limits.
      *
      * @param inputBytes the maximum size of an input or query; 64 bytes to 16 MiB, default 64 KiB
-     * @param outputBytes the maximum output of a state machine for one input; 64 bytes to 16 MiB, default 256 KiB
+     * @param outputBytes the maximum output of a state machine for one input; 64 bytes to 16 MiB, default 256 KiB. The
+     *     leader's value applies to the group, unless the active version declares more
      * @param entryBytes the maximum bytes of inputs per log entry; {@code inputBytes} + 1 KiB to 32 MiB, default 1 MiB
      * @param entryInputs the maximum inputs per log entry; 1 to 16,384, default 2,048
      * @param entriesInFlight the maximum entries whose results are not yet released; 1 to 64, default 4

@@ -29,7 +29,7 @@ public enum FeatureLevel {
     CALLS(7),
     /** A checkpoint before each release, decisions about disputes and calls, and events with an audience. */
     DISPUTES(8),
-    /** Downtime in the log, and the memory of expired client ids. */
+    /** Downtime and the output limit in the log, and the memory of expired client ids. */
     LOGGED_LIMITS(9);
 
     /** The feature level of this build. */

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** The rules for which versions a build can execute, and how it gets from one version to another. */
 public final class Builds {
 
+    /** What {@link #problemWithOutputBytes} accepts. */
+    public static final String OUTPUT_BYTES_RULE = "0 to 16 MiB, and the same in all variants";
+
     private Builds() {}
 
     public static boolean executes(StateMachineProvider build, int version) {
@@ -37,11 +40,11 @@ public final class Builds {
                 int bytes = variant.outputBytes(version);
                 String found = "variant '" + variant.variant() + "' declares outputBytes(" + version + ")=" + bytes;
                 if (bytes < 0 || bytes > OutputLimit.BYTES_MAX) {
-                    return found + ", accepted: 0 to " + OutputLimit.BYTES_MAX + " (16 MiB)";
+                    return found;
                 }
                 for (StateMachineProvider other : variants) {
                     if (executes(other, version) && other.outputBytes(version) != bytes) {
-                        return found + ", accepted: " + other.outputBytes(version) + ", as in '" + other.variant() + "'";
+                        return found + ", but '" + other.variant() + "' declares " + other.outputBytes(version);
                     }
                 }
             }

@@ -259,7 +259,7 @@ public final class JarStore {
         List<StateMachineProvider> providers = open(file, isDeployed);
         String problem = Builds.problemWithOutputBytes(providers);
         if (problem != null) {
-            throw new IOException("the jar's " + problem);
+            throw new IOException("the jar's " + problem + "; accepted: " + Builds.OUTPUT_BYTES_RULE);
         }
         for (int i = 0; i < providers.size(); i++) {
             StateMachineProvider build = providers.get(i);

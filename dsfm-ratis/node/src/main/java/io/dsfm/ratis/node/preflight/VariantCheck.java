@@ -255,7 +255,7 @@ public final class VariantCheck {
     private void requireOutputBytes(int limit, List<StateMachineProvider> chosen) {
         String problem = Builds.problemWithOutputBytes(chosen);
         if (problem != null) {
-            report("variants", problem, "variants that declare the same room for a version, up to 16 MiB");
+            report("variants", problem, Builds.OUTPUT_BYTES_RULE);
         }
         chosen.stream()
                 .filter(provider -> Builds.needsHigherLimit(provider, limit))

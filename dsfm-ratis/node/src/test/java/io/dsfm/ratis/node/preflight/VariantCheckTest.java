@@ -93,6 +93,32 @@ final class VariantCheckTest {
                 .hasMessageEndingWith("accepted: at least " + (limit + 1) + "B");
     }
 
+    private record Declaring(String application, String variant, int specificationVersion, int bytes)
+            implements StateMachineProvider {
+
+        @Override
+        public int outputBytes(int version) {
+            return bytes;
+        }
+
+        @Override
+        public StateMachine create() {
+            throw new UnsupportedOperationException("never run here");
+        }
+    }
+
+    @Test
+    void refusesADeclarationThatIsTooLargeOrDiffersBetweenVariants() {
+        StateMachineProvider huge = new Declaring("counter", "large", 1, (16 << 20) + 1);
+        assertThatThrownBy(() -> VariantCheck.choose(config("counter", "large"), "n1.yaml", List.of(huge)))
+                .hasMessageContainingAll("outputBytes(1)=16777217", "16 MiB");
+
+        StateMachineProvider large = new Declaring("counter", "large", 1, 1 << 20);
+        assertThatThrownBy(
+                        () -> VariantCheck.choose(config("counter", "fast", "large"), "n1.yaml", List.of(FAST, large)))
+                .hasMessageContaining("but 'large' declares 1048576");
+    }
+
     private static NodeConfig config(String application, String... variants) {
         return TestConfigs.config("g", "n1", application, List.of(variants), Path.of("/var/lib/dsfm"));
     }
