@@ -267,6 +267,13 @@ final class Partition {
                 && !FeatureLevel.CALLS.isAtLeast(requirementOf(node).level());
     }
 
+    private boolean posesAsEarlier(String node) {
+        return earlier.contains(node)
+                || withoutAudiences.contains(node)
+                || withoutKeyText.contains(node)
+                || withHeapKeys.contains(node);
+    }
+
     FeatureRequirement requirementOf(String node) {
         return introductions
                 .getOrDefault(node, Introduction.UNKNOWN)
@@ -296,7 +303,11 @@ final class Partition {
                 if (withoutKeyText.contains(node)) {
                     return network.featureLevel(node).map(level -> FeatureLevel.LIMIT_VOTES);
                 }
-                return network.featureLevel(node).map(level -> withHeapKeys.contains(node) ? FeatureLevel.KEYS : level);
+                if (withHeapKeys.contains(node)) {
+                    return network.featureLevel(node).map(level -> FeatureLevel.KEYS);
+                }
+                // A node that poses as an earlier version must not start to use the latest feature level when it leads.
+                return network.featureLevel(node).map(level -> posesAsEarlier(self) ? FeatureLevel.DISPUTES : level);
             }
 
             @Override

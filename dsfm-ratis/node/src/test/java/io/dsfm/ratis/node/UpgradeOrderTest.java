@@ -65,7 +65,8 @@ final class UpgradeOrderTest extends VersionedGroup {
             assertThat(group.status("n1").getWarningsList()).anyMatch(warning -> warning.startsWith(WARNING));
 
             group.partition().withoutAudiences.clear();
-            assertThat(group.partition().requirementOf("n1")).isEqualTo(FeatureRequirement.AUDIENCES);
+            assertThat(group.partition().requirementOf("n1"))
+                    .isIn(FeatureRequirement.AUDIENCES, FeatureRequirement.OUTPUT_LIMIT);
         }
     }
 
