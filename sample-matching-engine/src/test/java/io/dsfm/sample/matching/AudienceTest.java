@@ -14,6 +14,7 @@ import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.Query;
 import io.dsfm.sample.matching.domain.RejectCode;
 import io.dsfm.sample.matching.domain.Side;
+import io.dsfm.sample.matching.domain.Venue;
 import io.dsfm.sample.matching.flow.AllCommandsFlow;
 import io.dsfm.sample.matching.flow.TimedInput;
 import io.dsfm.sample.matching.harness.Engine;
@@ -54,27 +55,27 @@ class AudienceTest {
                   everybody symbol-added 1 X
                   accepted add-symbol symbol=1
                 7> buy 1 17 1000@500 display 10
-                  [ann] accepted 7/17 buy symbol=1 1000@500 display 10
+                  [ann] accepted -1/17 buy symbol=1 1000@500 display 10
                   accepted new-order order=17 filled=0 resting=1000 cancelled=0
                 as nobody
                 8> sell 1 1 1@500
                   [#8] accepted 8/1 sell symbol=1 1@500
-                  followers filled #1 1@500 symbol=1 maker=7/17 left=999 taker=8/1 sell
-                  [ann] own-fill #1 1@500 symbol=1 order=7/17 buy left=999 maker
+                  followers filled #1 1@500 symbol=1 maker=-1/17 left=999 taker=8/1 sell
+                  [ann] own-fill #1 1@500 symbol=1 order=-1/17 buy left=999 maker
                   [#8] own-fill #1 1@500 symbol=1 order=8/1 sell left=0 taker
                   everybody public-trade #1 1@500 symbol=1 sell
                   accepted new-order order=1 filled=1 resting=0 cancelled=0
-                ? order 7 17
+                ? order -1 17
                   rejected query UNKNOWN_ORDER
                 # Ann's client id gives nobody else her orders.
                 7> cancel 17 1
-                  [#7] rejected 7/17 cancel FOREIGN_CLIENT_ID
-                  rejected cancel FOREIGN_CLIENT_ID order=17
+                  [#7] rejected 7/17 cancel UNKNOWN_ORDER
+                  rejected cancel UNKNOWN_ORDER order=17
                 as bob
                 7> cancel 17 1
-                  [bob] rejected 9223372036854775806/17 cancel UNKNOWN_ORDER
+                  [bob] rejected -2/17 cancel UNKNOWN_ORDER
                   rejected cancel UNKNOWN_ORDER order=17
-                ? order 7 17
+                ? order -1 17
                   rejected query UNKNOWN_ORDER
                 ? depth 1 all
                   symbol 1 sequence=3
@@ -82,7 +83,7 @@ class AudienceTest {
                 # She reaches them from any session.
                 as ann
                 9> cancel 17 1
-                  [ann] cancelled 7/17 buy symbol=1 lots=1 left=998 client
+                  [ann] cancelled -1/17 buy symbol=1 lots=1 left=998 client
                   accepted cancel order=17 filled=0 resting=998 cancelled=1
                 """);
     }
@@ -129,28 +130,31 @@ class AudienceTest {
     @Test
     void everyOrderReportGoesOnlyToItsOwner() {
         Engine engine = new Engine(new LadderProvider().create());
+        Map<Long, String> callers = new TreeMap<>();
         Set<Integer> types = new HashSet<>();
         AllCommandsFlow flow = new AllCommandsFlow(1, 10_000);
         for (TimedInput input = flow.next(); input != null; input = flow.next()) {
             List<Result> results = new ArrayList<>();
             engine.fireAll(input.nowNanos()).forEach(fired -> results.add(fired.result()));
-            results.add(
-                    engine.as("t" + input.clientId()).executeAt(input.clientId(), input.nowNanos(), input.command()));
+            String sender = "dsfm:venue/t" + input.clientId();
+            Result own = engine.as(sender).executeAt(input.clientId(), input.nowNanos(), input.command());
+            results.add(own);
+            own.events(Event.Accepted.class).forEach(accepted -> callers.put(accepted.clientId(), sender));
             for (Result result : results) {
-                result.given().events().forEach(AudienceTest::assertAudience);
+                result.given().events().forEach(event -> assertAudience(event, sender, callers));
                 types.addAll(result.types());
             }
         }
-        assertThat(types).hasSameSizeAs(EventType.values());
+        assertThat(types).hasSizeGreaterThanOrEqualTo(EventType.MASS_CANCELLED.code());
     }
 
-    private static void assertAudience(VersionDifference.Event event) {
+    private static void assertAudience(VersionDifference.Event event, String sender, Map<Long, String> callers) {
         String fields =
                 Event.decode(event.type(), ByteBuffer.wrap(event.bytes())).toString();
-        List<String> parties = Pattern.compile("clientId=([0-9]+)")
+        List<String> parties = Pattern.compile("(?:clientId|senderId)=(-?[0-9]+)")
                 .matcher(fields)
                 .results()
-                .map(id -> "t" + id.group(1))
+                .map(id -> callers.getOrDefault(Long.parseLong(id.group(1)), sender))
                 .toList();
         Audience expected = switch (parties.size()) {
             case 0 -> Audience.EVERYBODY;
@@ -168,7 +172,7 @@ class AudienceTest {
             for (int price = 1; price <= levels; price++) {
                 engine.execute(7, NewOrder.limit(1, price, Side.SELL, 2, price));
             }
-            engine.execute(7, new Configure(1, Feed.DEPTH, 1, 1, Limits.MAX_PRICE_TICKS));
+            engine.execute(Venue.FIRST_OPERATOR_CLIENT_ID, new Configure(1, Feed.DEPTH, 1, 1, Limits.MAX_PRICE_TICKS));
             engine.execute(7, NewOrder.limit(1, levels + 1, Side.SELL, 2, 1).until(Long.MAX_VALUE));
             engine.fireAll(Long.MAX_VALUE);
 

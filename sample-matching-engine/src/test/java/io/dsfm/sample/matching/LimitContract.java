@@ -22,6 +22,7 @@ import io.dsfm.sample.matching.domain.SelfTrade;
 import io.dsfm.sample.matching.domain.SetState;
 import io.dsfm.sample.matching.domain.Side;
 import io.dsfm.sample.matching.domain.SymbolState;
+import io.dsfm.sample.matching.domain.Venue;
 import io.dsfm.sample.matching.harness.Engine;
 import io.dsfm.sample.matching.harness.NearlyFull;
 import io.dsfm.sample.matching.harness.Result;
@@ -37,6 +38,7 @@ public abstract class LimitContract {
     private static final long SYMBOL_TIMER = -SYMBOL;
     private static final long ALICE = 11;
     private static final long BOB = 12;
+    private static final long OPERATOR = Venue.FIRST_OPERATOR_CLIENT_ID;
     private static final long LATE = 1_000_000_000;
 
     /** What a node lets a state machine put out for one input, if it is not configured otherwise. */
@@ -57,7 +59,8 @@ public abstract class LimitContract {
     }
 
     @Test
-    void makersThatAreCancelledCountAsThoseThatTrade() {
+    void inVersion3MakersThatAreCancelledCountAsThoseThatTrade() {
+        engine.machine().onActiveVersion(3);
         for (int i = 1; i <= Limits.MAX_FILLS_PER_ORDER; i++) {
             limit(i % 2 == 0 ? ALICE : BOB, i, SELL, 1, 100);
         }
@@ -76,7 +79,8 @@ public abstract class LimitContract {
     }
 
     @Test
-    void fillOrKillKnowsHowManyMakersItMayMeet() {
+    void inVersion3FillOrKillKnowsHowManyMakersItMayMeet() {
+        engine.machine().onActiveVersion(3);
         int met = Limits.MAX_FILLS_PER_ORDER - 1;
         engine.execute(ALICE, NewOrder.limit(SYMBOL, 1, SELL, met + 9, 100).withDisplay(1));
 
@@ -113,7 +117,8 @@ public abstract class LimitContract {
     }
 
     @Test
-    void triggeringStopsWhenTheInputHasMetAsManyMakersAsOneOrderMay() {
+    void inVersion3TriggeringStopsWhenTheInputHasMetAsManyMakersAsOneOrderMay() {
+        engine.machine().onActiveVersion(3);
         waitingBuys(3, Limits.MAX_FILLS_PER_ORDER / 2 + 1);
         for (int i = 1; i <= 2 * Limits.MAX_FILLS_PER_ORDER; i++) {
             limit(ALICE, i, SELL, 1, 101);
@@ -131,18 +136,19 @@ public abstract class LimitContract {
     void aHaltedSymbolGoesOnTriggeringWhenItIsOpened() {
         waitingBuys(Limits.MAX_TRIGGERS_PER_INPUT + 1, 1);
         trade(100);
-        engine.execute(BOB, new SetState(SYMBOL, SymbolState.HALTED));
+        engine.execute(OPERATOR, new SetState(SYMBOL, SymbolState.HALTED));
 
         Result fired = engine.fireNext(engine.nowNanos()).orElseThrow().result();
         assertThat(fired.events()).isEmpty();
         assertThat(engine.timers()).isZero();
 
-        Result opened = engine.execute(BOB, new SetState(SYMBOL, SymbolState.OPEN));
+        Result opened = engine.execute(OPERATOR, new SetState(SYMBOL, SymbolState.OPEN));
         assertThat(opened.events(Event.Triggered.class)).hasSize(1);
     }
 
     @Test
-    void massCancellationStopsAtItsLimitAndSaysSo() {
+    void inVersion3MassCancellationStopsAtItsLimitAndSaysSo() {
+        engine.machine().onActiveVersion(3);
         for (int i = 1; i <= Limits.MAX_CANCELS_PER_INPUT + 1; i++) {
             limit(ALICE, i, BUY, 1, i);
         }
@@ -168,22 +174,22 @@ public abstract class LimitContract {
         }
         SetState close = new SetState(SYMBOL, SymbolState.CLOSED);
 
-        Result closed = engine.execute(BOB, close);
+        Result closed = engine.execute(OPERATOR, close);
         assertThat(closed.reply().cancelledLots()).isEqualTo(Limits.MAX_CANCELS_PER_INPUT);
         assertThat(closed.reply().restingLots()).isEqualTo(1);
         for (SymbolState state : new SymbolState[] {SymbolState.OPEN, SymbolState.HALTED}) {
-            assertThat(engine.execute(BOB, new SetState(SYMBOL, state)).reply().code())
+            assertThat(engine.execute(OPERATOR, new SetState(SYMBOL, state)).reply().code())
                     .isEqualTo(RejectCode.SYMBOL_CLOSING);
         }
         Result fired = engine.fireNext(engine.nowNanos()).orElseThrow().result();
         assertThat(fired.events(Event.Cancelled.class)).hasSize(Limits.MAX_CANCELS_PER_INPUT);
 
         // To close it again is to take a step at once; the timer that is left finds nothing.
-        assertThat(engine.execute(BOB, close).reply().cancelledLots()).isEqualTo(1);
+        assertThat(engine.execute(OPERATOR, close).reply().cancelledLots()).isEqualTo(1);
         assertThat(engine.fireNext(engine.nowNanos()).orElseThrow().result().events())
                 .isEmpty();
         assertThat(engine.timers()).isZero();
-        assertThat(engine.execute(BOB, new SetState(SYMBOL, SymbolState.OPEN))
+        assertThat(engine.execute(OPERATOR, new SetState(SYMBOL, SymbolState.OPEN))
                         .reply()
                         .isAccepted())
                 .isTrue();
@@ -218,7 +224,8 @@ public abstract class LimitContract {
     }
 
     @Test
-    void theMostThatAnInputPutsOutIsWithinTheLimitOfANode() {
+    void inVersion3TheMostThatAnInputPutsOutIsWithinTheLimitOfANode() {
+        engine.machine().onActiveVersion(3);
         engine.as("x".repeat(Limits.MAX_CALLER_CHARS));
         engine.execute(ALICE, new Configure(SYMBOL, Feed.DEPTH, 1, 1, Limits.MAX_PRICE_TICKS));
         int most = Limits.MAX_FILLS_PER_ORDER;
@@ -240,7 +247,8 @@ public abstract class LimitContract {
     }
 
     @Test
-    void theMostThatAMassCancellationPutsOutIsWithinTheLimitOfANode() {
+    void inVersion3TheMostThatAMassCancellationPutsOutIsWithinTheLimitOfANode() {
+        engine.machine().onActiveVersion(3);
         engine.as("x".repeat(Limits.MAX_CALLER_CHARS));
         for (int i = 1; i <= Limits.MAX_CANCELS_PER_INPUT; i++) {
             int symbol = 100 + i;
@@ -268,7 +276,7 @@ public abstract class LimitContract {
     }
 
     private Report report() {
-        return (Report) engine.ask(new Query.Report(SYMBOL));
+        return (Report) engine.askAs("dsfm:venue/n1", new Query.Report(SYMBOL));
     }
 
     private Result limit(long client, long order, Side side, long lots, long priceTicks) {

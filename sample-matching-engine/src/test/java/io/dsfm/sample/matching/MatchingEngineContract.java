@@ -206,13 +206,13 @@ public abstract class MatchingEngineContract {
 
     @Test
     void anOrderThatHasTradedAsOftenAsItMayIsCancelledAndNeverCrossesTheBook() {
-        for (int i = 1; i <= Limits.MAX_FILLS_PER_ORDER + 1; i++) {
+        for (int i = 1; i <= Limits.MAX_VISITS_PER_ORDER + 1; i++) {
             limit(ALICE, i, SELL, 1, 100);
         }
 
-        Result result = limit(BOB, 1, BUY, Limits.MAX_FILLS_PER_ORDER + 5, 100);
+        Result result = limit(BOB, 1, BUY, Limits.MAX_VISITS_PER_ORDER + 5, 100);
 
-        assertReply(result, 1, Limits.MAX_FILLS_PER_ORDER, 0, 5);
+        assertReply(result, 1, Limits.MAX_VISITS_PER_ORDER, 0, 5);
         assertThat(result.events(Event.Cancelled.class))
                 .extracting(Event.Cancelled::reason)
                 .containsExactly(CancelReason.FILL_LIMIT);
@@ -222,11 +222,11 @@ public abstract class MatchingEngineContract {
 
     @Test
     void anOrderThatFillsTheLastMakerWithItsLastTradeMayRest() {
-        for (int i = 1; i <= Limits.MAX_FILLS_PER_ORDER; i++) {
+        for (int i = 1; i <= Limits.MAX_VISITS_PER_ORDER; i++) {
             limit(ALICE, i, SELL, 1, 100);
         }
 
-        assertReply(limit(BOB, 1, BUY, Limits.MAX_FILLS_PER_ORDER + 5, 100), 1, Limits.MAX_FILLS_PER_ORDER, 5, 0);
+        assertReply(limit(BOB, 1, BUY, Limits.MAX_VISITS_PER_ORDER + 5, 100), 1, Limits.MAX_VISITS_PER_ORDER, 5, 0);
     }
 
     @Test
@@ -242,7 +242,7 @@ public abstract class MatchingEngineContract {
                         SYMBOL,
                         List.of(level(99, 1, 1), level(98, 2, 1)),
                         List.of(level(102, 1, 1), level(103, 3, 1))));
-        assertThat(engine.ask(new Query.Counts())).isEqualTo(new Counters(1, 9, 11, 2, 2, 10));
+        assertThat(engine.askAs("dsfm:venue/n1", new Query.Counts())).isEqualTo(new Counters(1, 9, 11, 2, 2, 10));
     }
 
     @Test

@@ -50,7 +50,13 @@ class MatchingTextFormatTest {
                 "replace 17 50@5853200",
                 "mass-cancel own",
                 "mass-cancel own 1",
-                "mass-cancel all 1"
+                "mass-cancel all 1",
+                "replace-total 17 80@5853200",
+                "cancel-for -2 17",
+                "mass-cancel-for 5",
+                "mass-cancel-for -2 1",
+                "add-operator token:Ann Lee",
+                "remove-operator token:ann"
             })
     void inputsAreShownAsTheyAreWritten(String text) {
         assertThat(FORMAT.formatInput(ByteBuffer.wrap(FORMAT.parseInput("  " + text.replace(" ", "  ") + " "))))
@@ -81,6 +87,8 @@ class MatchingTextFormatTest {
                 "replace 1 5              | word='5', accepted: LOTS@PRICE, as in",
                 "mass-cancel all          | accepted: symbol",
                 "mass-cancel some         | word='some', accepted: own or all",
+                "cancel-for 0 17          | trader='0'",
+                "add-operator #5          | caller='#5', accepted: the name of an authenticated caller",
                 "cancel 17 5 6 | too many arguments: word='6'",
                 "add-symbol 1 A12345678901234567 | 1 to 16 printable"
             })
@@ -91,6 +99,13 @@ class MatchingTextFormatTest {
                 .satisfies(e -> assertThat(e.getMessage()).doesNotContain("\n"));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"orders", "orders -2", "orders after 1 17", "orders 5 after 1 17", "trader ann", "operators"})
+    void queriesAreShownAsTheyAreWritten(String text) {
+        assertThat(FORMAT.formatQuery(ByteBuffer.wrap(FORMAT.parseQuery(text)))).isEqualTo(text);
+    }
+
     @Test
     void queriesAreParsed() {
         Engine engine = new Engine(new TreeProvider().create());
@@ -98,10 +113,10 @@ class MatchingTextFormatTest {
         engine.execute(5, FORMAT.parseInput("buy 1 17 100@5853300"));
 
         assertThat(answer(engine, "depth 1 10")).isEqualTo("symbol 1\nbid 100@5853300 orders=1");
-        assertThat(answer(engine, "depth 1 all")).isEqualTo("symbol 1 sequence=2\nbid 100@5853300 orders=1");
+        assertThat(answer(engine, "depth 1 all")).isEqualTo("symbol 1 sequence=1\nbid 100@5853300 orders=1");
         assertThat(answer(engine, "order 5 17")).isEqualTo("order 5/17 buy symbol=1 100@5853300");
         assertThat(answer(engine, "counters"))
-                .isEqualTo("symbols=1 resting=1 accepted=1 trades=0 traded-lots=0 placings=1");
+                .isEqualTo("symbols=1 resting=1 accepted=1 trades=0 traded-lots=0 placings=withheld");
         assertThat(answer(engine, "order 5 18")).isEqualTo("rejected query UNKNOWN_ORDER");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> FORMAT.parseQuery("depth 1 5000"))

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.sample.matching.domain.AddSymbol;
 import io.dsfm.sample.matching.domain.Answer;
 import io.dsfm.sample.matching.domain.Cancel;
+import io.dsfm.sample.matching.domain.CancelFor;
 import io.dsfm.sample.matching.domain.CancelScope;
 import io.dsfm.sample.matching.domain.CommandType;
 import io.dsfm.sample.matching.domain.Configure;
@@ -14,16 +15,20 @@ import io.dsfm.sample.matching.domain.Event;
 import io.dsfm.sample.matching.domain.Feed;
 import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.MassCancel;
+import io.dsfm.sample.matching.domain.MassCancelFor;
 import io.dsfm.sample.matching.domain.NewOrder;
 import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.OrderType;
 import io.dsfm.sample.matching.domain.Query;
 import io.dsfm.sample.matching.domain.RejectCode;
 import io.dsfm.sample.matching.domain.Replace;
+import io.dsfm.sample.matching.domain.ReplaceTotal;
+import io.dsfm.sample.matching.domain.SetOperator;
 import io.dsfm.sample.matching.domain.SetState;
 import io.dsfm.sample.matching.domain.Side;
 import io.dsfm.sample.matching.domain.SymbolState;
 import io.dsfm.sample.matching.domain.TimeInForce;
+import io.dsfm.sample.matching.domain.Venue;
 import io.dsfm.sample.matching.harness.Engine;
 import io.dsfm.sample.matching.harness.NearlyFull;
 import io.dsfm.sample.matching.harness.Result;
@@ -39,6 +44,7 @@ public abstract class RejectionContract {
 
     private static final int SYMBOL = 7;
     private static final long ALICE = 11;
+    private static final long OPERATOR = Venue.FIRST_OPERATOR_CLIENT_ID;
     private static final int MAX_RESTING_ORDERS = 3;
     private static final long LATE = 1_000_000_000_000L;
 
@@ -61,11 +67,25 @@ public abstract class RejectionContract {
 
     @Test
     void unknownCommands() {
-        for (int code : new int[] {0, 8, 77, -1, -128}) {
+        for (int code : new int[] {0, 13, 77, -1, -128}) {
             byte[] bytes = order(2).encode();
             bytes[0] = (byte) code;
             assertRejected(bytes, RejectCode.UNKNOWN_CODE);
         }
+    }
+
+    @Test
+    void commandsOfVersion4ThatAreMalformed() {
+        byte[] addOperator = new SetOperator("ops", true).encode();
+        assertRejected(Arrays.copyOf(addOperator, 1), RejectCode.WRONG_LENGTH);
+        assertRejected(Arrays.copyOf(addOperator, 6), RejectCode.WRONG_LENGTH);
+        for (String name : new String[] {"", "#5", "a\nb", "x".repeat(Limits.MAX_CALLER_CHARS + 1)}) {
+            assertRejected(new SetOperator(name, true).encode(), RejectCode.INVALID_NAME);
+        }
+        assertRejected(new ReplaceTotal(1, 1, 0).encode(), RejectCode.INVALID_QUANTITY);
+        assertRejected(new CancelFor(new OrderKey(1, 0)).encode(), RejectCode.INVALID_ORDER_ID);
+        assertRejected(with(new CancelFor(new OrderKey(1, 1)).encode(), 7, 1), RejectCode.NOT_ZERO);
+        assertRejected(with(new MassCancelFor(1, 0).encode(), 3, 1), RejectCode.NOT_ZERO);
     }
 
     @Test
@@ -169,20 +189,20 @@ public abstract class RejectionContract {
 
     @Test
     void theStateOfTheSymbolComesBeforeTheOrderAndThePriceBeforeTheDeadline() {
-        engine.execute(ALICE, new Configure(SYMBOL, Feed.NONE, 10, 100, 200));
+        engine.execute(OPERATOR, new Configure(SYMBOL, Feed.NONE, 10, 100, 200));
         NewOrder wrong = NewOrder.limit(SYMBOL, 1, BUY, 1, 95).until(1);
-        engine.execute(ALICE, new SetState(SYMBOL, SymbolState.HALTED));
+        engine.execute(OPERATOR, new SetState(SYMBOL, SymbolState.HALTED));
         assertRejected(wrong.encode(), RejectCode.SYMBOL_HALTED);
         assertRejected(new Replace(1, 95, 9).encode(), RejectCode.SYMBOL_HALTED);
-        engine.execute(ALICE, new SetState(SYMBOL, SymbolState.OPEN));
+        engine.execute(OPERATOR, new SetState(SYMBOL, SymbolState.OPEN));
         assertRejected(wrong.encode(), RejectCode.DUPLICATE_ORDER_ID);
         NewOrder next = NewOrder.limit(SYMBOL, 2, BUY, 1, 95).until(1);
         assertRejected(next.encode(), RejectCode.WRONG_STEP);
         assertRejected(new Replace(1, 95, 9).encode(), RejectCode.WRONG_STEP);
-        engine.execute(ALICE, new Configure(SYMBOL, Feed.NONE, 5, 100, 200));
+        engine.execute(OPERATOR, new Configure(SYMBOL, Feed.NONE, 5, 100, 200));
         assertRejected(next.encode(), RejectCode.OUT_OF_BAND);
         assertRejected(new Replace(1, 205, 9).encode(), RejectCode.OUT_OF_BAND);
-        engine.execute(ALICE, new Configure(SYMBOL, Feed.NONE, 5, 1, 200));
+        engine.execute(OPERATOR, new Configure(SYMBOL, Feed.NONE, 5, 1, 200));
         engine.execute(ALICE, NewOrder.limit(SYMBOL, 3, BUY, 1, 10));
         engine.execute(ALICE, NewOrder.limit(SYMBOL, 4, BUY, 1, 10));
         assertRejected(next.encode(), RejectCode.DEADLINE_PASSED);

@@ -18,7 +18,7 @@ public abstract class ScriptContract {
 
     /**
      * Requires that an instance, played what is not indented in the script, gives exactly what is. It runs version 2, which
-     * has the shorter output. {@link Version2Test} shows that the current version matches orders in the same way.
+     * has the shorter output. {@link Version3Test} shows that the current version differs only as intended.
      */
     final void assertPlays(String script) throws IOException {
         assertThat(Script.play(() -> Variants.atVersion2(create()), this::validate, script))

@@ -131,9 +131,10 @@ public abstract class SnapshotContract {
         digest.add(StateDigest.order(StateDigest.identity(1, Side.BUY, CLIENT, 1, 100, bidArrival), 5));
         digest.add(StateDigest.order(StateDigest.identity(1, Side.SELL, CLIENT, 2, 101, askArrival), 5));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new Venue(MatchingApplication.SPECIFICATION_VERSION).writeSnapshot(out);
+        Venue venue = new Venue(MatchingApplication.SPECIFICATION_VERSION);
+        venue.writeSnapshot(out);
         SnapshotWriter writer = new SnapshotWriter(out);
-        writer.header(Venue.BOOKS_VERSION, counters);
+        writer.header(venue.booksFormat(), counters);
         writer.symbol(1, "AAPL", SymbolTerms.INITIAL, Statistics.NONE);
         writer.section(1);
         writer.order(CLIENT, 1, 100, 5, bidArrival);
@@ -156,7 +157,9 @@ public abstract class SnapshotContract {
         engine.execute(CLIENT, NewOrder.stop(1, 5, Side.BUY, 9, 200).until(LATE));
         engine.execute(CLIENT, NewOrder.limit(1, 6, Side.SELL, 9, 80).withType(OrderType.STOP_LIMIT, 90));
         engine.execute(CLIENT, NewOrder.ioc(1, 7, Side.BUY, 3, 101));
-        engine.execute(CLIENT, new Configure(1, Feed.TOP, 1, 50, 900));
+        engine.execute(Venue.FIRST_OPERATOR_CLIENT_ID, new Configure(1, Feed.TOP, 1, 50, 900));
+        engine.submit(Venue.FIRST_OPERATOR_CLIENT_ID, "add-operator ops");
+        engine.as("ann").submit(CLIENT, "buy 1 1 1@60");
         return engine;
     }
 

@@ -35,7 +35,7 @@ class SpecificationTest {
 
     private static final Path DOCUMENT = Path.of("docs/specification.md");
     private static final Pattern CONSTANT = Pattern.compile("\\| `([A-Z_]+)` \\| `0x([0-9a-f]{16})` \\|");
-    private static final int CONSTANTS = 25;
+    private static final int CONSTANTS = 26;
     private static final long EMPTY = 0x9e3779b97f4a7c15L;
     private static final HexFormat HEX = HexFormat.of();
 
@@ -57,14 +57,14 @@ class SpecificationTest {
 
     @Test
     void digestOfTheExampleFollowsFromTheTextAlone() throws IOException {
-        byte[] snapshot = HEX.parseHex(only(example(3), "snapshot "));
+        byte[] snapshot = HEX.parseHex(only(example(4), "snapshot "));
         ByteBuffer in = ByteBuffer.wrap(snapshot);
 
         long venueDigest = venueDigest(in);
         assertThat(in.getLong()).isEqualTo(venueDigest);
         long digest = digest(in, constants());
 
-        assertThat(HEX.toHexDigits(append(digest, venueDigest))).isEqualTo(only(example(3), "digest "));
+        assertThat(HEX.toHexDigits(append(digest, venueDigest))).isEqualTo(only(example(4), "digest "));
         assertThat(in.getLong()).isEqualTo(digest);
         assertThat(in.hasRemaining()).isFalse();
     }
@@ -142,14 +142,24 @@ class SpecificationTest {
         long sequence = in.getLong();
         long digest = EMPTY;
         for (int traders = in.getInt(); traders > 0; traders--) {
-            digest = append(digest, in.getLong());
-            int length = in.get();
-            digest = append(digest, length);
-            for (int i = 0; i < length; i++) {
-                digest = append(digest, in.getChar());
-            }
+            digest = appendCaller(append(digest, in.getLong()), in);
         }
-        return append(digest, sequence);
+        digest = append(append(append(digest, sequence), in.getLong()), in.getLong());
+        long operatorsDigest = EMPTY;
+        for (int operators = in.get(); operators > 0; operators--) {
+            operatorsDigest = appendCaller(operatorsDigest, in);
+        }
+        assertThat(in.getInt()).as("unreported orders").isZero();
+        return append(append(append(digest, operatorsDigest), 0), 0);
+    }
+
+    private static long appendCaller(long earlierDigest, ByteBuffer in) {
+        int length = in.get();
+        long digest = append(earlierDigest, length);
+        for (int i = 0; i < length; i++) {
+            digest = append(digest, in.getChar());
+        }
+        return digest;
     }
 
     private static long digest(ByteBuffer in, Map<String, Long> constants) {
@@ -209,7 +219,7 @@ class SpecificationTest {
         long left = in.getInt();
         sum += left * constants.get("LEFT");
         int flags = in.getInt() >>> 24;
-        sum += (flags & ~8) * constants.get("FLAGS");
+        sum += (flags & 7) * constants.get("FLAGS");
         if ((flags & 8) != 0) {
             sum += in.getLong() * constants.get("STOP_PRICE");
             long display = in.getInt();
@@ -218,6 +228,9 @@ class SpecificationTest {
             sum += (display > 0 && section < 2 ? left - shown : 0) * constants.get("HIDDEN");
             sum += in.getLong() * constants.get("DEADLINE");
             sum += in.getLong() * constants.get("TIMER");
+        }
+        if ((flags & 16) != 0) {
+            sum += (in.getLong() + 1) * constants.get("FILLED");
         }
         return mix(sum);
     }

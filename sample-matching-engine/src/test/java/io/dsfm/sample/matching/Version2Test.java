@@ -11,8 +11,6 @@ import io.dsfm.sample.matching.domain.MassCancel;
 import io.dsfm.sample.matching.domain.NewOrder;
 import io.dsfm.sample.matching.domain.Query;
 import io.dsfm.sample.matching.domain.Side;
-import io.dsfm.sample.matching.flow.AllCommandsFlow;
-import io.dsfm.sample.matching.flow.TimedInput;
 import io.dsfm.sample.matching.harness.Engine;
 import io.dsfm.sample.matching.harness.Result;
 import io.dsfm.sample.matching.harness.TestContext;
@@ -21,42 +19,17 @@ import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
-import io.dsfm.statemachine.VersionDifference;
-import io.dsfm.statemachine.VersionDifference.Intent;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** How version 3 relates to version 2, which existing groups keep running. */
+/** How later versions relate to version 2, which existing groups keep running. */
 class Version2Test {
 
     static List<StateMachineProvider> variants() {
         return Variants.all();
-    }
-
-    @ParameterizedTest
-    @MethodSource("variants")
-    void aShadowFindsOnlyIntendedDifferences(StateMachineProvider variant) throws IOException {
-        Engine earlier = new Engine(Variants.atVersion2(variant.create()));
-        Engine later = new Engine(variant.create());
-        AllCommandsFlow flow = new AllCommandsFlow(2, 10_000);
-        for (TimedInput input = flow.next(); input != null; input = flow.next()) {
-            Result old = earlier.executeAt(input.clientId(), input.nowNanos(), input.command());
-            Result now = later.executeAt(input.clientId(), input.nowNanos(), input.command());
-
-            Intent intent =
-                    variant.intentOf(new VersionDifference(2, false, 0, input.command(), old.given(), now.given()));
-
-            assertThat(intent).isNotEqualTo(Intent.UNINTENDED);
-            if (intent == Intent.INTENDED) {
-                later.machine().onActiveVersion(2);
-                later.restore(earlier.snapshot());
-                later.machine().onActiveVersion(3);
-            }
-        }
     }
 
     @ParameterizedTest

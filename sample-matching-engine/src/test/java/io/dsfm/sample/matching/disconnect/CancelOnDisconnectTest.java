@@ -67,7 +67,21 @@ final class CancelOnDisconnectTest {
     }
 
     @Test
-    void aLateHeartbeatDoesNotInterruptALongCancellation() {
+    void oneTimerRemovesAllOrdersHoweverManyTheyAre() {
+        for (int order = 2; order < 2 * Limits.MAX_CANCELS_PER_INPUT; order++) {
+            send(1, "buy 1 " + order + " 10@100");
+        }
+        passSeconds(3);
+        nowNanos += SECOND_NANOS;
+        engine.fireOne(nowNanos);
+
+        assertThat(orders()).isEqualTo(1);
+        assertHeartbeat(1000, Heartbeat.Status.STARTED);
+    }
+
+    @Test
+    void inVersion3ALateHeartbeatDoesNotInterruptALongCancellation() {
+        machine.onActiveVersion(3);
         for (int order = 2; order < 2 * Limits.MAX_CANCELS_PER_INPUT; order++) {
             send(1, "buy 1 " + order + " 10@100");
         }

@@ -1,5 +1,6 @@
 package io.dsfm.sample.matching.harness;
 
+import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.sample.matching.domain.Answer;
 import io.dsfm.sample.matching.domain.Command;
 import io.dsfm.sample.matching.domain.Query;
@@ -43,6 +44,11 @@ public final class Engine {
     /** Executes a command of the given client. */
     public Result execute(long clientId, Command command) {
         return execute(clientId, command.encode());
+    }
+
+    /** Executes a command of the given client, written in the text format. */
+    public Result submit(long clientId, String command) {
+        return execute(clientId, MatchingApplication.TEXT_FORMAT.parseInput(command));
     }
 
     /** Executes bytes of the given client, a little later than the input before. */
@@ -124,6 +130,11 @@ public final class Engine {
     public Answer ask(byte[] query) {
         return Answer.decode(
                 ByteBuffer.wrap(machine.query(ByteBuffer.wrap(query).asReadOnlyBuffer())));
+    }
+
+    /** Asks a question as an authenticated caller. */
+    public Answer askAs(String caller, Query query) {
+        return Answer.decode(ByteBuffer.wrap(machine.query(caller, ByteBuffer.wrap(query.encode()))));
     }
 
     /** The best levels of both sides. */

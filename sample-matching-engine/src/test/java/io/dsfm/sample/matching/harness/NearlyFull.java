@@ -35,8 +35,9 @@ public final class NearlyFull {
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         SnapshotWriter writer = new SnapshotWriter(snapshot);
         try {
-            new Venue(MatchingApplication.SPECIFICATION_VERSION).writeSnapshot(snapshot);
-            writer.header(Venue.BOOKS_VERSION, counters);
+            Venue venue = new Venue(MatchingApplication.SPECIFICATION_VERSION);
+            venue.writeSnapshot(snapshot);
+            writer.header(venue.booksFormat(), counters);
             writer.symbol(SYMBOL, NAME, SymbolTerms.INITIAL, statistics);
             for (int section = 0; section < 4; section++) {
                 writer.section(0);

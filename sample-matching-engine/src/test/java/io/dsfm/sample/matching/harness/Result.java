@@ -31,6 +31,9 @@ public final class Result implements Outputs {
     /** By part; the events of version 2 have none. */
     private final Map<Integer, Audience> audiences = new HashMap<>();
 
+    /** Kept, because a sweep has tens of thousands of parts. */
+    private byte[] copied = {};
+
     Result(Timers timers) {
         this.timers = timers;
     }
@@ -137,7 +140,10 @@ public final class Result implements Outputs {
             throw new IllegalStateException("the reply is not the last that was given: parts=" + typesAndEnds.size());
         }
         int start = part == 0 ? 0 : typesAndEnds.get(part - 1)[1];
-        return ByteBuffer.wrap(bytes.toByteArray(), start, typesAndEnds.get(part)[1] - start);
+        if (copied.length != bytes.size()) {
+            copied = bytes.toByteArray();
+        }
+        return ByteBuffer.wrap(copied, start, typesAndEnds.get(part)[1] - start);
     }
 
     /** Requires that a client's input was answered, and a timer was not. */
