@@ -48,6 +48,7 @@
         <module>dsfm-ratis/dist/dsfm-ratis</module>
         <module>dsfm-ratis/dist/bom</module>
         <module>sample-matching-engine</module>
+        <module>sample-matching-engine/fix-gateway</module>
         <module>dsfm-ratis/lab/demo</module>
         <module>dsfm-ratis/lab/check</module>
         <module>dsfm-ratis/dist/package</module>
@@ -102,6 +103,7 @@
         <prometheus.version>1.10.0</prometheus.version>
         <gson.version>2.13.2</gson.version>
         <protobuf.version>4.36.2</protobuf.version>
+        <quickfixj.version>2.3.1</quickfixj.version>
         <ratis.version>3.3.0</ratis.version>
         <rocksdb.version>11.8.1</rocksdb.version>
         <slf4j.version>2.0.20</slf4j.version>

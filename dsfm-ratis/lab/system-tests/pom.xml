@@ -77,6 +77,12 @@
             <artifactId>dsfm-service</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>sample-fix-gateway</artifactId>
+            <version>${project.version}</version>
+            <scope>test</scope>
+        </dependency>
         <!-- A client of the API port. The nodes load the port itself from lib/api. -->
         <dependency>
             <groupId>io.grpc</groupId>

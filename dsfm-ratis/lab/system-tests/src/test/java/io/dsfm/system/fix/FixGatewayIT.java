@@ -1,0 +1,329 @@
+package io.dsfm.system.fix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.cluster.NodeProcess;
+import io.dsfm.sample.matching.domain.SetState;
+import io.dsfm.sample.matching.domain.SymbolState;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The gateway's rules, on real processes. The tests share them, but each has a symbol and traders of its own. */
+@Timeout(300)
+final class FixGatewayIT {
+
+    private static final int MAX_TESTS = 16;
+
+    @TempDir
+    private static Path directory;
+
+    private static FixVenue venue;
+    private static int number;
+
+    private final List<AutoCloseable> connections = new ArrayList<>();
+    private String buy;
+    private String sell;
+
+    @BeforeAll
+    static void start() throws Exception {
+        List<String> traders = IntStream.rangeClosed(1, MAX_TESTS)
+                .boxed()
+                .flatMap(test -> Stream.of("ann" + test, "bob" + test, "cod" + test))
+                .toList();
+        venue = new FixVenue(directory, traders, MAX_TESTS, "0.01");
+        venue.startGateway();
+    }
+
+    @AfterAll
+    static void stop() {
+        if (venue != null) {
+            venue.close();
+        }
+    }
+
+    @BeforeEach
+    void takeASymbol() {
+        number++;
+        buy = " 55=S" + number + " 54=1";
+        sell = " 55=S" + number + " 54=2";
+    }
+
+    @AfterEach
+    void disconnect() throws Exception {
+        for (AutoCloseable connection : connections) {
+            connection.close();
+        }
+    }
+
+    @Test
+    void aReplacementAfterAFillCountsTheFilledLots() throws Exception {
+        FixTrader ann = trader("ann");
+        FixTrader bob = trader("bob");
+        String order = ann.ask("35=D 11=a 38=100 40=2 44=10.5" + buy, "150=0 39=0 11=a 151=100 14=0 6=0")
+                .get(37);
+        bob.ask("35=D 11=a 38=60 40=1" + sell, "150=0");
+        bob.expect("150=F 39=2 11=a 32=60 31=10.5 14=60 151=0");
+        ann.expect("150=F 39=1 11=a 32=60 31=10.5 14=60 151=40 37=" + order);
+
+        ann.ask("35=G 11=b 41=a 38=80 40=2 44=10.6" + buy, "150=5 39=1 11=b 41=a 38=80 14=60 151=20 37=" + order);
+        bob.ask("35=D 11=b 38=15 40=2 44=10 59=4" + sell, "150=0");
+        ann.expect("150=F 11=b 32=15 31=10.6 14=75 151=5 6=10.52");
+        ann.ask("35=H 11=a 790=s" + buy, "150=I 39=1 11=b 14=75 151=5 790=s");
+        ann.ask("35=G 11=c 41=b 38=70 40=2 44=10.6" + buy, "150=5 39=2 11=c 41=b 38=75 14=75 151=0");
+        ann.ask("35=F 11=d 41=c" + buy, "35=9 102=0 434=1 39=2 11=d 41=c 37=" + order);
+        ann.ask("35=H 11=c" + buy, "150=I 39=2 14=75 6=10.52");
+        bob.expect("150=F 39=2");
+        bob.ask("35=H 11=c" + buy, "150=I 39=8 103=5 37=NONE");
+    }
+
+    @Test
+    void requestsForOneOrderCanBePipelined() throws Exception {
+        FixTrader ann = trader("ann");
+        ann.send("35=D 11=a 38=100 40=2 44=10" + buy);
+        ann.send("35=G 11=b 41=a 38=90 40=2 44=10" + buy);
+        ann.send("35=H 11=b" + buy);
+        ann.send("35=F 11=c 41=b" + buy);
+
+        ann.expect("150=0 11=a");
+        ann.expect("150=5 11=b 41=a 151=90");
+        ann.expect("150=I 11=b 39=0 151=90");
+        ann.expect("150=4 39=4 11=c 41=b 151=0");
+    }
+
+    @Test
+    void reportsTriggersExpiriesAndUnsolicitedCancels() throws Exception {
+        FixTrader ann = trader("ann");
+        FixTrader bob = trader("bob");
+        ann.ask("35=D 11=ioc 38=5 40=2 44=10 59=3" + buy, "150=0");
+        ann.expect("150=4 39=4 11=ioc 151=0 58=IMMEDIATE_OR_CANCEL");
+        bob.ask("35=D 11=iceberg 38=50 40=2 44=10 111=2" + sell, "150=0");
+        ann.ask("35=D 11=post 38=1 40=2 44=10 18=6" + buy, "150=8 58=WOULD_TRADE");
+        ann.ask("35=D 11=stop 38=7 40=4 44=10 99=10" + buy, "150=0 99=10");
+        ann.ask("35=D 11=first 38=1 40=2 44=10" + buy, "150=0");
+        ann.expect("150=F 11=first");
+        ann.expect("150=D 11=stop 39=0 58=triggered");
+        ann.expect("150=F 11=stop 32=7 39=2");
+
+        String soon = DateTimeFormatter.ofPattern("yyyyMMdd-HH:mm:ss")
+                .format(LocalDateTime.now(ZoneOffset.UTC).plusSeconds(4));
+        ann.ask("35=D 11=gtd 38=1 40=2 44=9 59=6 126=" + soon + buy, "150=0");
+        ann.expect("150=C 39=C 11=gtd 151=0");
+        venue.operate(new SetState(number, SymbolState.CLOSED));
+        bob.expect("150=F 32=1");
+        bob.expect("150=F 32=7");
+        bob.expect("150=4 39=4 11=iceberg 14=8 58=SYMBOL_CLOSED");
+        ann.ask("35=D 11=late 38=1 40=2 44=9" + buy, "150=8 103=2");
+    }
+
+    @Test
+    void rejectsWhatItCannotDoExactly() throws Exception {
+        FixTrader ann = trader("ann");
+        List<String> unsupported = List.of("18=G", "110=5", "59=1", "40=P", "54=5", "21=3", "115=other", "15=EUR");
+        for (String field : unsupported) {
+            ann.ask("35=D 11=" + field + " 38=10 40=2 44=10" + buy + " " + field, "150=8 39=8 103=11 37=NONE");
+        }
+        ann.ask("35=D 11=tick 38=10 40=2 44=10.001" + buy, "150=8 103=99");
+        ann.ask("35=D 11=huge 38=10 40=2 44=" + "9".repeat(40) + buy, "150=8 103=99");
+        ann.ask("35=D 11=half 38=1.5 40=2 44=10" + buy, "150=8 103=13");
+        ann.ask("35=D 11=less 38=-1 40=2 44=10" + buy, "150=8 103=13");
+        ann.ask("35=D 11=hide 38=5 40=2 44=10 111=0" + buy, "150=8 103=99");
+        ann.ask("35=D 11=when 38=5 40=2 44=10 59=6 126=99991231-00:00:00" + buy, "150=8 103=11");
+        ann.ask("35=D 11=what 38=10 40=2 44=10 55=NONE 54=1", "150=8 103=1");
+        ann.ask("35=D 11=free 38=10 40=2" + buy, "150=8 58=INVALID_PRICE");
+        ann.ask("35=D 11=text 38=ten 40=2 44=10" + buy, "35=3 371=38 373=6");
+        ann.ask("35=D 11=none 38=10 44=10" + buy, "35=3 371=40 373=1");
+        ann.ask("35=D 11=" + "x".repeat(256) + " 38=10 40=2 44=10" + buy, "35=3 371=11 373=5");
+        ann.ask("35=D 11=size 40=2 44=10" + buy, "35=j 380=5");
+        ann.ask("35=AF 584=all 585=7", "35=j 372=AF 380=3");
+
+        ann.ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
+        ann.ask("35=G 11=side 41=a 38=10 40=2 44=10" + sell, "35=9 434=2 102=99 39=0");
+        ann.ask("35=G 11=type 41=a 38=10 40=1" + buy, "35=9 102=99");
+        ann.ask("35=G 11=time 41=a 38=10 40=2 44=10 59=3" + buy, "35=9 102=99");
+        ann.ask("35=G 11=min 41=a 38=10 40=2 44=10 110=5" + buy, "35=9 102=99");
+        trader("bob").ask("35=F 11=b 41=a" + buy, "35=9 102=1 37=NONE");
+        ann.ask("35=H 11=a" + buy, "150=I 39=0 38=10 44=10");
+    }
+
+    @Test
+    void neverExecutesAClOrdIdTwice() throws Exception {
+        FixTrader ann = trader("ann");
+        String order = ann.ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0").get(37);
+        ann.ask("35=D 11=a 38=20 40=2 44=10" + buy, "150=8 103=6");
+        ann.ask("35=D 97=Y 11=a 38=10 40=2 44=10" + buy, "150=I 39=0 37=" + order);
+        ann.ask("35=F 11=a 41=a" + buy, "35=9 102=6");
+        ann.ask("35=D 97=Y 11=b 38=1 40=2 44=10" + buy, "150=0");
+
+        FixTrader bob = trader("bob");
+        bob.ask("35=D 11=a 38=100 40=1" + sell, "150=0");
+        bob.expect("150=F 32=10");
+        bob.expect("150=F 32=1");
+        bob.expect("150=4 14=11");
+    }
+
+    @Test
+    void aWrongPasswordChangesNothingInTheSession() throws Exception {
+        RawTrader ann = raw("ann").logOn(30);
+        ann.send("35=D 11=a 38=10 40=2 44=10" + buy);
+        ann.expect("150=0");
+        ann.drop();
+
+        for (String password : List.of(" 554=wrong", " 554=" + FixVenue.password("bob" + number), "")) {
+            RawTrader stranger = raw("ann");
+            stranger.send("35=A 98=0 108=30 141=Y" + password);
+            assertThat(stranger.readToEnd()).isEmpty();
+        }
+
+        RawTrader again = raw("ann");
+        again.send("35=A 34=3 98=0 108=30 554=" + FixVenue.password("ann" + number));
+        again.expect("35=A");
+        again.write("garbage\0018=FIX.4.4\0019=5\00135=D\00110=000\001");
+        again.send("35=2 34=4 7=2 16=2");
+        again.expect("150=0 11=a 43=Y 34=2");
+    }
+
+    @Test
+    void aResetRepeatsOnlyTheUnconfirmedReportsAndMarksThem() throws Exception {
+        RawTrader ann = raw("ann").logOn(30);
+        ann.send("35=D 11=confirmed 38=10 40=2 44=10" + buy);
+        ann.expect("150=0");
+        ann.send("35=0 112=" + ann.expect("35=1").get(112));
+        ann.send("35=D 11=unconfirmed 38=10 40=2 44=9" + buy);
+        String execId = ann.expect("150=0").get(17);
+        ann.drop();
+        FixTrader bob = trader("bob");
+        bob.ask("35=D 11=a 38=4 40=1" + sell, "150=0");
+        bob.expect("150=F");
+
+        RawTrader again = raw("ann").logOn(30);
+
+        again.expect("150=0 11=unconfirmed 97=Y 17=" + execId);
+        assertThat(again.expect("150=F 11=confirmed 32=4").get(97)).isEmpty();
+    }
+
+    @Test
+    void cancelsWhenTheHeartbeatsStop() throws Exception {
+        RawTrader silent = raw("cod").logOn(1);
+        silent.send("35=D 11=a 38=10 40=2 44=10" + buy);
+        silent.readToEnd();
+
+        FixTrader again = trader("cod", "ResetOnLogon=Y");
+
+        again.expect("150=0 11=a");
+        again.expect("150=4 11=a 58=MASS_CANCEL");
+    }
+
+    @Test
+    void cancelsWithoutALeaderAndThroughAKillButSparesLaterOrders() throws Exception {
+        RawTrader cod = raw("cod").logOn(30);
+        cod.send("35=D 11=before 38=10 40=2 44=10" + buy);
+        cod.expect("150=0");
+        List<NodeProcess> majority = venue.cluster.nodes().subList(0, 2);
+        majority.forEach(NodeProcess::kill);
+        cod.drop();
+        RawTrader again = raw("cod").logOn(30);
+        again.expect("150=0 11=before");
+        again.send("35=D 11=during 38=10 40=2 44=10" + buy);
+        again.send("35=1 112=received");
+        again.expect("35=0 112=received");
+
+        venue.gateway().kill();
+        majority.forEach(NodeProcess::restart);
+        venue.startGateway();
+
+        FixTrader last = trader("cod", "ResetOnLogon=Y");
+        last.send("35=D 11=after 38=10 40=2 44=10" + buy);
+        last.expect("150=0 11=before 97=Y");
+        last.expect("150=4 11=before");
+        last.expect("150=0 11=during");
+        last.expect("150=4 11=during");
+        last.expect("150=0 11=after");
+        last.ask("35=H 11=after" + buy, "150=I 39=0");
+    }
+
+    @Test
+    void aTraderThatDoesNotReadStallsNobodyAndLosesNothing() throws Exception {
+        int orders = 6_000;
+        RawTrader slow = raw("ann").logOn(300);
+        for (int order = 0; order < orders; order++) {
+            slow.send("35=H 11=" + order + buy);
+        }
+        trader("bob").ask("35=D 11=a 38=1 40=2 44=10" + sell, "150=0");
+        slow.drop();
+
+        FixTrader again = trader("ann", "ResetOnLogon=Y");
+
+        for (int order = 0; order < orders; order++) {
+            again.expect("150=I 11=" + order);
+        }
+    }
+
+    @Test
+    void aSecondGatewayStopsAndLeavesTheFirstAlone() throws Exception {
+        FixTrader ann = trader("ann");
+        ann.ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
+        String elsewhere = Files.readString(venue.settings).replace("=journal", "=other");
+        String otherPort = elsewhere.replace("=" + venue.port, "=" + FreePorts.find(1).get(0));
+
+        assertStops(venue.settings, 1, "another gateway is using the directory");
+        assertStops(Files.writeString(directory.resolve("other.cfg"), elsewhere), 1, "Address already in use");
+        assertStops(Files.writeString(directory.resolve("other.cfg"), otherPort), 3, "not in the journal");
+
+        ann.ask("35=F 11=b 41=a" + buy, "150=4");
+    }
+
+    @Test
+    void dropsATornRecordButRefusesADamagedOrOldJournal() throws Exception {
+        byte[] old = Files.readAllBytes(venue.journal());
+        FixTrader ann = trader("ann");
+        ann.ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
+        venue.gateway().kill();
+        byte[] good = Files.readAllBytes(venue.journal());
+        byte[] damaged = good.clone();
+        damaged[damaged.length - 1_000] ^= 1;
+
+        Files.write(venue.journal(), damaged);
+        assertStops(venue.settings, 3, "the journal is damaged");
+        Files.write(venue.journal(), old);
+        assertStops(venue.settings, 3, "the journal is an old copy");
+        Files.write(venue.journal(), good);
+        Files.write(venue.journal(), new byte[] {0, 0, 1, 0, -1, -1, -2, -1, 7}, StandardOpenOption.APPEND);
+        venue.startGateway();
+
+        ann.ask("35=F 11=b 41=a" + buy, "150=4");
+    }
+
+    private static void assertStops(Path settings, int exitCode, String message) throws Exception {
+        FixVenue.Gateway gateway = venue.launch(settings);
+        assertThat(gateway.awaitExit()).as(gateway.output()).isEqualTo(exitCode);
+        assertThat(gateway.output()).contains(message);
+    }
+
+    private FixTrader trader(String name, String... settings) throws Exception {
+        FixTrader trader = new FixTrader(name + number, venue.port, settings);
+        connections.add(trader);
+        return trader.awaitLogon();
+    }
+
+    private RawTrader raw(String name) throws Exception {
+        RawTrader trader = new RawTrader(name + number, venue.port);
+        connections.add(trader);
+        return trader;
+    }
+}

@@ -1,0 +1,225 @@
+package io.dsfm.system.fix;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.ResultStream;
+import io.dsfm.ratis.client.StreamOptions;
+import io.dsfm.ratis.cluster.Certificates;
+import io.dsfm.ratis.cluster.ClusterOptions;
+import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.cluster.LocalCluster;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.Permission;
+import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.ratis.tls.ClientTls;
+import io.dsfm.sample.matching.domain.AddSymbol;
+import io.dsfm.sample.matching.domain.Cancel;
+import io.dsfm.sample.matching.domain.Command;
+import io.dsfm.sample.matching.domain.Reply;
+import io.dsfm.sample.matching.fix.FixGateway;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Three node processes with the matching engine, and the FIX gateway in a fourth. */
+final class FixVenue implements AutoCloseable {
+
+    static final Duration TIMEOUT = Duration.ofSeconds(120);
+
+    private static final String GROUP = "local";
+    private static final String DOMAIN = ".traders.example.org";
+    private static final List<Permission> PERMISSIONS = List.of(
+            new Permission("gateway", Set.of(Right.SUBMIT, Right.QUERY)),
+            Permission.delegate("gateway", List.of("*" + DOMAIN)),
+            new Permission("*" + DOMAIN, Set.of(Right.SUBMIT, Right.QUERY)));
+
+    /** A gateway's process, and the file with its output. */
+    record Gateway(Process process, Path log) {
+
+        String output() throws IOException {
+            return new String(Files.readAllBytes(log), UTF_8);
+        }
+
+        int awaitExit() throws Exception {
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .as(output())
+                    .isTrue();
+            return process.exitValue();
+        }
+
+        void awaitOutput(String text) throws Exception {
+            while (!output().contains(text)) {
+                assertThat(process.waitFor(20, TimeUnit.MILLISECONDS))
+                        .as("the gateway has exited: %s", output())
+                        .isFalse();
+            }
+        }
+
+        void kill() {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+
+    final LocalCluster cluster;
+    final int port = FreePorts.find(1).get(0);
+    final Path settings;
+
+    private final Path directory;
+    private final ClientTls operatorTls;
+    private final GroupClient operator;
+    private final List<Gateway> started = new ArrayList<>();
+    private Gateway gateway;
+
+    /** The symbols are S1, S2 and so on. A trader has cancel-on-disconnect if its name starts with "cod". */
+    FixVenue(Path directory, List<String> traders, int symbols, String tickSize) throws Exception {
+        this.directory = directory;
+        Certificates certificates = Certificates.in(directory.resolve("tls"));
+        certificates.client("gateway");
+        Map<String, NodeConfig.Tls> tls = new HashMap<>();
+        for (String node : List.of("n1", "n2", "n3")) {
+            tls.put(
+                    node,
+                    certificates
+                            .node(GROUP, node, NodeConfig.ClientCertificates.REQUIRED)
+                            .with(PERMISSIONS));
+        }
+        List<List<String>> variants = List.of(List.of("tree"), List.of("tree"), List.of("ladder"));
+        cluster = LocalCluster.start(ClusterOptions.of("matching-engine", directory.resolve("cluster"), variants)
+                .withHeapMegabytes(256)
+                .withConfiguration(config -> config.with(tls.get(config.node()))));
+        cluster.awaitReady(TIMEOUT);
+        operatorTls = ClientTls.of(cluster.node("n1").config(), "n1");
+        operator = GroupClient.connect(ClientOptions.builder(cluster.clientAddresses())
+                .deadline(TIMEOUT)
+                .tls(operatorTls)
+                .build());
+        List<String> instruments = new ArrayList<>();
+        for (int id = 1; id <= symbols; id++) {
+            operate(new AddSymbol(id, "S" + id));
+            instruments.add("S" + id + ":" + id + ":" + tickSize);
+        }
+        StringBuilder text = new StringBuilder(defaults(certificates, instruments));
+        for (String trader : traders) {
+            text.append(session(trader));
+        }
+        settings = Files.writeString(directory.resolve("gateway.cfg"), text);
+    }
+
+    private String defaults(Certificates certificates, List<String> instruments) {
+        return """
+                [DEFAULT]
+                BeginString=FIX.4.4
+                SenderCompID=VENUE
+                JournalDirectory=journal
+                SocketAcceptPort=%d
+                Symbols=%s
+                DsfmNodes=%s
+                DsfmTrust=%s
+                DsfmCertificate=%s
+                DsfmKey=%s
+                """.formatted(
+                        port,
+                        String.join(",", instruments),
+                        cluster.clientAddresses().stream().map(Object::toString).collect(Collectors.joining(",")),
+                        certificates.trust(),
+                        certificates.certificate("gateway"),
+                        certificates.key("gateway"));
+    }
+
+    private static String session(String trader) throws NoSuchAlgorithmException {
+        byte[] hash = MessageDigest.getInstance("SHA-256").digest(password(trader).getBytes(UTF_8));
+        return """
+                [SESSION]
+                TargetCompID=%s
+                Caller=%s
+                PasswordSha256=%s
+                CancelOnDisconnect=%s
+                """.formatted(
+                        trader, caller(trader), HexFormat.of().formatHex(hash), trader.startsWith("cod") ? "Y" : "N");
+    }
+
+    static String caller(String trader) {
+        return trader + DOMAIN;
+    }
+
+    static String password(String trader) {
+        return "password-of-" + trader;
+    }
+
+    Path journal() {
+        return directory.resolve("journal/journal");
+    }
+
+    Gateway gateway() {
+        return gateway;
+    }
+
+    void startGateway() throws Exception {
+        gateway = launch(settings);
+        gateway.awaitOutput("accepts logons");
+    }
+
+    Gateway launch(Path settingsFile) throws IOException {
+        Path log = directory.resolve("gateway-" + started.size() + ".log");
+        Process process = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-Xmx512m",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        FixGateway.class.getName(),
+                        settingsFile.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        started.add(new Gateway(process, log));
+        return started.get(started.size() - 1);
+    }
+
+    void operate(Command command) {
+        Result result = operator.submit(command.encode()).join();
+        assertThat(Reply.decode(ByteBuffer.wrap(result.reply())).isAccepted())
+                .as("%s", command)
+                .isTrue();
+    }
+
+    /** Returns the complete result stream up to now. */
+    List<StreamResult> results() throws InterruptedException {
+        long end = operator.submit(new Cancel(0, 0).encode()).join().sequence();
+        List<StreamResult> results = new ArrayList<>();
+        try (ResultStream stream = ResultStream.open(StreamOptions.builder(cluster.clientAddresses())
+                .from(1)
+                .tls(operatorTls)
+                .build())) {
+            for (StreamResult result = stream.take(); result.sequence() < end; result = stream.take()) {
+                results.add(result);
+            }
+        }
+        return results;
+    }
+
+    @Override
+    public void close() {
+        started.forEach(Gateway::kill);
+        operator.close();
+        cluster.close();
+    }
+}

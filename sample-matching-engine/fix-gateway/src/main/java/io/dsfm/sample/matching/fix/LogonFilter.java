@@ -1,0 +1,112 @@
+package io.dsfm.sample.matching.fix;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.apache.mina.core.buffer.IoBuffer;
+import org.apache.mina.core.filterchain.IoFilterAdapter;
+import org.apache.mina.core.filterchain.IoFilterChain;
+import org.apache.mina.core.session.IdleStatus;
+import org.apache.mina.core.session.IoSession;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import quickfix.MessageUtils;
+import quickfix.SessionID;
+import quickfix.field.Password;
+import quickfix.mina.message.FIXProtocolCodecFactory;
+
+/**
+ * Authenticates a connection before QuickFIX/J sees it. The usual check in {@code fromAdmin} comes too late: by then, a
+ * Logon with a wrong password has already reset the session, and it goes on to use up sequence numbers.
+ *
+ * <p>Threading: one instance per connection, on its I/O thread.
+ */
+final class LogonFilter extends IoFilterAdapter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogonFilter.class);
+
+    private static final int LOGON_TIMEOUT_SECONDS = 10;
+    /** QuickFIX/J would buffer a message of any length. */
+    private static final int MAX_MESSAGE_BYTES = 128 << 10;
+
+    private final Map<SessionID, Settings.Account> accounts;
+    private final BooleanSupplier isOpen;
+
+    private boolean isAuthenticated;
+    private int bytesSinceMessage;
+
+    LogonFilter(Map<SessionID, Settings.Account> accounts, BooleanSupplier isOpen) {
+        this.accounts = accounts;
+        this.isOpen = isOpen;
+    }
+
+    void install(IoFilterChain chain) {
+        chain.getSession().getConfig().setReaderIdleTime(LOGON_TIMEOUT_SECONDS);
+        chain.addBefore(FIXProtocolCodecFactory.FILTER_NAME, "size", new IoFilterAdapter() {
+            @Override
+            public void messageReceived(NextFilter next, IoSession connection, Object bytes) {
+                bytesSinceMessage += ((IoBuffer) bytes).remaining();
+                if (bytesSinceMessage > MAX_MESSAGE_BYTES) {
+                    refuse(connection, "a message is too long");
+                } else {
+                    next.messageReceived(connection, bytes);
+                }
+            }
+        });
+        chain.addLast("logon", this);
+    }
+
+    @Override
+    public void sessionIdle(NextFilter next, IoSession connection, IdleStatus status) {
+        if (!isAuthenticated) {
+            refuse(connection, "no Logon");
+        }
+    }
+
+    @Override
+    public void messageReceived(NextFilter next, IoSession connection, Object decoded) throws NoSuchAlgorithmException {
+        bytesSinceMessage = 0;
+        String message = (String) decoded;
+        String password = MessageUtils.getStringField(message, Password.FIELD);
+        if (!isAuthenticated) {
+            if (connection.isClosing()) {
+                return; // one guess per connection
+            }
+            SessionID session = MessageUtils.getReverseSessionID(message);
+            if (!MessageUtils.isLogon(message) || password == null || !matches(session, password)) {
+                refuse(connection, "unknown session or wrong password: session=" + session);
+                return;
+            }
+            if (!isOpen.getAsBoolean()) {
+                refuse(connection, "the gateway is starting or stopping: session=" + session);
+                return;
+            }
+            isAuthenticated = true;
+        }
+        next.messageReceived(connection, password == null ? message : masked(message, password));
+    }
+
+    /** Passwords are long and random, so a slow, salted hash would add nothing. */
+    private boolean matches(SessionID session, String password) throws NoSuchAlgorithmException {
+        byte[] hash = MessageDigest.getInstance("SHA-256").digest(password.getBytes(ISO_8859_1));
+        Settings.Account account = accounts.get(session);
+        return account != null && MessageDigest.isEqual(hash, account.passwordSha256());
+    }
+
+    /** QuickFIX/J logs whole messages, for example after a gap. */
+    private static String masked(String message, String password) {
+        String field = "\001" + Password.FIELD + "=";
+        String masked = message.replace(field + password, field + "*".repeat(password.length()));
+        String withoutChecksum = masked.substring(0, masked.length() - "000\001".length());
+        return withoutChecksum + String.format(Locale.ROOT, "%03d\001", MessageUtils.checksum(masked));
+    }
+
+    private static void refuse(IoSession connection, String why) {
+        LOG.warn("closed a connection: {}, address={}", why.replaceAll("\\p{Cntrl}", "?"), connection.getRemoteAddress());
+        connection.closeNow();
+    }
+}

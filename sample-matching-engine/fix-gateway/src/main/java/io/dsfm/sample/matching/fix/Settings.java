@@ -1,0 +1,123 @@
+package io.dsfm.sample.matching.fix;
+
+import io.dsfm.ratis.client.ClientToken;
+import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.tls.ClientTls;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import quickfix.ConfigError;
+import quickfix.SessionID;
+import quickfix.SessionSettings;
+
+/** The gateway's settings: a QuickFIX/J settings file with some more keys. Their paths are relative to that file. */
+final class Settings {
+
+    private static final Map<String, String> DEFAULTS = Map.of(
+            "SocketAcceptAddress", "127.0.0.1",
+            "SocketReuseAddress", "Y",
+            "SocketTcpNoDelay", "Y",
+            "MaxScheduledWriteRequests", "50000", // reached only by repeating ResendRequests without reading
+            "SLF4JLogHeartbeats", "N",
+            "CancelOnDisconnect", "Y");
+
+    /** The gateway's guarantees depend on these. */
+    private static final Map<String, String> FIXED = Map.of(
+            "ConnectionType", "acceptor",
+            "PersistMessages", "Y",
+            "UseDataDictionary", "Y",
+            "ValidateIncomingMessage", "Y",
+            "ValidateSequenceNumbers", "Y",
+            "RejectInvalidMessage", "Y",
+            "RejectMessageOnUnhandledException", "Y",
+            "SocketSynchronousWrites", "N");
+
+    /** A trader's session, and the name under which the engine knows it. */
+    record Account(SessionID session, String caller, byte[] passwordSha256, boolean cancelOnDisconnect) {}
+
+    final SessionSettings fix;
+    final Path journalDirectory;
+    final String[] nodes;
+    final @Nullable ClientTls tls;
+    final @Nullable ClientToken token;
+    final Map<String, Instrument> instruments = new HashMap<>();
+    final Map<SessionID, Account> accounts = new HashMap<>();
+
+    private final Path file;
+
+    Settings(Path file) throws ConfigError, ConfigException, IOException {
+        this.file = file;
+        fix = new SessionSettings(file.toString());
+        DEFAULTS.forEach(fix.getDefaultProperties()::putIfAbsent);
+        FIXED.forEach(fix.getDefaultProperties()::putIfAbsent);
+        journalDirectory = file.resolveSibling(fix.getString("JournalDirectory").strip());
+        nodes = fix.getString("DsfmNodes").strip().split("\\s*,\\s*", -1);
+        Path trust = path("DsfmTrust");
+        tls = trust == null
+                ? null
+                : ClientTls.builder(trust)
+                        .certificate(path("DsfmCertificate"))
+                        .key(path("DsfmKey"))
+                        .build();
+        Path tokenFile = path("DsfmTokenFile");
+        token = tokenFile == null ? null : ClientToken.fromFile(tokenFile);
+        for (String symbol : fix.getString("Symbols").split(",", -1)) {
+            addInstrument(symbol.strip());
+        }
+        for (SessionID session : (Iterable<SessionID>) fix::sectionIterator) {
+            addAccount(session);
+        }
+    }
+
+    private void addInstrument(String text) throws ConfigError {
+        boolean isValid = text.matches("[^:]+:[1-9]\\d{0,8}:(?=.*[1-9])\\d+(\\.\\d+)?");
+        require(isValid, "Symbols", text, "SYMBOL:ID:TICK, such as AAPL:1:0.01");
+        String[] parts = text.split(":", -1);
+        Instrument added =
+                new Instrument(parts[0], Integer.parseInt(parts[1]), new BigDecimal(parts[2]).stripTrailingZeros());
+        boolean isUnique = instruments.values().stream()
+                .noneMatch(other -> other.id() == added.id() || other.symbol().equals(added.symbol()));
+        require(isUnique, "Symbols", text, "each symbol and each id once");
+        instruments.put(added.symbol(), added);
+    }
+
+    private void addAccount(SessionID session) throws ConfigError {
+        require(session.getBeginString().equals("FIX.4.4"), "BeginString", session.getBeginString(), "FIX.4.4");
+        for (Map.Entry<String, String> fixed : FIXED.entrySet()) {
+            String value = fix.getString(session, fixed.getKey());
+            require(value.equals(fixed.getValue()), fixed.getKey(), value, fixed.getValue());
+        }
+        if (!fix.isSetting(session, "StartTime") && !fix.isSetting(session, "NonStopSession")) {
+            fix.setBool(session, "NonStopSession", true);
+        }
+        String caller = setting(session, "Caller", ".{1,100}", "a name of up to 100 characters");
+        boolean isUnique =
+                accounts.values().stream().noneMatch(other -> other.caller().equals(caller));
+        require(isUnique, "Caller", caller, "one session per caller");
+        var unused = SubmitOptions.DEFAULT.onBehalfOf(caller); // checks the name
+        String hash = setting(session, "PasswordSha256", "\\p{XDigit}{64}", "64 hex digits");
+        boolean cancels = setting(session, "CancelOnDisconnect", "[YN]", "Y or N").equals("Y");
+        accounts.put(session, new Account(session, caller, HexFormat.of().parseHex(hash), cancels));
+    }
+
+    private String setting(SessionID session, String key, String pattern, String accepted) throws ConfigError {
+        String value = fix.isSetting(session, key) ? fix.getString(session, key).strip() : "";
+        require(value.matches(pattern), key + " of " + session, key.startsWith("Password") ? "..." : value, accepted);
+        return value;
+    }
+
+    private @Nullable Path path(String key) throws ConfigError {
+        return fix.isSetting(key) ? file.resolveSibling(fix.getString(key).strip()) : null;
+    }
+
+    private static void require(boolean holds, String key, String value, String accepted) throws ConfigError {
+        if (!holds) {
+            throw new ConfigError(key + " is '" + value + "', accepted: " + accepted);
+        }
+    }
+}
