@@ -159,6 +159,7 @@
                     <include>src/**/*.java</include>
                     <include>src/*/resources/**</include>
                     <include>docs/specification.md</include>
+                    <include>fix-gateway/src/main/**</include>
                 </includes>
             </resource>
         </resources>
@@ -190,6 +191,7 @@
                                     <directory>${project.build.outputDirectory}/io/dsfm/ratis/template</directory>
                                     <includes>
                                         <include>*/src/**</include>
+                                        <include>*/fix-gateway/**</include>
                                     </includes>
                                 </fileset>
                             </filesets>

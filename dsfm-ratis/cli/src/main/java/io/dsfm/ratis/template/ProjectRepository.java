@@ -45,13 +45,15 @@ final class ProjectRepository {
         this.ownVersion = ownVersion;
         poms.put(API, OwnArtifacts.isRelease() ? OwnArtifacts.publishedPom(API) : API_POM.formatted(API, ownVersion));
         addJars(API, "io/dsfm/statemachine/StateMachine.class");
+        if (sample.needsClient() && !OwnArtifacts.isRelease()) {
+            poms.put("dsfm-parent", OwnArtifacts.pom(""));
+        }
         if (sample.isService()) {
-            if (!OwnArtifacts.isRelease()) {
-                poms.put("dsfm-parent", OwnArtifacts.pom(""));
-            }
             add("dsfm-service", "dsfm-ratis/service/", "io/dsfm/service/Rejection.class");
             add("dsfm-service-disk", "dsfm-ratis/connectors/service-disk/", "io/dsfm/service/disk/DiskEngine.class");
             add("dsfm-export", "dsfm-ratis/connectors/export/", "io/dsfm/export/Exporter.class");
+        }
+        if (sample.needsClient()) {
             if (OwnArtifacts.isShaded()) {
                 poms.put("dsfm-shaded-parent", OwnArtifacts.pom("dsfm-ratis/dist/shaded/"));
             }

@@ -78,8 +78,9 @@ public final class ProjectUpdate {
                 || ownDependencies().stream()
                         .anyMatch(one -> pom.value(one, "artifactId").equals("dsfm-service"));
         Properties versions = SampleFolder.versions();
+        Sample lowLevel = Files.isDirectory(directory.resolve("fix-gateway")) ? Sample.MATCHING_ENGINE : Sample.COUNTER;
         ProjectRepository repository =
-                new ProjectRepository(isService ? Sample.LEDGER : Sample.COUNTER, versions.getProperty("version"));
+                new ProjectRepository(isService ? Sample.LEDGER : lowLevel, versions.getProperty("version"));
         String previous = pom.value(versionProperty);
         String version = repository.version();
         requireReplaceable(previous, version);

@@ -8,7 +8,7 @@ public enum Sample {
     KEY_VALUE("key-value", "com.example.keyvalue", "tree,hash", "put color blue", "color"),
     /** A ledger: a service with Protobuf handlers and managed tables. Its README has its own example commands. */
     LEDGER("ledger", "com.example.ledger", "heap", "", ""),
-    /** The sample matching engine, with its tests and its specification. */
+    /** The sample matching engine, with its tests, its specification and a FIX gateway. */
     MATCHING_ENGINE("matching-engine", "com.example.matching", "tree,ladder", "add-symbol 1 AAPL", "depth 1 10");
 
     private final String folder;
@@ -36,6 +36,11 @@ public enum Sample {
     /** Whether the sample uses the service library instead of implementing the state machine API itself. */
     boolean isService() {
         return this == LEDGER;
+    }
+
+    /** Whether the project has code that calls a group, as the engine's FIX gateway does. */
+    boolean needsClient() {
+        return this == LEDGER || this == MATCHING_ENGINE;
     }
 
     public String packageName() {

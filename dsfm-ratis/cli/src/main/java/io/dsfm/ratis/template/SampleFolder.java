@@ -44,7 +44,7 @@ public record SampleFolder(Sample sample, String application, String packageName
             Directories.create(path.toAbsolutePath().getParent());
             Files.writeString(path, file.getValue(), StandardOpenOption.CREATE_NEW);
             // Executable for everyone, since a service usually runs as another user. The umask decides who can read it.
-            if (file.getKey().equals("dsfm") && !path.toFile().setExecutable(true, false)) {
+            if (file.getValue().startsWith("#!") && !path.toFile().setExecutable(true, false)) {
                 throw new IOException("a file cannot be made executable: file=" + path);
             }
         }
@@ -79,8 +79,11 @@ public record SampleFolder(Sample sample, String application, String packageName
 
     private Map<String, String> sources() throws IOException {
         Map<String, String> sources = new LinkedHashMap<>();
-        for (String path : OwnArtifacts.list(sample.folder() + "/src")) {
-            sources.put("src/" + path, OwnArtifacts.text(sample.folder() + "/src/" + path));
+        for (String folder : sample == Sample.MATCHING_ENGINE ? List.of("src", "fix-gateway") : List.of("src")) {
+            String resources = sample.folder() + "/" + folder;
+            for (String path : OwnArtifacts.list(resources)) {
+                sources.put(folder + "/" + path, OwnArtifacts.text(resources + "/" + path));
+            }
         }
         return sample == Sample.MATCHING_ENGINE ? EngineTemplate.of(sources) : sources;
     }
@@ -115,6 +118,7 @@ public record SampleFolder(Sample sample, String application, String packageName
     private String fill(String text, Properties versions) {
         String filled = text.replace("@application@", application)
                 .replace("@package@", packageName)
+                .replace("@package-path@", packageName.replace('.', '/'))
                 .replace("@proto-package@", packageName.replaceAll("[^A-Za-z0-9_.]", "_"))
                 .replace("@client@", ProjectRepository.client())
                 .replace("@differing-keys@", sample.isService() ? "`node`, `api`" : "`node`, `variants`")

@@ -59,7 +59,7 @@ final class MavenProject {
                 .finish();
     }
 
-    private static Path localRepository(Workspace workspace) throws IOException {
+    static Path localRepository(Workspace workspace) throws IOException {
         Path repository = workspace.directory().resolve(".repository");
         if (!Files.exists(repository)) {
             Path real =

@@ -156,6 +156,9 @@ final class NewCommandTest {
                 .containsExactlyInAnyOrderElementsOf(files(module.resolve("src")).stream()
                         .map(file -> module.relativize(file).toString().replace("io/dsfm/sample/matching", "org/acme"))
                         .toList());
+        assertThat(files)
+                .containsKeys(
+                        "fix-gateway/pom.xml", "fix-gateway/run", "fix-gateway/src/main/java/org/acme/fix/Trader.java");
         assertThat(files.get("src/main/java/org/acme/MatchingApplication.java")).contains("NAME = \"venue\"");
         assertThat(files.get("docs/specification.md"))
                 .contains("`venue`", "`sample-matching-engine/README.md`")
