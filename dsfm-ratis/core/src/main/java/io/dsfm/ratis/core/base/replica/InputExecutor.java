@@ -156,7 +156,7 @@ final class InputExecutor {
     }
 
     /** Returns the limit of the next call. It allocates only if that differs from the last call's. */
-    OutputLimit nextOutputLimit() {
+    private OutputLimit nextOutputLimit() {
         boolean isLogged = cursor.outputBytes > 0;
         int groupBytes = isLogged ? cursor.outputBytes : configuredOutputBytes;
         int declaredBytes = slot.declaredOutputBytes();
