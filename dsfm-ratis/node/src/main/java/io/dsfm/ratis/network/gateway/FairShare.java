@@ -1,5 +1,6 @@
 package io.dsfm.ratis.network.gateway;
 
+import io.dsfm.ratis.config.Tokens;
 import io.dsfm.ratis.tls.Caller;
 import java.util.Collection;
 import java.util.HashMap;
@@ -30,7 +31,9 @@ public final class FairShare {
      */
     public static String ownerOf(Caller subscriber, String recipient) {
         boolean isNode = subscriber.keyOwner().isEmpty() && !subscriber.identity().isEmpty();
-        return isNode ? recipient : subscriber.keyOwner();
+        // Without TLS, a node is anonymous, and its callers have tokens.
+        boolean isForToken = subscriber.keyOwner().isEmpty() && recipient.startsWith(Tokens.PREFIX);
+        return isNode || isForToken ? recipient : subscriber.keyOwner();
     }
 
     /** Returns the subscription that has to make room for one of this owner, or null if the owner has its share. */

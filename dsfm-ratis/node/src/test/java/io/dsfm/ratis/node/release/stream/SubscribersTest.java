@@ -282,6 +282,15 @@ final class SubscribersTest {
     }
 
     @Test
+    void theSubscriptionsOfAnApiPortWithoutTlsBelongToItsTokens() {
+        for (int i = 0; i < 1_024; i++) {
+            subscribe(ResultFilter.ALL.forRecipient(Recipient.named("token:ann")));
+        }
+
+        assertThat(subscribeUntilRefused(named("token:bob"))).hasSize(512);
+    }
+
+    @Test
     void oneCallersReadersOfTheStoreDoNotDelayAnothers() {
         append(10);
         List<Reader> ofAnn = subscribeUntilRefused(named("ann"));
