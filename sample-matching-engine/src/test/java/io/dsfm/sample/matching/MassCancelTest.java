@@ -14,12 +14,15 @@ import io.dsfm.sample.matching.domain.Venue;
 import io.dsfm.sample.matching.harness.Engine;
 import io.dsfm.sample.matching.harness.Result;
 import io.dsfm.sample.matching.harness.Variants;
+import io.dsfm.sample.matching.ladder.LadderProvider;
+import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -110,6 +113,32 @@ class MassCancelTest {
     void aMassCancelWithoutOrdersIsReportedToo(StateMachineProvider variant) {
         assertThat(withOrders(variant).submit(2, "mass-cancel own").events())
                 .containsExactly(new Event.MassCancelled(2, 2, 0, 0));
+    }
+
+    @Test
+    void aRollbackUndoesReportsAndOperators() {
+        Engine engine = withOrders(new LadderProvider());
+        Revertible revertible = (Revertible) engine.machine();
+        List<Runnable> inputs = List.of(
+                () -> engine.submit(2, "sell 1 1 1 market stop 5"),
+                () -> engine.submit(OPERATOR, "add-operator ops"),
+                () -> engine.submit(1, "mass-cancel own"),
+                () -> reportingStep(engine),
+                () -> engine.as("ops").submit(3, "add-operator ann"),
+                () -> engine.as("ann").submit(3, "remove-operator ops"),
+                () -> reportingStep(engine));
+        List<byte[]> snapshots = new ArrayList<>();
+        for (Runnable input : inputs) {
+            revertible.mark(snapshots.size());
+            snapshots.add(engine.snapshot());
+            input.run();
+        }
+        revertible.forgetBefore(2);
+
+        for (int point = inputs.size() - 1; point >= 2; point--) {
+            revertible.revertTo(point);
+            assertThat(engine.snapshot()).as("point %s", point).isEqualTo(snapshots.get(point));
+        }
     }
 
     private static Result reportingStep(Engine engine) {
