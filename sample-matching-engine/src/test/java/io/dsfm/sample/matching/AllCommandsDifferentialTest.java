@@ -84,6 +84,7 @@ class AllCommandsDifferentialTest {
         for (int order = 1; order <= 20; order++) {
             assertSameAnswer(new Query.Order(new OrderKey(1, order)));
         }
+        assertSameAnswer(new Query.OpenOrders(1, 0, 0));
         assertSameAnswer(new Query.Counts());
         ladder.restore(snapshot);
         tree.restore(snapshot);

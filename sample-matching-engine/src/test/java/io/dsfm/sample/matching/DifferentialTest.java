@@ -48,7 +48,7 @@ class DifferentialTest {
     void variantsGiveTheSameOutputsDigestsAndSnapshotsForAllCommands() throws IOException {
         Differential differential = new Differential(Variants.withOracle(), 5_000, () -> {}, REPEAT);
 
-        long fired = differential.run(new AllCommandsFlow(SEED, COMMANDS));
+        long fired = differential.run(AllCommandsFlow.withCallers(SEED, COMMANDS));
 
         assertThat(Variants.all()).hasSizeGreaterThan(1);
         assertThat(fired).as("timers fired").isGreaterThan(COMMANDS / 100);
@@ -76,13 +76,13 @@ class DifferentialTest {
         Set<EventType> events = EnumSet.noneOf(EventType.class);
         Set<CancelReason> reasons = EnumSet.noneOf(CancelReason.class);
         Set<RejectCode> codes = EnumSet.noneOf(RejectCode.class);
-        AllCommandsFlow flow = new AllCommandsFlow(SEED, COMMANDS_TO_MEET_ALL);
+        AllCommandsFlow flow = AllCommandsFlow.withCallers(SEED, COMMANDS_TO_MEET_ALL);
         Engine engine = new Engine(new TreeProvider().create());
         for (TimedInput input = flow.next(); input != null; input = flow.next()) {
             if (input.firesTimers()) {
                 engine.fireAll(input.nowNanos()).forEach(fired -> note(fired.result(), reasons));
             }
-            Result result = engine.executeAt(input.clientId(), input.nowNanos(), input.command());
+            Result result = engine.as(input.caller()).executeAt(input.clientId(), input.nowNanos(), input.command());
             note(result, reasons);
             result.types().forEach(type -> events.add(EventType.ofCode(type)));
             codes.add(result.reply().code());
@@ -91,6 +91,7 @@ class DifferentialTest {
         assertThat(events).containsExactlyInAnyOrder(EventType.values());
         Set<CancelReason> met = EnumSet.allOf(CancelReason.class);
         met.remove(CancelReason.COUNTER_OVERFLOW);
+        met.remove(CancelReason.FILL_LIMIT); // see VisitLimitDifferentialTest
         assertThat(reasons).isEqualTo(met);
         Set<RejectCode> missed = EnumSet.complementOf(EnumSet.copyOf(codes));
         // The contracts meet the rest.
@@ -102,7 +103,10 @@ class DifferentialTest {
                         RejectCode.COUNTER_OVERFLOW,
                         RejectCode.FOREIGN_CLIENT_ID,
                         RejectCode.CALLER_TOO_LONG,
-                        RejectCode.TOO_MANY_TRADERS);
+                        RejectCode.TOO_MANY_TRADERS,
+                        RejectCode.FILLED_UNKNOWN,
+                        RejectCode.TOO_MANY_OPERATORS,
+                        RejectCode.UNKNOWN_TRADER);
     }
 
     private static void note(Result result, Set<CancelReason> reasons) {
@@ -193,6 +197,11 @@ class DifferentialTest {
         @Override
         public byte[] query(ByteBuffer query) {
             return right.query(query);
+        }
+
+        @Override
+        public byte[] query(String caller, ByteBuffer query) {
+            return right.query(caller, query);
         }
 
         @Override

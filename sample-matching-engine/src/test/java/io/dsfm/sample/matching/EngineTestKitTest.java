@@ -79,11 +79,12 @@ class EngineTestKitTest {
 
     private static byte[] query(SeededRandom random) {
         int symbol = 1 + random.below(AllCommandsFlow.SYMBOLS + 1);
-        Query query = switch (random.below(4)) {
+        Query query = switch (random.below(5)) {
             case 0 -> new Query.Depth(symbol, 1 + random.below(20));
             case 1 ->
                 new Query.Order(new OrderKey(client(1 + random.below(AllCommandsFlow.CLIENTS)), 1 + random.below(300)));
             case 2 -> new Query.Counts();
+            case 3 -> new Query.OpenOrders(random.below(4) - 2L, symbol - 1, random.below(300));
             default -> new Query.Report(symbol);
         };
         return query.encode();
@@ -106,7 +107,7 @@ class EngineTestKitTest {
         public byte[] next(SeededRandom random) {
             AllCommandsFlow commands = flow;
             if (commands == null) {
-                commands = new AllCommandsFlow(random.nextLong(), Long.MAX_VALUE);
+                commands = AllCommandsFlow.withCallers(random.nextLong(), Long.MAX_VALUE);
                 flow = commands;
             }
             commands.advanceTo(logNanos);
@@ -122,6 +123,11 @@ class EngineTestKitTest {
         @Override
         public long clientId(SeededRandom random) {
             return client(last.clientId());
+        }
+
+        @Override
+        public String caller(SeededRandom random) {
+            return last.caller();
         }
 
         @Override

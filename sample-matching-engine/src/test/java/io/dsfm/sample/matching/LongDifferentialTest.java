@@ -28,7 +28,7 @@ class LongDifferentialTest {
     void variantsAgreeOnEveryCommand() throws IOException {
         Differential differential = new Differential(Variants.all(), 100_000, () -> {}, REPEAT);
 
-        differential.run(new AllCommandsFlow(SEED, COMMANDS));
+        differential.run(AllCommandsFlow.withCallers(SEED, COMMANDS));
 
         Counters counters = (Counters) differential.engines().get(0).ask(new Query.Counts());
         assertThat(counters.trades()).isGreaterThan(COMMANDS / 20);

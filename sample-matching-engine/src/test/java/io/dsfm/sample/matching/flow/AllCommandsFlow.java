@@ -2,19 +2,29 @@ package io.dsfm.sample.matching.flow;
 
 import io.dsfm.sample.matching.domain.AddSymbol;
 import io.dsfm.sample.matching.domain.Cancel;
+import io.dsfm.sample.matching.domain.CancelFor;
 import io.dsfm.sample.matching.domain.CancelScope;
 import io.dsfm.sample.matching.domain.Command;
 import io.dsfm.sample.matching.domain.Configure;
 import io.dsfm.sample.matching.domain.Feed;
 import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.MassCancel;
+import io.dsfm.sample.matching.domain.MassCancelFor;
 import io.dsfm.sample.matching.domain.NewOrder;
+import io.dsfm.sample.matching.domain.OrderKey;
+import io.dsfm.sample.matching.domain.Query;
 import io.dsfm.sample.matching.domain.Replace;
+import io.dsfm.sample.matching.domain.ReplaceTotal;
+import io.dsfm.sample.matching.domain.SetOperator;
 import io.dsfm.sample.matching.domain.SetState;
 import io.dsfm.sample.matching.domain.SymbolState;
+import io.dsfm.sample.matching.domain.Venue;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Queue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,24 +44,76 @@ public final class AllCommandsFlow {
     /** Symbol ids range from 1 to this value. */
     public static final int SYMBOLS = 3;
 
+    /** The sender of the operator's commands. In a flow with callers, it is a node, and has itself named. */
+    public static final long OPERATOR = Venue.FIRST_OPERATOR_CLIENT_ID;
+
+    private static final String NODE = "dsfm:local/n1";
+    private static final String ANN = "ann";
+    private static final String BOB = "bob";
+
+    /** Nobody, the operator, and the last two clients of a flow with callers. */
+    public static final List<String> CALLERS = List.of("", NODE, ANN, BOB);
+
     private static final int MEAN_STEP_NANOS = 1_000;
     private static final int LATE_INPUTS = 200;
     private static final int BURST_ONE_IN = 15_000;
 
+    private enum Burst {
+        SWEEP,
+        STOPS,
+        CLOSE,
+        ICEBERGS,
+        MASS_CANCEL
+    }
+
     private final SeededRandom random;
     private final AllOrders orders;
     private final long count;
+    private final boolean hasCallers;
     /** Planned inputs, which take precedence over random ones. */
     private final Queue<TimedInput> burst = new ArrayDeque<>();
 
     private long generated;
     private long nowNanos = MEAN_STEP_NANOS;
 
-    /** Creates a flow of {@code count} inputs. */
+    /** Creates a flow of {@code count} inputs from anonymous clients. */
     public AllCommandsFlow(long seed, long count) {
+        this(seed, count, false);
+    }
+
+    private AllCommandsFlow(long seed, long count, boolean hasCallers) {
+        this.hasCallers = hasCallers;
         this.random = new SeededRandom(seed);
         this.orders = new AllOrders(random);
         this.count = count;
+    }
+
+    /** Creates a flow in which some clients are authenticated, and operators are named. */
+    public static AllCommandsFlow withCallers(long seed, long count) {
+        return new AllCommandsFlow(seed, count, true);
+    }
+
+    /** Queries of every kind about the flow's traders and symbols; the same for the same seed. */
+    public static List<Query> queries(long seed) {
+        SeededRandom random = new SeededRandom(seed);
+        int symbol = 1 + random.below(SYMBOLS);
+        List<Query> queries = new ArrayList<>(List.of(
+                new Query.Depth(symbol, Query.Depth.ALL_LEVELS),
+                new Query.Report(symbol),
+                new Query.Counts(),
+                new Query.Trader(ANN),
+                new Query.Operators()));
+        for (long trader = -2; trader <= CLIENTS; trader++) {
+            queries.add(new Query.Order(new OrderKey(trader, random.below(AllOrders.IDS))));
+            queries.add(new Query.OpenOrders(trader, 0, 0));
+            queries.add(new Query.OpenOrders(trader, symbol, random.below(AllOrders.IDS)));
+        }
+        return queries;
+    }
+
+    /** Makes the next inputs a mass cancel that takes several inputs to report, and the orders for it. */
+    public void planLongMassCancel() {
+        startBurst(Burst.MASS_CANCEL);
     }
 
     /** Advances the log time, so that the next input is not earlier than {@code timestampNanos}. */
@@ -66,10 +128,10 @@ public final class AllCommandsFlow {
         }
         generated++;
         if (generated <= SYMBOLS) {
-            return input(1, new AddSymbol((int) generated, "S" + generated).encode());
+            return input(OPERATOR, new AddSymbol((int) generated, "S" + generated).encode());
         }
         if (burst.isEmpty() && random.chance(1, BURST_ONE_IN)) {
-            startBurst();
+            startBurst(Burst.values()[random.below(Burst.values().length)]);
         }
         TimedInput planned = burst.poll();
         if (planned != null) {
@@ -78,10 +140,15 @@ public final class AllCommandsFlow {
         int roll = random.below(1000);
         if (roll < 580) {
             return newOrder();
-        } else if (roll < 960) {
+        } else if (roll < 950) {
             return amendRecent(roll);
+        } else if (roll < 952 && hasCallers) {
+            return changeOperators();
         }
-        return input(client(), perhapsGarbled(rare(roll), 10));
+        if (roll < 955) {
+            return input(client(), perhapsGarbled(ownMassCancel(symbol()), 10));
+        }
+        return input(random.chance(1, 10) ? client() : OPERATOR, perhapsGarbled(rare(roll), 10));
     }
 
     private TimedInput newOrder() {
@@ -96,10 +163,27 @@ public final class AllCommandsFlow {
         AllOrders.Sent sent = orders.anySent();
         long orderId = random.chance(1, 20) ? orders.id() : sent.orderId();
         long lots = 1L + random.below(25);
-        Command command = roll < 760
-                ? new Cancel(orderId, random.chance(1, 2) ? Cancel.ALL : lots)
-                : new Replace(orderId, orders.priceTicks(sent.symbolId(), sent.side()), lots);
+        long priceTicks = random.chance(1, 3) ? sent.priceTicks() : orders.priceTicks(sent.symbolId(), sent.side());
+        Command command;
+        if (roll < 740) {
+            command = new Cancel(orderId, random.chance(1, 2) ? Cancel.ALL : lots);
+        } else if (roll < 840) {
+            command = new Replace(orderId, priceTicks, lots);
+        } else {
+            command = new ReplaceTotal(orderId, priceTicks, random.chance(1, 4) ? sent.lots() : lots);
+        }
         return input(random.chance(1, 20) ? client() : sent.clientId(), perhapsGarbled(command, 40));
+    }
+
+    /** Names the node before anybody else and never removes it, so that the flow keeps its operator. */
+    private TimedInput changeOperators() {
+        TimedInput first = input(OPERATOR, new SetOperator(NODE, true).encode());
+        boolean isAdded = random.chance(1, 2);
+        plan(OPERATOR, new SetOperator(ANN, isAdded));
+        if (!isAdded) {
+            plan(OPERATOR, new SetOperator(NODE, false));
+        }
+        return first;
     }
 
     private byte[] perhapsGarbled(Command command, int oneIn) {
@@ -108,7 +192,23 @@ public final class AllCommandsFlow {
 
     private TimedInput input(long clientId, byte[] command) {
         nowNanos += random.chance(1, 4) ? 0 : random.below(2 * MEAN_STEP_NANOS);
-        return new TimedInput(clientId, nowNanos, areTimersInTime() || random.chance(1, 100), command);
+        boolean firesTimers = areTimersInTime() || random.chance(1, 100);
+        return new TimedInput(clientId, callerOf(clientId), nowNanos, firesTimers, command);
+    }
+
+    private String callerOf(long clientId) {
+        if (!hasCallers || clientId < CLIENTS - 1) {
+            return "";
+        }
+        if (clientId == OPERATOR) {
+            return NODE;
+        }
+        return clientId == CLIENTS ? BOB : ANN;
+    }
+
+    /** The trader id that a client probably has. */
+    private long traderOf(long clientId) {
+        return callerOf(clientId).isEmpty() || random.chance(1, 3) ? clientId : -1 - random.below(2);
     }
 
     /** Timers are late half of the time, so that orders outlive their deadlines. */
@@ -125,14 +225,17 @@ public final class AllCommandsFlow {
     }
 
     private Command rare(int roll) {
-        if (roll < 972) {
+        if (roll < 960) {
+            AllOrders.Sent sent = orders.anySent();
+            return new CancelFor(new OrderKey(traderOf(sent.clientId()), sent.orderId()));
+        } else if (roll < 972) {
             return configure(symbol());
         } else if (roll < 984) {
             return new SetState(symbol(), random.chance(7, 8) ? SymbolState.OPEN : SymbolState.HALTED);
         } else if (roll == 984) {
             return new SetState(symbol(), SymbolState.CLOSED);
-        } else if (roll < 988) {
-            return massCancel();
+        } else if (roll < 987) {
+            return massCancel(client(), symbol());
         }
         return invalid();
     }
@@ -145,25 +248,33 @@ public final class AllCommandsFlow {
         return new Configure(symbol, feed, 1, 1 + random.below(50), Limits.MAX_PRICE_TICKS);
     }
 
-    private Command massCancel() {
-        return switch (random.below(4)) {
-            case 0 -> new MassCancel(CancelScope.OWN, MassCancel.NO_SYMBOL);
-            case 1 -> new MassCancel(CancelScope.ALL_IN_SYMBOL, symbol());
-            default -> new MassCancel(CancelScope.OWN_IN_SYMBOL, symbol());
+    private Command ownMassCancel(int symbol) {
+        return random.chance(1, 3)
+                ? new MassCancel(CancelScope.OWN, MassCancel.NO_SYMBOL)
+                : new MassCancel(CancelScope.OWN_IN_SYMBOL, symbol);
+    }
+
+    /** A mass cancel for an operator to send. */
+    private Command massCancel(long clientId, int symbol) {
+        return switch (random.below(3)) {
+            case 0 -> new MassCancel(CancelScope.ALL_IN_SYMBOL, symbol);
+            case 1 -> new MassCancelFor(traderOf(clientId), symbol);
+            default -> new MassCancelFor(traderOf(clientId), MassCancel.NO_SYMBOL);
         };
     }
 
     /** Returns a command that is likely to be rejected. */
     private Command invalid() {
         int unknownSymbol = random.chance(1, 2) ? 0 : SYMBOLS + 1 + random.below(5);
-        return switch (random.below(9)) {
+        return switch (random.below(10)) {
             case 0 -> new AddSymbol(symbol(), "AGAIN");
             case 1 -> new SetState(unknownSymbol, SymbolState.HALTED);
             case 2 -> new Configure(unknownSymbol, Feed.NONE, 1, 1, 1);
             case 3 -> new Configure(symbol(), Feed.DEPTH, random.below(2), 10, 10 - random.below(2));
             case 4 -> new MassCancel(CancelScope.OWN_IN_SYMBOL, unknownSymbol);
             case 5 -> new MassCancel(CancelScope.OWN, symbol());
-            case 6 ->
+            case 6 -> new MassCancelFor(client(), unknownSymbol);
+            case 7 ->
                 new Replace(orders.anySent().orderId(), Limits.MAX_PRICE_TICKS + random.below(2), random.below(2));
             default -> orders.invalid(random.chance(1, 2) ? symbol() : unknownSymbol, nowNanos);
         };
@@ -186,31 +297,76 @@ public final class AllCommandsFlow {
     }
 
     /** Plans enough resting or stop orders at similar prices for the next command to reach a limit. */
-    private void startBurst() {
+    private void startBurst(Burst kind) {
         int symbol = symbol();
-        plan(1, new SetState(symbol, SymbolState.OPEN));
-        plan(1, new Configure(symbol, Feed.DEPTH, 1, 1, Limits.MAX_PRICE_TICKS));
-        plan(1, new MassCancel(CancelScope.ALL_IN_SYMBOL, symbol));
-        int kind = random.below(3);
-        int orderCount = kind == 1 ? 2 * Limits.MAX_TRIGGERS_PER_INPUT + 30 : Limits.MAX_CANCELS_PER_INPUT + 200;
-        for (int i = 0; i < orderCount; i++) {
-            plan(client(), kind == 1 ? orders.ofStopBurst(symbol) : orders.ofBurst(symbol, nowNanos));
+        plan(OPERATOR, new SetState(symbol, SymbolState.OPEN));
+        plan(OPERATOR, new Configure(symbol, Feed.DEPTH, 1, 1, Limits.MAX_PRICE_TICKS));
+        plan(OPERATOR, new MassCancel(CancelScope.ALL_IN_SYMBOL, symbol));
+        switch (kind) {
+            case SWEEP -> {
+                planOrders(Limits.MAX_VISITS_BEFORE_TRIGGER + 200, () -> orders.ofBurst(symbol, nowNanos));
+                planOrders(10, () -> orders.ofStopBurst(symbol));
+                planSweeps(symbol);
+            }
+            case STOPS -> {
+                planOrders(2 * Limits.MAX_TRIGGERS_PER_INPUT + 30, () -> orders.ofStopBurst(symbol));
+                planSweeps(symbol);
+            }
+            case CLOSE -> planClose(symbol);
+            case ICEBERGS -> {
+                planOrders(60, () -> orders.ofIcebergBurst(symbol, nowNanos));
+                planOrders(20, () -> orders.sweep(symbol));
+            }
+            case MASS_CANCEL -> planMassCancel(symbol);
         }
-        if (kind == 2) {
-            plan(1, new SetState(symbol, SymbolState.CLOSED));
-            // Reopen immediately, before the timer that continues the close has fired.
-            byte[] open = new SetState(symbol, SymbolState.OPEN).encode();
-            burst.add(new TimedInput(2, nowNanos, false, open));
-            plan(3, new SetState(symbol, SymbolState.OPEN));
-            return;
+    }
+
+    private void planOrders(int orderCount, Supplier<NewOrder> next) {
+        for (int i = 0; i < orderCount; i++) {
+            plan(client(), next.get());
+        }
+    }
+
+    private void planSweeps(int symbol) {
+        planOrders(3, () -> orders.sweep(symbol));
+        plan(OPERATOR, new MassCancel(CancelScope.ALL_IN_SYMBOL, symbol));
+    }
+
+    private void planClose(int symbol) {
+        planOrders(Limits.MAX_CANCELS_PER_INPUT + 200, () -> orders.ofBurst(symbol, nowNanos));
+        plan(OPERATOR, new SetState(symbol, SymbolState.CLOSED));
+        planBeforeTimers(OPERATOR, new SetState(symbol, SymbolState.OPEN));
+        plan(OPERATOR, new SetState(symbol, SymbolState.OPEN));
+    }
+
+    /** One trader's orders, mostly in one symbol. Before they are all reported, it tries to use some of them. */
+    private void planMassCancel(int symbol) {
+        long owner = client();
+        List<NewOrder> placed = new ArrayList<>();
+        for (int i = 0; i < 2 * Limits.MAX_CANCELS_PER_INPUT + 200; i++) {
+            placed.add(orders.ofWideBurst(random.chance(1, 10) ? symbol() : symbol, nowNanos));
+            plan(owner, placed.get(i));
+        }
+        if (random.chance(1, 2)) {
+            plan(owner, ownMassCancel(symbol));
+        } else {
+            plan(OPERATOR, massCancel(owner, symbol));
         }
         for (int i = 0; i < 3; i++) {
-            plan(client(), orders.sweep(symbol));
+            NewOrder order = placed.get(random.below(placed.size()));
+            planBeforeTimers(owner, new Cancel(order.orderId(), Cancel.ALL));
+            planBeforeTimers(owner, order);
+            planBeforeTimers(client(), orders.sweep(symbol));
         }
-        plan(client(), new MassCancel(CancelScope.ALL_IN_SYMBOL, symbol));
+        planBeforeTimers(owner, new MassCancel(CancelScope.OWN, MassCancel.NO_SYMBOL));
     }
 
     private void plan(long clientId, Command command) {
         burst.add(input(clientId, command.encode()));
+    }
+
+    /** Plans an input that comes before the timer which continues an earlier one. */
+    private void planBeforeTimers(long clientId, Command command) {
+        burst.add(new TimedInput(clientId, callerOf(clientId), nowNanos, false, command.encode()));
     }
 }

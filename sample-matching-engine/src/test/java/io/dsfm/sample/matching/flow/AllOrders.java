@@ -15,7 +15,7 @@ final class AllOrders {
     static final long BASE_TICKS = 1_000;
 
     /** Small enough that ids often collide with open orders. */
-    private static final int IDS = 300;
+    static final int IDS = 300;
 
     /** The number of recent orders remembered. */
     private static final int SENT = 128;
@@ -33,7 +33,7 @@ final class AllOrders {
 
     AllOrders(SeededRandom random) {
         this.random = random;
-        Arrays.fill(sent, new Sent(1, 1, 1, Side.BUY));
+        Arrays.fill(sent, new Sent(1, 1, 1, Side.BUY, BASE_TICKS, 1));
         Arrays.fill(middle, BASE_TICKS);
     }
 
@@ -48,10 +48,11 @@ final class AllOrders {
     }
 
     void remember(long clientId, NewOrder order) {
-        sent[next++ % SENT] = new Sent(clientId, order.orderId(), order.symbolId(), order.side());
+        sent[next++ % SENT] = new Sent(
+                clientId, order.orderId(), order.symbolId(), order.side(), order.priceTicks(), order.quantityLots());
     }
 
-    record Sent(long clientId, long orderId, int symbolId, Side side) {}
+    record Sent(long clientId, long orderId, int symbolId, Side side, long priceTicks, long lots) {}
 
     /** A price near the symbol's drifting midpoint, biased towards the passive side. */
     long priceTicks(int symbol, Side side) {
@@ -132,6 +133,24 @@ final class AllOrders {
         return random.chance(1, 10) ? withLots(order, 5).withDisplay(1) : order;
     }
 
+    /** A sell order in a narrow price range. Most are icebergs with many small peaks, and some expire soon. */
+    NewOrder ofIcebergBurst(int symbol, long nowNanos) {
+        NewOrder order = withLots(ofBurst(symbol, nowNanos), 10 + random.below(1_000));
+        if (random.chance(1, 10)) {
+            order = order.until(nowNanos + random.below(LIFE_NANOS / 2));
+        }
+        return random.chance(1, 8) ? order : order.withDisplay(1 + random.below(10));
+    }
+
+    /** A sell order at one of many prices, with an id out of order. Some wait, and some have a deadline. */
+    NewOrder ofWideBurst(int symbol, long nowNanos) {
+        long id = BURST_ID * (1 + random.below(100)) + ++burstIds;
+        NewOrder order = random.chance(1, 10)
+                ? NewOrder.stop(symbol, id, Side.SELL, 1, 1 + random.below(50))
+                : NewOrder.limit(symbol, id, Side.SELL, 1, BASE_TICKS + random.below(1_000));
+        return random.chance(1, 10) ? order.until(nowNanos + random.below(20 * LIFE_NANOS)) : order;
+    }
+
     private static NewOrder withLots(NewOrder order, long lots) {
         return NewOrder.limit(order.symbolId(), order.orderId(), order.side(), lots, order.priceTicks());
     }
@@ -152,9 +171,10 @@ final class AllOrders {
     /** A large order that sweeps the orders of a burst. */
     NewOrder sweep(int symbol) {
         long id = BURST_ID + ++burstIds;
-        int lots = 1 + random.below(2 * Limits.MAX_FILLS_PER_ORDER);
-        return random.chance(1, 3)
+        int lots = 1 + random.below(2 * Limits.MAX_VISITS_BEFORE_TRIGGER);
+        NewOrder order = random.chance(1, 3)
                 ? NewOrder.fok(symbol, id, Side.BUY, lots, 2 * BASE_TICKS)
                 : NewOrder.ioc(symbol, id, Side.BUY, lots, 2 * BASE_TICKS);
+        return random.chance(1, 4) ? order.withSelfTrade(SelfTrade.CANCEL_OLDEST) : order;
     }
 }

@@ -100,6 +100,16 @@ public final class Engine {
         return timers.count();
     }
 
+    /** Whether a timer is scheduled. */
+    public boolean hasTimer(long timerId) {
+        return timers.contains(timerId);
+    }
+
+    /** Drives the same machine, with a copy of the timers and the clock as they are now. */
+    Engine copy() {
+        return new Engine(machine, context.copy(), timers.copy());
+    }
+
     /** The time of the last input. */
     public long nowNanos() {
         return context.timestampNanos();

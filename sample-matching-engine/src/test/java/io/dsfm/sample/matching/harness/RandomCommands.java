@@ -2,20 +2,25 @@ package io.dsfm.sample.matching.harness;
 
 import io.dsfm.sample.matching.domain.AddSymbol;
 import io.dsfm.sample.matching.domain.Cancel;
+import io.dsfm.sample.matching.domain.CancelFor;
 import io.dsfm.sample.matching.domain.CancelScope;
 import io.dsfm.sample.matching.domain.Command;
 import io.dsfm.sample.matching.domain.Configure;
 import io.dsfm.sample.matching.domain.Feed;
 import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.MassCancel;
+import io.dsfm.sample.matching.domain.MassCancelFor;
 import io.dsfm.sample.matching.domain.NewOrder;
+import io.dsfm.sample.matching.domain.OrderKey;
 import io.dsfm.sample.matching.domain.OrderType;
 import io.dsfm.sample.matching.domain.Replace;
+import io.dsfm.sample.matching.domain.ReplaceTotal;
 import io.dsfm.sample.matching.domain.SelfTrade;
 import io.dsfm.sample.matching.domain.SetState;
 import io.dsfm.sample.matching.domain.Side;
 import io.dsfm.sample.matching.domain.SymbolState;
 import io.dsfm.sample.matching.domain.TimeInForce;
+import io.dsfm.sample.matching.domain.Venue;
 import java.util.Random;
 
 /** Commands of every kind around a few prices, so that most of them meet something; the same for the same seed. */
@@ -29,6 +34,7 @@ public final class RandomCommands {
     private final long[] recent = new long[64];
     private int orders;
     private long lastOrderId;
+    private boolean needsOperator;
 
     /** Commands for as many order ids per client, and as many prices to either side, as given. */
     public RandomCommands(long seed, int orderIds, int spreadTicks) {
@@ -39,12 +45,16 @@ public final class RandomCommands {
 
     /** The client that sends the command given last; mostly the one that the order is of. */
     public long client() {
+        if (needsOperator) {
+            return Venue.FIRST_OPERATOR_CLIENT_ID;
+        }
         return 1L + (random.nextInt(10) == 0 ? random.nextInt(4) : lastOrderId % 4);
     }
 
     /** The next command, at the given time. */
     public Command next(long nowNanos) {
         int kind = random.nextInt(1_000);
+        needsOperator = kind >= 953;
         if (kind < 5) {
             int symbol = symbol();
             return new AddSymbol(symbol, "S" + symbol);
@@ -55,16 +65,25 @@ public final class RandomCommands {
         if (kind < 780) {
             return new Cancel(recentId(), random.nextBoolean() ? Cancel.ALL : lots());
         }
-        if (kind < 950) {
+        if (kind < 870) {
             return new Replace(recentId(), price(), lots());
         }
+        if (kind < 950) {
+            return new ReplaceTotal(recentId(), price(), lots());
+        }
         if (kind < 953) {
-            return new MassCancel(CancelScope.OWN_IN_SYMBOL, symbol());
+            return random.nextInt(3) == 0
+                    ? new MassCancel(CancelScope.OWN, MassCancel.NO_SYMBOL)
+                    : new MassCancel(CancelScope.OWN_IN_SYMBOL, symbol());
         }
         if (kind < 955) {
             return random.nextInt(3) == 0
                     ? new MassCancel(CancelScope.ALL_IN_SYMBOL, symbol())
-                    : new MassCancel(CancelScope.OWN, MassCancel.NO_SYMBOL);
+                    : new MassCancelFor(1L + random.nextInt(4), random.nextInt(4));
+        }
+        if (kind < 960) {
+            long orderId = recentId();
+            return new CancelFor(new OrderKey(1 + orderId % 4, orderId));
         }
         if (kind < 985) {
             return configure();

@@ -40,6 +40,16 @@ final class Timers {
         return timerId;
     }
 
+    boolean contains(long timerId) {
+        return byId.containsKey(timerId);
+    }
+
+    Timers copy() {
+        Timers copy = new Timers();
+        byDeadline.forEach(timer -> copy.schedule(timer.timerId(), timer.deadlineNanos()));
+        return copy;
+    }
+
     int count() {
         return byId.size();
     }
