@@ -56,8 +56,8 @@ final class UpgradeDrill extends Scenario {
 
     private UpgradeDrill(DemoContext context) throws IOException {
         this.flow = context.drillFlow(FAULTS);
-        this.buggyJar = EngineJar.write(context.directory().resolve("engine-4.0.jar"), FeeProvider.First.class);
-        this.fixedJar = EngineJar.write(context.directory().resolve("engine-4.1.jar"), FeeProvider.Second.class);
+        this.buggyJar = EngineJar.write(context.directory().resolve("engine-5.0.jar"), FeeProvider.First.class);
+        this.fixedJar = EngineJar.write(context.directory().resolve("engine-5.1.jar"), FeeProvider.Second.class);
     }
 
     static DemoReport run(DemoContext context) throws IOException, InterruptedException, CommandException {
@@ -72,7 +72,7 @@ final class UpgradeDrill extends Scenario {
     @Override
     NodeConfig configure(NodeConfig config) {
         return config.withInstances(
-                config.node().equals(CANARY) ? withShadow(buggyJar, "engine-4.0") : List.of(CURRENT));
+                config.node().equals(CANARY) ? withShadow(buggyJar, "engine-5.0") : List.of(CURRENT));
     }
 
     private static List<InstanceProfile> withShadow(Path jar, String name) {
@@ -89,20 +89,20 @@ final class UpgradeDrill extends Scenario {
     void script(LocalCluster cluster) throws InterruptedException {
         findBug(cluster.node(CANARY));
         for (NodeProcess node : cluster.nodes()) {
-            node.restart(STOP_TIMEOUT, config -> config.withInstances(withShadow(fixedJar, "engine-4.1")));
+            node.restart(STOP_TIMEOUT, config -> config.withInstances(withShadow(fixedJar, "engine-5.1")));
         }
-        event("rolling restart complete: every node runs engine-4.1 as a shadow");
+        event("rolling restart complete: every node runs engine-5.1 as a shadow");
         VersionComparison fixed = awaitComparison(
                 cluster.node(CANARY),
                 found -> found.getLastSequence() >= flow.sequenceOf(0) || found.getUnintended() > 0,
-                "engine-4.1 to execute the order that engine-4.0 got wrong");
-        event("engine-4.1: " + fixed.getCompared() + " orders compared, " + fixed.getUnintended()
+                "engine-5.1 to execute the order that engine-5.0 got wrong");
+        event("engine-5.1: " + fixed.getCompared() + " orders compared, " + fixed.getUnintended()
                 + " unintended differences, " + fixed.getIntended() + " intended (the fee)");
         activateAndKillLeader(cluster);
     }
 
     private void findBug(NodeProcess node) throws InterruptedException {
-        awaitComparison(node, found -> found.getCompared() > 0, "engine-4.0 to start executing the log");
+        awaitComparison(node, found -> found.getCompared() > 0, "engine-5.0 to start executing the log");
         isShadowRunning = true;
         DifferenceSample sample =
                 awaitComparison(node, found -> found.getUnintended() > 0, "an unintended difference")
@@ -112,7 +112,7 @@ final class UpgradeDrill extends Scenario {
                         .findFirst()
                         .orElseThrow()
                         .getSamples(0);
-        event("engine-4.0 on " + node.id() + " has an unintended difference at order " + sample.getSequence() + ", "
+        event("engine-5.0 on " + node.id() + " has an unintended difference at order " + sample.getSequence() + ", "
                 + sample.getInput() + ": " + sample.getLater().getReply() + "; current version: "
                 + sample.getEarlier().getReply());
     }

@@ -32,7 +32,7 @@ final class DrillsIT {
     @CsvSource({
         "--poison, 3000, crashed the state machines of.*one implementation survived an endless loop",
         "--stall, 7000, with one instance per node",
-        "--upgrade, 2000, the group runs version 4 instead of 3"
+        "--upgrade, 2000, the group runs version 5 instead of 4"
     })
     @Tag("extended")
     void demonstratesWhatIdenticalReplicasCannotDo(String demonstration, int orders, String said) throws IOException {

@@ -86,7 +86,7 @@ final class ExchangeIT {
             Event.Depth.class,
             Event.TopOfBook.class);
 
-    private record Trader(long clientId, GroupClient client, ResultStream stream) implements AutoCloseable {
+    private record Trader(long id, GroupClient client, ResultStream stream) implements AutoCloseable {
         @Override
         public void close() {
             stream.close();
@@ -135,14 +135,11 @@ final class ExchangeIT {
         startNodes();
         int joinAt = flow.size() / 3;
         int killAt = flow.size() / 2;
+        addSymbol();
         try (Trader ann = trader("ann", 1);
                 Trader bob = trader("bob", 2);
                 GroupClient reader = connect("reader", 3)) {
             List<Trader> traders = List.of(ann, bob);
-            ann.client().submit(new AddSymbol(SYMBOL, "AAPL").encode()).join();
-            ann.client()
-                    .submit(new Configure(SYMBOL, Feed.DEPTH, 1, 1, Limits.MAX_PRICE_TICKS).encode())
-                    .join();
             trade(traders, flow.subList(0, joinAt));
 
             // The book changes during the query, and again before the subscription.
@@ -183,10 +180,10 @@ final class ExchangeIT {
             }
         }
         assertThat(fills)
-                .containsExactlyElementsOf(referenceAt(last).fillsOf(trader.clientId()))
+                .containsExactlyElementsOf(referenceAt(last).fillsOf(trader.id()))
                 .anyMatch(fill -> fill.sequence() <= lastBeforeKill)
                 .anyMatch(fill -> fill.sequence() > lastBeforeKill);
-        assertThat(streamed).allMatch(each -> isVisibleTo(trader.clientId(), each.event()));
+        assertThat(streamed).allMatch(each -> isVisibleTo(trader.id(), each.event()));
         assertThat(streamed)
                 .as("the results of its own commands reveal nothing more")
                 .containsAll(eventsInResults(trader));
@@ -194,7 +191,7 @@ final class ExchangeIT {
 
     private List<Received> eventsInResults(Trader trader) {
         return sent.stream()
-                .filter(each -> each.clientId() == trader.clientId())
+                .filter(each -> each.clientId() == trader.id())
                 .map(each -> each.result().join())
                 .flatMap(result ->
                         result.events().stream().map(event -> decode(result.sequence(), event.type(), event.payload())))
@@ -274,7 +271,7 @@ final class ExchangeIT {
         for (Command command : commands) {
             long orderId = command instanceof NewOrder order ? order.orderId() : ((Cancel) command).orderId();
             Trader trader = traders.get(Math.floorMod(orderId, traders.size()));
-            sent.add(new Sent(trader.clientId(), command, trader.client().submit(command.encode())));
+            sent.add(new Sent(trader.id(), command, trader.client().submit(command.encode())));
         }
     }
 
@@ -333,8 +330,24 @@ final class ExchangeIT {
         cluster.awaitReady(TIMEOUT);
     }
 
+    /** A node's certificate is an operator's until one is named. */
+    private void addSymbol() throws ConfigException {
+        try (GroupClient operator = connect("n1", 4)) {
+            operator.submit(new AddSymbol(SYMBOL, "AAPL").encode()).join();
+            operator.submit(new Configure(SYMBOL, Feed.DEPTH, 1, 1, Limits.MAX_PRICE_TICKS).encode())
+                    .join();
+        }
+    }
+
+    /** Connects a trader, and registers it with an order that finds the book empty. */
     private Trader trader(String name, long clientId) throws ConfigException {
-        return new Trader(clientId, connect(name, clientId), subscribe(name, 1, ResultFilter.OWN));
+        GroupClient client = connect(name, clientId);
+        Result result =
+                client.submit(NewOrder.market(SYMBOL, 1, Side.BUY, 1).encode()).join();
+        Event.Accepted accepted = (Event.Accepted) Event.decode(
+                result.events().get(0).type(),
+                ByteBuffer.wrap(result.events().get(0).payload()));
+        return new Trader(accepted.clientId(), client, subscribe(name, 1, ResultFilter.OWN));
     }
 
     private GroupClient connect(String name, long clientId) throws ConfigException {

@@ -24,6 +24,7 @@ import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.sample.matching.domain.Configure;
 import io.dsfm.sample.matching.domain.Feed;
 import io.dsfm.sample.matching.domain.Limits;
+import io.dsfm.sample.matching.domain.Venue;
 import io.dsfm.sample.matching.flow.GeneratedFlow;
 import io.dsfm.statemachine.Audience;
 import java.io.ByteArrayOutputStream;
@@ -121,8 +122,8 @@ final class StreamIT {
             Process tail = start("tail", "--nodes", address, "--from", 1, "--count", 500, "--raw", raw);
             try (Reader early = new Reader(
                             StreamOptions.builder(List.of(address)).from(1).build());
-                    GroupClient client =
-                            GroupClient.connect(new ClientOptions(List.of(address), "", 7, WINDOW, TIMEOUT))) {
+                    GroupClient client = GroupClient.connect(
+                            new ClientOptions(List.of(address), "", Venue.FIRST_OPERATOR_CLIENT_ID, WINDOW, TIMEOUT))) {
                 awaitSubscribers(cluster.nodes().get(0), 2);
                 GeneratedFlow flow = new GeneratedFlow(3, 1_000);
                 for (int i = 0; i < 1_000 - GeneratedFlow.DEFAULT_SYMBOLS; i++) {

@@ -6,12 +6,12 @@ import java.nio.ByteBuffer;
  * The event that follows each trade, with both clients' balances after the fee.
  *
  * <pre>
- * 14 FEE   32 bytes   0..7 maker's clientId | 8..15 its balance | 16..23 taker's clientId | 24..31 its balance
+ * 16 FEE   32 bytes   0..7 maker's clientId | 8..15 its balance | 16..23 taker's clientId | 24..31 its balance
  * </pre>
  */
 record Fee(long maker, long makerBalance, long taker, long takerBalance) {
 
-    static final int TYPE = 14;
+    static final int TYPE = 16;
     /** The fee that the incoming order's client pays per trade. */
     static final long TAKER_PAYS = 3;
     /** The rebate that the resting order's client receives per trade. */

@@ -3,6 +3,7 @@ package io.dsfm.demo.next;
 import io.dsfm.demo.drill.FaultyEngine;
 import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.sample.matching.MatchingProvider;
+import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.tree.TreeProvider;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.TextFormat;
@@ -17,6 +18,9 @@ public abstract class FeeProvider implements MatchingProvider {
 
     /** The specification version that introduces fees. */
     public static final int VERSION = MatchingApplication.SPECIFICATION_VERSION + 1;
+
+    /** Room for the fee events of the most trades that one input can have. */
+    private static final int FEES_BYTES = 1 << 20;
 
     /** The first build, which has a bug: it fills one particular order wrongly. */
     public static final class First extends FeeProvider {
@@ -47,6 +51,11 @@ public abstract class FeeProvider implements MatchingProvider {
     @Override
     public int minSpecificationVersion() {
         return VERSION;
+    }
+
+    @Override
+    public int outputBytes(int version) {
+        return Limits.MAX_OUTPUT_BYTES + FEES_BYTES;
     }
 
     @Override

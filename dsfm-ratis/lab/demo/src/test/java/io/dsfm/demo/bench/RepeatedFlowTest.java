@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class RepeatedFlowTest {
 
     @Test
-    void everyPassHasTheSameRepliesEvenIfOneMassCancelCannotEmptyTheBook(@TempDir Path directory) throws IOException {
-        List<String> bids = IntStream.rangeClosed(1, Limits.MAX_CANCELS_PER_INPUT + 1)
+    void everyPassHasTheSameRepliesEvenIfTheFileLeavesManyOrdersOpen(@TempDir Path directory) throws IOException {
+        List<String> bids = IntStream.rangeClosed(1, Limits.MAX_LISTED_ORDERS + 1)
                 .mapToObj(orderId -> "34200.1,1," + orderId + ",10,5850000,1")
                 .toList();
         RepeatedFlow repeated = RepeatedFlow.read(Files.write(directory.resolve("message.csv"), bids));
