@@ -101,7 +101,8 @@ public interface Outputs {
 
     /**
      * Marks this output as a fallback: the state machine has hit a bug or the output limit, has undone the input, and
-     * replies with an error. The events and timer changes so far are discarded, and a new reply replaces an earlier one.
+     * replies with an error. After an oversized output, call it before you emit the fallback, because it then discards the
+     * events and timer changes so far.
      *
      * <p>DSFM logs and counts the failure. If another instance executes the input without failing, that instance's output
      * is released, and this instance is quarantined as if it had thrown.

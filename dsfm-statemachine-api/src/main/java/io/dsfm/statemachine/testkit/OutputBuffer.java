@@ -177,9 +177,11 @@ final class OutputBuffer implements Outputs {
     public void markFailed(Throwable cause) {
         requireOpen();
         failure = Objects.requireNonNull(cause, "cause");
-        discardEffects();
-        isReplyReplaceable = true;
-        overflow = "";
+        if (!overflow.isEmpty()) {
+            discardEffects();
+            isReplyReplaceable = true;
+            overflow = "";
+        }
     }
 
     /** Treats a fallback output like the exception that it stands for, unless it replaces an oversized output. */

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node;
 
+import java.util.function.BooleanSupplier;
 import io.dsfm.ratis.core.base.machine.MachineCall;
 import io.dsfm.ratis.node.group.coordination.CallProtocol;
 import io.dsfm.ratis.node.group.coordination.DisputeProtocol;
@@ -37,6 +38,7 @@ final class CallWatch {
     private final LongSupplier leaderTerm;
     private final Supplier<List<String>> others;
     private volatile Supplier<@Nullable String> whyNoDecisions = () -> null;
+    private volatile BooleanSupplier mayLiftLimit = () -> false;
 
     CallWatch(
             StoredState stored,
@@ -66,7 +68,8 @@ final class CallWatch {
                 stored.earlierVotes(),
                 lastCalls.earlierFinished(),
                 stored.recovery()::watermark,
-                stored.config().limits().outputBytes());
+                stored.config().limits().outputBytes(),
+                () -> mayLiftLimit.getAsBoolean());
         decisions = new CallProtocol(leadership, network, standings, decisionLog);
         requests = new SkipRequests(standings, decisions::propose, () -> whyNoDecisions.get());
         banFatalQueries();
@@ -92,8 +95,9 @@ final class CallWatch {
         }
     }
 
-    /** Sets what tells whether all members can read a decision. Call it before the first tick. */
-    void connect(Supplier<@Nullable String> unsupported) {
+    /** Sets what tells whether all members can read a decision, and one that lifts the output limit. Call it before the first tick. */
+    void connect(Supplier<@Nullable String> unsupported, BooleanSupplier supportsLifting) {
+        mayLiftLimit = supportsLifting;
         whyNoDecisions = unsupported;
     }
 

@@ -79,14 +79,16 @@ final class RequestParts {
                 () -> execution.feed().decisions().lastIndex() > 0,
                 () -> view.progress().hasAudiences(),
                 () -> view.progress().hasDowntime(),
-                () -> view.progress().outputBytes() > 0);
+                () -> view.progress().outputBytes() > 0
+                        || execution.feed().skips().hasLifted());
         features = new GroupFeatures(stored.directory(), network, group.changes()::othersAndNewcomer, usedFeatures);
         LeaderInputs leaderInputs = new LeaderInputs(
                 ExecutionParts.settings(config), () -> keyLimits(view.progress().keys()), view, clock::now);
         // A service enforces a limit of its own, so its group can still go back to an earlier version of DSFM.
         leaderInputs.logOutputLimit(
                 config.limits().outputBytes(),
-                () -> execution.mostAdvanced().provider().callTimeLimit().isZero() && features.supportsLoggedLimits());
+                () -> execution.mostAdvanced().provider().callTimeLimit().isZero() && features.supportsLoggedLimits(),
+                features::usesLoggedLimits);
         inputPath = new InputPath(
                 config.limits(),
                 leaderInputs,
@@ -105,7 +107,7 @@ final class RequestParts {
                         && group.peers().heapNotices.shortage() == null
                         && !storage.disk().isBlocked());
         group.disputes().connect(this::decide);
-        group.calls().connect(features::whyNoDecisions);
+        group.calls().connect(features::whyNoDecisions, features::supportsLoggedLimits);
         compatibility = new LogCompatibility(
                 join::excludesLegacyNodes,
                 () -> group.members().others(config.node()),

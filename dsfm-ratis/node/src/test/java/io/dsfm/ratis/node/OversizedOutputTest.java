@@ -98,6 +98,35 @@ final class OversizedOutputTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUpgradedGroupKeepsItsWayBackUntilAFallbackNeedsTheLimit(boolean isHosted) throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "other", "plain")
+                .configure(config -> isHosted ? hosted(config) : config)
+                .with(limits(LOW))) {
+            group.partition().withoutAudiences.addAll(NODES);
+            group.start();
+            try (GroupClient client = group.client()) {
+                client.submit(input("guarded 5")).join();
+                group.partition().withoutAudiences.clear();
+                for (String node : NODES) {
+                    group.stop(node);
+                    group.start(node);
+                    group.awaitCaughtUp();
+                }
+                client.submit(input("guarded 5")).join();
+                assertThat(loggedBytes(group, group.awaitLeader())).isZero();
+
+                assertThat(client.submit(input("guarded 5000")).join().events()).hasSize(2);
+
+                eventually("the limit is logged", () -> loggedBytes(group, group.awaitLeader()) == LOW);
+                Result fallback = client.submit(input("guarded 5000")).join();
+                assertThat(fallback.events()).isEmpty();
+                assertSameState(group, fallback.sequence());
+            }
+        }
+    }
+
     @Test
     void declaredLargeOutputsReachTheSenderAndASubscriber() throws Exception {
         StateMachineCatalog declaring =

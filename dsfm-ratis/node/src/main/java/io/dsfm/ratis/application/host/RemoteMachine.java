@@ -254,7 +254,7 @@ class RemoteMachine implements PipelinedMachine {
             }
         }
         byte[] encoded = answer.readBytes();
-        if (isFallback) { // first, because it discards what precedes it
+        if (isFallback) {
             outputs.markFailed(causeIn(encoded));
         }
         OutputReader reader = new OutputReader(encoded);

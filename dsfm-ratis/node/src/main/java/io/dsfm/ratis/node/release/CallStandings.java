@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node.release;
 
+import io.dsfm.ratis.core.base.machine.OutputLimit;
+import java.util.function.BooleanSupplier;
 import io.dsfm.ratis.core.base.log.SkipKind;
 import io.dsfm.ratis.core.base.log.Skips.Skip;
 import io.dsfm.ratis.core.base.machine.MachineCall;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param earlierFinished the last call that version 1.0 finished on this node
  * @param watermark the last released result that this node knows of
  * @param outputBytes this node's {@code limits.output-bytes}
+ * @param mayLiftLimit whether every member can read a decision that lifts the output limit
  */
 public record CallStandings(
         Execution execution,
@@ -36,7 +39,8 @@ public record CallStandings(
         EarlierVotes earlierVotes,
         MachineCall earlierFinished,
         Supplier<Watermark> watermark,
-        int outputBytes) {
+        int outputBytes,
+        BooleanSupplier mayLiftLimit) {
 
     /** Returns a way past an unreleased call that no instance of this node can finish, if there is one. */
     public Optional<Skip> proposal() {
@@ -48,7 +52,10 @@ public record CallStandings(
                 .findFirst();
     }
 
-    /** A service's call can fail. Another can be repeated, if this node's output limit is above the logged one that it exceeded. */
+    /**
+     * A service's call can fail. Another can be repeated without the output limit that it has exceeded, if this node's limit is
+     * higher, or if its fallback was refused because the limit is not logged yet.
+     */
     private @Nullable Skip remedy(StallWatch watch) {
         if (isService(watch.instance())) {
             Trouble trouble = watch.trouble();
@@ -60,7 +67,8 @@ public record CallStandings(
         }
         int exceededBytes = fault.exceededOutputBytes();
         boolean isRaised = exceededBytes > 0 && exceededBytes < outputBytes;
-        return isRaised ? Skip.of(fault.call(), SkipKind.LIFT_OUTPUT_LIMIT) : null;
+        boolean needsLifting = isRaised || OutputLimit.isRefusedFallback(fault.cause());
+        return needsLifting && mayLiftLimit.getAsBoolean() ? Skip.of(fault.call(), SkipKind.LIFT_OUTPUT_LIMIT) : null;
     }
 
     public CompletableFuture<CallAnswer> answer(Skip call) {

@@ -93,7 +93,7 @@ public final class SkipStore {
                 "{}: sequence={}, term={}, index={}, position={}",
                 switch (skip.kind()) {
                     case FAIL -> "the group has failed a call that exceeded a limit";
-                    case LIFT_OUTPUT_LIMIT -> "the group repeats a call, because limits.output-bytes was raised";
+                    case LIFT_OUTPUT_LIMIT -> "the group repeats a call with a higher output limit";
                     case SKIP, SKIP_WITH_KEY -> "an operator has skipped an input";
                 },
                 skip.sequence(),

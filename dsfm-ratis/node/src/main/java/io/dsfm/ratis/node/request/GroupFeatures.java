@@ -57,9 +57,7 @@ public final class GroupFeatures {
         keyText = support(FeatureLevel.KEY_TEXT, used::hasKeyText);
         calls = support(FeatureLevel.CALLS, used.calls()::get);
         decisions = support(FeatureLevel.DISPUTES, used.decisions());
-        loggedLimits = support(
-                FeatureLevel.LOGGED_LIMITS,
-                () -> used.downtime().getAsBoolean() || used.outputLimit().getAsBoolean());
+        loggedLimits = support(FeatureLevel.LOGGED_LIMITS, this::usesLoggedLimits);
         supportsInlineCheckpoints = decisions.isSupported();
     }
 
@@ -182,6 +180,11 @@ public final class GroupFeatures {
 
     public boolean supportsLoggedLimits() {
         return loggedLimits.isSupported();
+    }
+
+    /** Whether the log already rules out version 1.1. */
+    public boolean usesLoggedLimits() {
+        return used.downtime().getAsBoolean() || used.outputLimit().getAsBoolean();
     }
 
     public boolean supportsReplyExpiry() {

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * @param decisions whether the log has a decision about a dispute or a call
  * @param audiences whether an event has had an audience
  * @param downtime whether the log has recorded downtime
- * @param outputLimit whether the log has the group's output limit
+ * @param outputLimit whether the log has the group's output limit, or has lifted it
  */
 public record UsedFeatures(
         LongSupplier term,

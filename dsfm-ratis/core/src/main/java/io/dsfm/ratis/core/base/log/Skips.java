@@ -120,6 +120,11 @@ public final class Skips {
         return known == null ? null : known.kind;
     }
 
+    /** Whether the output limit was lifted for any call. */
+    public boolean hasLifted() {
+        return !lifted.isEmpty();
+    }
+
     /** Whether the call of {@code skip} is skipped in any way, or already has the lifted limit that {@code skip} asks for. */
     public boolean covers(Skip skip) {
         Id id = new Id(skip.term, skip.index, skip.position);

@@ -26,6 +26,8 @@ public record OutputLimit(int groupBytes, boolean isLogged, int declaredBytes, b
 
     private static final String EXCEEDED = "too many bytes of output for one input: bytes=";
     private static final String ACCEPTED = ", accepted: up to limits.output-bytes=";
+    private static final String REFUSED_FALLBACK =
+            "a fallback cannot replace an oversized output until every member runs dsfm 1.2 or later, and the limit is logged: ";
     private static final Pattern MESSAGE = Pattern.compile(EXCEEDED + "\\d+" + ACCEPTED + "(\\d{1,9})");
 
     /** Returns a node's own limit. */
@@ -59,6 +61,16 @@ public record OutputLimit(int groupBytes, boolean isLogged, int declaredBytes, b
     /** Returns the exception for an output of this size. */
     public IllegalStateException exceededBy(long bytes) {
         return new IllegalStateException(EXCEEDED + bytes + ACCEPTED + bytesMax());
+    }
+
+    /** Returns the exception for a fallback that would depend on a limit which is not logged. */
+    public static IllegalStateException refusedFallback(RuntimeException overflow) {
+        return new IllegalStateException(REFUSED_FALLBACK + overflow.getMessage(), overflow);
+    }
+
+    /** Whether a failure is a {@link #refusedFallback}, possibly from a host process. */
+    public static boolean isRefusedFallback(Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains(REFUSED_FALLBACK);
     }
 
     /**

@@ -289,8 +289,8 @@ public final class Output implements Outputs {
         if (failure == null) {
             failure = cause == null ? new IllegalStateException("markFailed was called without a cause") : cause;
         }
-        // Earlier versions kept what preceded this call, and a log without a limit must replay to their results.
-        if (limit.isLogged()) {
+        // Whatever was emitted since the overflow is the tail of the output that is undone.
+        if (overflow != null && limit.isLogged()) {
             discardEffects();
             isReplyReplaceable = true;
             overflow = null;
@@ -335,10 +335,12 @@ public final class Output implements Outputs {
             return;
         }
         if (overflow != null) {
-            String problem = failure == null || limit.isLogged()
-                    ? "the state machine violated its contract and swallowed the exception: "
-                    : "a fallback cannot replace an oversized output until every member runs dsfm 1.2 or later: ";
-            throw new IllegalStateException(problem + overflow.getMessage(), overflow);
+            if (failure != null && !limit.isLogged()) {
+                throw OutputLimit.refusedFallback(overflow);
+            }
+            throw new IllegalStateException(
+                    "the state machine violated its contract and swallowed the exception: " + overflow.getMessage(),
+                    overflow);
         }
         if (misuse != null) {
             throw new IllegalStateException(

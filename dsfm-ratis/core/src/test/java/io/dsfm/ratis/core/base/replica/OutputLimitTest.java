@@ -81,7 +81,7 @@ final class OutputLimitTest {
     }
 
     @Test
-    void aLogWithoutALimitKeepsTheEventsBeforeAFallback() {
+    void aFallbackWithoutAnOverflowKeepsItsEvents() {
         for (OutputLimit limit : List.of(OutputLimit.configured(BYTES_MAX), LOGGED)) {
             output.limit(limit);
             output.begin(true);
@@ -91,7 +91,7 @@ final class OutputLimitTest {
 
             OutputReader reader = new OutputReader(output.end());
             assertThat(reader.reply().remaining()).isOne();
-            assertThat(reader.eventCount()).isEqualTo(limit.isLogged() ? 0 : 1);
+            assertThat(reader.eventCount()).isOne();
         }
     }
 

@@ -30,6 +30,9 @@ public final class LeaderInputs {
 
     private int outputBytes;
     private BooleanSupplier mayLogOutputLimit = () -> false;
+    private BooleanSupplier isWayBackClosed = () -> false;
+    /** Whether this node has led the group before its first input, so that no earlier version of DSFM has served it. */
+    private boolean hasLedNewGroup;
 
     /**
      * Creates the source of the leader's inputs.
@@ -47,10 +50,15 @@ public final class LeaderInputs {
         this.timers = new TimerTrigger(execution, logTime);
     }
 
-    /** Makes this node's output limit the group's if it leads, and while {@code isAllowed}. Call it before the start. */
-    public void logOutputLimit(int bytes, BooleanSupplier isAllowed) {
+    /**
+     * Makes this node's output limit the group's if it leads, and while {@code isAllowed}. Call it before the start.
+     *
+     * @param isClosed whether the log already rules out the versions of DSFM that cannot read a limit
+     */
+    public void logOutputLimit(int bytes, BooleanSupplier isAllowed, BooleanSupplier isClosed) {
         outputBytes = bytes;
         mayLogOutputLimit = isAllowed;
+        isWayBackClosed = isClosed;
     }
 
     TimerTrigger timers() {
@@ -69,11 +77,20 @@ public final class LeaderInputs {
         if (needsSettings && settingsChange.tryBegin(reached.index())) {
             own.add(new Input.ChangeSettings(wanted));
         }
-        boolean needsOutputLimit = reached.outputBytes() != outputBytes && mayLogOutputLimit.getAsBoolean();
-        if (needsOutputLimit && outputLimitChange.tryBegin(reached.index())) {
+        hasLedNewGroup |= reached.index() == 0;
+        if (needsOutputLimit(reached) && outputLimitChange.tryBegin(reached.index())) {
             own.add(new Input.ChangeOutputLimit(outputBytes));
         }
         timers.addIfDue(own, reached);
+    }
+
+    /** An upgrade alone logs no limit, so that the operator can still go back. */
+    private boolean needsOutputLimit(Progress reached) {
+        if (reached.outputBytes() == outputBytes) {
+            return false;
+        }
+        boolean isWanted = hasLedNewGroup || reached.declaredOutputBytes() > 0 || isWayBackClosed.getAsBoolean();
+        return isWanted && mayLogOutputLimit.getAsBoolean();
     }
 
     /**
