@@ -155,7 +155,7 @@ final class FixAudit {
         Map<String, Fields> unanswered = new HashMap<>();
         transcript.sent().forEach(request -> unanswered.put(request.get(11), request));
         Map<String, String> orderIds = new HashMap<>();
-        Map<String, Integer> unexplained = new HashMap<>();
+        Map<String, Integer> cancelRejects = new HashMap<>();
         Set<String> open = new HashSet<>();
         for (Fields message : transcript.received()) {
             String orderId = message.get(37);
@@ -168,7 +168,7 @@ final class FixAudit {
             assertThat(orderIds.get(message.get(11))).as("%s", message).isEqualTo(orderId);
             if (message.has("35=9")) {
                 assertThat(open.contains(orderId)).as("open despite %s", message).isFalse();
-                unexplained.merge(orderId, 1, Integer::sum);
+                cancelRejects.merge(orderId, 1, Integer::sum);
             } else if (message.number(151) > 0) {
                 open.add(orderId);
             } else {
@@ -180,7 +180,7 @@ final class FixAudit {
             if (orders.get(orderId).caller.equals(transcript.caller())) {
                 assertThat(count)
                         .as("a command for order %d was repeated", orderId)
-                        .isLessThanOrEqualTo(unexplained.getOrDefault(orderId.toString(), 0));
+                        .isLessThanOrEqualTo(cancelRejects.getOrDefault(orderId.toString(), 0));
             }
         });
     }

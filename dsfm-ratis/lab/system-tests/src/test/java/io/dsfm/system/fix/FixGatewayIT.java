@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.cluster.NodeProcess;
+import io.dsfm.sample.matching.domain.Event;
 import io.dsfm.sample.matching.domain.SetState;
 import io.dsfm.sample.matching.domain.SymbolState;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -47,7 +49,6 @@ final class FixGatewayIT {
                 .flatMap(test -> Stream.of("ann" + test, "bob" + test, "cod" + test))
                 .toList();
         venue = new FixVenue(directory, traders, MAX_TESTS, "0.01");
-        venue.startGateway();
     }
 
     @AfterAll
@@ -58,7 +59,10 @@ final class FixGatewayIT {
     }
 
     @BeforeEach
-    void takeASymbol() {
+    void takeASymbol() throws Exception {
+        if (!venue.isGatewayAlive()) {
+            venue.startGateway();
+        }
         number++;
         buy = " 55=S" + number + " 54=1";
         sell = " 55=S" + number + " 54=2";
@@ -199,6 +203,35 @@ final class FixGatewayIT {
     }
 
     @Test
+    void onePasswordOpensNoOtherSession() throws Exception {
+        String logon = "35=A 98=0 141=Y 554=" + FixVenue.password("bob" + number);
+        RawTrader twoNames = raw("bob");
+        twoNames.sendWithSecondSender(logon + " 108=30", "ann" + number);
+        assertThat(twoNames.readToEnd()).isEmpty();
+
+        RawTrader twoLogons = raw("bob");
+        twoLogons.send(logon + " 108=soon");
+        twoLogons.send(logon + " 108=30 34=1 49=ann" + number);
+        assertThat(twoLogons.readToEnd()).isEmpty();
+    }
+
+    @Test
+    void aGracefulShutdownCancelsBeforeItExits() throws Exception {
+        FixTrader cod = trader("cod");
+        long orderId = cod.ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0").number(37);
+
+        venue.gateway().process().destroy();
+
+        assertThat(venue.gateway().awaitExit()).isZero();
+        assertThat(venue.results().stream().flatMap(result -> result.events().stream()))
+                .map(event -> Event.decode(event.type(), ByteBuffer.wrap(event.payload())))
+                .anyMatch(event -> event instanceof Event.Cancelled cancelled
+                        && cancelled.order().orderId() == orderId);
+        venue.startGateway();
+        cod.expect("150=4 11=a");
+    }
+
+    @Test
     void aResetRepeatsOnlyTheUnconfirmedReportsAndMarksThem() throws Exception {
         RawTrader ann = raw("ann").logOn(30);
         ann.send("35=D 11=confirmed 38=10 40=2 44=10" + buy);
@@ -290,19 +323,23 @@ final class FixGatewayIT {
 
     @Test
     void dropsATornRecordButRefusesADamagedOrOldJournal() throws Exception {
-        byte[] old = Files.readAllBytes(venue.journal());
         FixTrader ann = trader("ann");
+        ann.ask("35=D 11=first 38=10 40=2 44=10" + buy, "150=0");
+        byte[] old = Files.readAllBytes(venue.journal());
         ann.ask("35=D 11=a 38=10 40=2 44=10" + buy, "150=0");
         venue.gateway().kill();
         byte[] good = Files.readAllBytes(venue.journal());
         byte[] damaged = good.clone();
         damaged[damaged.length - 1_000] ^= 1;
 
-        Files.write(venue.journal(), damaged);
-        assertStops(venue.settings, 3, "the journal is damaged");
-        Files.write(venue.journal(), old);
-        assertStops(venue.settings, 3, "the journal is an old copy");
-        Files.write(venue.journal(), good);
+        try {
+            Files.write(venue.journal(), damaged);
+            assertStops(venue.settings, 3, "the journal is damaged");
+            Files.write(venue.journal(), old);
+            assertStops(venue.settings, 3, "the journal is an old copy");
+        } finally {
+            Files.write(venue.journal(), good);
+        }
         Files.write(venue.journal(), new byte[] {0, 0, 1, 0, -1, -1, -2, -1, 7}, StandardOpenOption.APPEND);
         venue.startGateway();
 

@@ -2,6 +2,8 @@ package io.dsfm.system.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.slf4j.LoggerFactory;
 import quickfix.ApplicationAdapter;
 import quickfix.ConfigError;
 import quickfix.DefaultMessageFactory;
@@ -31,6 +34,12 @@ import quickfix.SocketInitiator;
 final class FixTrader extends ApplicationAdapter implements AutoCloseable {
 
     private static final Set<Integer> HEADER = Set.of(35, 97, 115);
+
+    static {
+        for (String name : List.of("quickfix", "quickfixj")) {
+            ((Logger) LoggerFactory.getLogger(name)).setLevel(Level.OFF); // every message, and every reconnect
+        }
+    }
 
     final String name;
 

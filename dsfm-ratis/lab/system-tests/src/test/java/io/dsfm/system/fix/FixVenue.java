@@ -43,6 +43,8 @@ final class FixVenue implements AutoCloseable {
 
     static final Duration TIMEOUT = Duration.ofSeconds(120);
 
+    private static final Path LOG_SETTINGS =
+            Path.of("../../client/src/test/resources/logback-test.xml").toAbsolutePath();
     private static final String GROUP = "local";
     private static final String DOMAIN = ".traders.example.org";
     private static final List<Permission> PERMISSIONS = List.of(
@@ -171,6 +173,10 @@ final class FixVenue implements AutoCloseable {
         return gateway;
     }
 
+    boolean isGatewayAlive() {
+        return gateway != null && gateway.process().isAlive();
+    }
+
     void startGateway() throws Exception {
         gateway = launch(settings);
         gateway.awaitOutput("accepts logons");
@@ -183,6 +189,7 @@ final class FixVenue implements AutoCloseable {
                         "-Xmx512m",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
+                        "-Dlogback.configurationFile=" + LOG_SETTINGS,
                         "-cp",
                         System.getProperty("java.class.path"),
                         FixGateway.class.getName(),

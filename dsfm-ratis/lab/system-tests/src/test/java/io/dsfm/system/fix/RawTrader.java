@@ -16,7 +16,7 @@ import quickfix.Message;
 /** A trader on a plain socket. It sends no heartbeats, confirms nothing, and can drop its connection. */
 final class RawTrader implements AutoCloseable {
 
-    private static final Set<Integer> HEADER = Set.of(34, 35);
+    private static final Set<Integer> HEADER = Set.of(34, 35, 49);
 
     private final String name;
     private final Socket socket;
@@ -38,6 +38,17 @@ final class RawTrader implements AutoCloseable {
     }
 
     void send(String text) throws IOException {
+        write(encode(text).toString());
+    }
+
+    /** Repeats SenderCompID in the header. */
+    void sendWithSecondSender(String text, String sender) throws IOException {
+        Message message = encode(text);
+        message.getHeader().setString(49, name + "\001" + "49=" + sender);
+        write(message.toString());
+    }
+
+    private Message encode(String text) {
         Message message = new Message();
         LocalDateTime now = LocalDateTime.now(ZoneOffset.UTC);
         message.getHeader().setString(8, "FIX.4.4");
@@ -50,7 +61,7 @@ final class RawTrader implements AutoCloseable {
         }
         Fields.of(text).byTag().forEach((tag, value) -> (HEADER.contains(tag) ? message.getHeader() : message)
                 .setString(tag, value));
-        write(message.toString());
+        return message;
     }
 
     void write(String bytes) throws IOException {

@@ -14,9 +14,12 @@ import org.apache.mina.core.session.IdleStatus;
 import org.apache.mina.core.session.IoSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import quickfix.InvalidMessage;
 import quickfix.MessageUtils;
+import quickfix.Session;
 import quickfix.SessionID;
 import quickfix.field.Password;
+import quickfix.mina.SessionConnector;
 import quickfix.mina.message.FIXProtocolCodecFactory;
 
 /**
@@ -36,7 +39,6 @@ final class LogonFilter extends IoFilterAdapter {
     private final Map<SessionID, Settings.Account> accounts;
     private final BooleanSupplier isOpen;
 
-    private boolean isAuthenticated;
     private int bytesSinceMessage;
 
     LogonFilter(Map<SessionID, Settings.Account> accounts, BooleanSupplier isOpen) {
@@ -62,7 +64,7 @@ final class LogonFilter extends IoFilterAdapter {
 
     @Override
     public void sessionIdle(NextFilter next, IoSession connection, IdleStatus status) {
-        if (!isAuthenticated) {
+        if (!isBound(connection)) {
             refuse(connection, "no Logon");
         }
     }
@@ -72,29 +74,37 @@ final class LogonFilter extends IoFilterAdapter {
         bytesSinceMessage = 0;
         String message = (String) decoded;
         String password = MessageUtils.getStringField(message, Password.FIELD);
-        if (!isAuthenticated) {
-            if (connection.isClosing()) {
-                return; // one guess per connection
-            }
-            SessionID session = MessageUtils.getReverseSessionID(message);
-            if (!MessageUtils.isLogon(message) || password == null || !matches(session, password)) {
-                refuse(connection, "unknown session or wrong password: session=" + session);
-                return;
-            }
-            if (!isOpen.getAsBoolean()) {
-                refuse(connection, "the gateway is starting or stopping: session=" + session);
-                return;
-            }
-            isAuthenticated = true;
+        String masked = password == null ? message : masked(message, password);
+        if (isBound(connection)) {
+            next.messageReceived(connection, masked);
+        } else if (connection.isClosing() || password == null || !isAuthentic(masked, password)) {
+            refuse(connection, "unknown session or wrong password: session=" + MessageUtils.getReverseSessionID(masked));
+        } else if (!isOpen.getAsBoolean()) {
+            refuse(connection, "the gateway is starting or stopping");
+        } else {
+            next.messageReceived(connection, masked);
         }
-        next.messageReceived(connection, password == null ? message : masked(message, password));
+    }
+
+    /** Until QuickFIX/J has bound a connection to one session, any message could be the Logon of another. */
+    private static boolean isBound(IoSession connection) {
+        return connection.containsAttribute(SessionConnector.QF_SESSION);
     }
 
     /** Passwords are long and random, so a slow, salted hash would add nothing. */
-    private boolean matches(SessionID session, String password) throws NoSuchAlgorithmException {
+    private boolean isAuthentic(String logon, String password) throws NoSuchAlgorithmException {
+        SessionID id = MessageUtils.getReverseSessionID(logon);
+        Settings.Account account = accounts.get(id);
         byte[] hash = MessageDigest.getInstance("SHA-256").digest(password.getBytes(ISO_8859_1));
-        Settings.Account account = accounts.get(session);
-        return account != null && MessageDigest.isEqual(hash, account.passwordSha256());
+        if (account == null || !MessageDigest.isEqual(hash, account.passwordSha256())) {
+            return false;
+        }
+        try {
+            // If a CompID is repeated, QuickFIX/J picks the session by the last one.
+            return id.equals(MessageUtils.getReverseSessionID(MessageUtils.parse(Session.lookupSession(id), logon)));
+        } catch (InvalidMessage e) {
+            return false;
+        }
     }
 
     /** QuickFIX/J logs whole messages, for example after a gap. */
