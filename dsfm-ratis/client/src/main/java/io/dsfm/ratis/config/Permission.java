@@ -12,7 +12,8 @@ import java.util.Set;
  *
  * @param name a DNS name or URI. {@code *} matches any run of characters, and a name of just {@code *} matches both
  *     kinds. DNS names are case-insensitive. Only a name that starts with {@code token:} matches tokens
- * @param may the granted rights; at least one. {@link Right#DELEGATE} stands alone, see {@link #delegate}
+ * @param may the granted rights; at least one. {@link Right#DELEGATE} counts only alone, see {@link #delegate}. Beside
+ *     other rights it is dropped, so that a set of all rights does not grant it
  * @param methods the only methods of a service to which {@code submit} and {@code query} apply; empty for all methods
  *     that no permission names. The right {@code delegate} applies to callers instead, whose patterns are then here
  */
@@ -26,8 +27,13 @@ public record Permission(String name, Set<Right> may, List<String> methods) {
             throw new IllegalArgumentException(
                     "a permission needs a name and at least one right: name=" + name + ", may=" + may);
         }
-        may = Collections.unmodifiableSet(EnumSet.copyOf(may));
         methods = List.copyOf(methods);
+        Set<Right> granted = EnumSet.copyOf(may);
+        boolean namesCallers = methods.stream().anyMatch(each -> !each.matches("\\w+"));
+        if (granted.size() > 1 && !namesCallers) {
+            granted.remove(Right.DELEGATE);
+        }
+        may = Collections.unmodifiableSet(granted);
         if (may.contains(Right.DELEGATE) && (may.size() > 1 || methods.isEmpty() || methods.contains(""))) {
             throw new IllegalArgumentException("the right 'delegate' needs a permission of its own, with callers: name="
                     + name + ", may=" + may + ", for=" + methods + "; use Permission.delegate");

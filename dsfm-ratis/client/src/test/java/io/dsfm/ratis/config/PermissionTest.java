@@ -68,6 +68,19 @@ final class PermissionTest {
                         .isEmpty());
     }
 
+    /** Programs have passed such sets since before the right existed. */
+    @Test
+    void aSetOfAllRightsDoesNotGrantDelegate() {
+        Set<Right> all = EnumSet.allOf(Right.class);
+        Set<Right> others = EnumSet.complementOf(EnumSet.of(Right.DELEGATE));
+
+        assertThat(new Permission("ops", all).may()).isEqualTo(others);
+        assertThat(new Permission("ops", all, List.of("Cancel")))
+                .isEqualTo(new Permission("ops", others, List.of("Cancel")));
+        assertThatThrownBy(() -> new Permission("gateway", all, List.of("*.trading")))
+                .hasMessageContaining("use Permission.delegate");
+    }
+
     @Test
     void refusesOneThatAllowsNothing() {
         assertThatThrownBy(() -> new Permission("feeder", Set.of())).hasMessageContaining("name=feeder, may=[]");
