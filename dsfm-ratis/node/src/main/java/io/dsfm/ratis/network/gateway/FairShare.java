@@ -33,6 +33,9 @@ public final class FairShare {
         boolean isNode = subscriber.keyOwner().isEmpty() && !subscriber.identity().isEmpty();
         // Without TLS, a node is anonymous, and its callers have tokens.
         boolean isForToken = subscriber.keyOwner().isEmpty() && recipient.startsWith(Tokens.PREFIX);
+        if (isNode && recipient.isEmpty()) {
+            return subscriber.identity(); // the followers on its API port must not count as anonymous
+        }
         return isNode || isForToken ? recipient : subscriber.keyOwner();
     }
 

@@ -282,6 +282,17 @@ final class SubscribersTest {
     }
 
     @Test
+    void theFollowersOnAnApiPortCannotLockOutOthers() {
+        Caller node = new Caller("n1", Set.of(Right.FOLLOW), "", "", "n1", null);
+        for (int i = 0; i < Subscribers.SUBSCRIPTIONS_MAX; i++) {
+            new Reader(node, ResultFilter.ALL, null, 1).trySubscribe(PLENTY);
+        }
+
+        assertThat(new Reader(named("exporter"), ResultFilter.ALL, null, 1).trySubscribe(PLENTY))
+                .isTrue();
+    }
+
+    @Test
     void theSubscriptionsOfAnApiPortWithoutTlsBelongToItsTokens() {
         for (int i = 0; i < 1_024; i++) {
             subscribe(ResultFilter.ALL.forRecipient(Recipient.named("token:ann")));
