@@ -6,6 +6,7 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -85,12 +86,27 @@ final class AlternativeNames {
         return names.isEmpty() ? "no names" : String.join(", ", names);
     }
 
+    /** Lists the names of every kind, such as email addresses, in an order that a renewal does not change. */
+    static List<String> ofAllKinds(X509Certificate certificate) {
+        return entries(certificate).stream()
+                .map(name -> name.get(0) + " "
+                        + (name.get(1) instanceof byte[] encoded ? HexFormat.of().formatHex(encoded) : name.get(1)))
+                .sorted()
+                .toList();
+    }
+
     private static List<String> texts(X509Certificate certificate, int kind) {
+        return entries(certificate).stream()
+                .filter(name -> name.get(0).equals(kind))
+                .map(name -> (String) name.get(1))
+                .toList();
+    }
+
+    /** Each entry has a kind and a value. */
+    private static List<List<?>> entries(X509Certificate certificate) {
         try {
             return Stream.ofNullable(certificate.getSubjectAlternativeNames())
                     .flatMap(Collection::stream)
-                    .filter(name -> name.get(0).equals(kind))
-                    .map(name -> (String) name.get(1))
                     .toList();
         } catch (CertificateParsingException e) {
             return List.of(); // a malformed extension counts as no names

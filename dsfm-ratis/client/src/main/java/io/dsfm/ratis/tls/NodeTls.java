@@ -336,7 +336,8 @@ public final class NodeTls {
             String keyOwner = name != null
                     ? name
                     : "subject " + Credentials.name(certificate) + " with " + AlternativeNames.describe(certificate);
-            return new Caller("", Caller.ANYBODY.rights(), "", keyOwner, name == null ? digestName(keyOwner) : name, null);
+            String identity = name != null ? name : digestName(certificate);
+            return new Caller("", Caller.ANYBODY.rights(), "", keyOwner, identity, null);
         }
         return name == null
                 ? new Caller(
@@ -349,8 +350,12 @@ public final class NodeTls {
                 : new Caller(name, Permission.of(name, permissions), "name=" + name);
     }
 
-    /** Returns the identity of a certificate without a name. Its subject could be too long for a log entry. */
-    private static String digestName(String subject) {
+    /**
+     * Returns the identity of a certificate without a name. Its subject could be too long for a log entry, and two
+     * holders may differ only in an alternative name, such as an email address.
+     */
+    private static String digestName(X509Certificate certificate) {
+        String subject = Credentials.name(certificate) + " with " + AlternativeNames.ofAllKinds(certificate);
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(subject.getBytes(UTF_8));
             return "subject " + HexFormat.of().formatHex(digest, 0, DIGEST_NAME_BYTES);

@@ -57,16 +57,17 @@ final class CertifiedCallersTest {
             NODES.put(node, certificates.node("test", node, NodeConfig.ClientCertificates.REQUIRED));
         }
         List.of("gateway", "ann.trading", "bob.trading").forEach(certificates::client);
-        certificates.make("unnamed-1", List.of("email:one@example.org"), 0, 10);
-        certificates.make("unnamed-2", List.of("email:two@example.org"), 0, 10);
+        // Their subjects are equal, because a common name is trimmed.
+        certificates.make("desk", List.of("email:one@example.org"), 0, 10);
+        certificates.make(" desk", List.of("email:two@example.org"), 0, 10);
     }
 
     @Test
     void withoutPermissionsEachCertificateIsAnotherCallerAndOwnsItsClientId() throws Exception {
         try (TestGroup group = group(1, List.of()).start();
                 GroupClient ann = client(group, "ann.trading", 1);
-                GroupClient first = client(group, "unnamed-1", 2);
-                GroupClient second = client(group, "unnamed-2", 3)) {
+                GroupClient first = client(group, "desk", 2);
+                GroupClient second = client(group, " desk", 3)) {
             assertThat(caller(ann.submit(CALL))).isEqualTo("ann.trading");
             assertThat(ann.query(CALL).join()).asString(UTF_8).isEqualTo("ann.trading");
             assertThat(caller(first.submit(CALL))).startsWith("subject ").isNotEqualTo(caller(second.submit(CALL)));
