@@ -1,6 +1,7 @@
 package io.dsfm.ratis.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Int64Value;
@@ -19,9 +20,15 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.dsfm.ratis.api.v1.SubmitRequest;
 import io.dsfm.ratis.api.v1.SubmitResponse;
+import io.dsfm.ratis.client.NotPermittedException;
+import io.dsfm.ratis.client.ShardedClient;
+import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.cluster.Certificates;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.tls.ClientTls;
+import io.dsfm.service.wire.Reply;
 import io.grpc.TlsChannelCredentials;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -99,6 +106,42 @@ final class ShardedCallersTest {
 
         assertThat(call(1, "ann", "Visit", key)).isEqualTo("till-1 1 ann");
         assertThat(call(0, "bob", "Visit", key)).isEqualTo("till-1 2 bob");
+    }
+
+    @Test
+    void eachShardDecidesForWhomAGatewayActs() throws Exception {
+        start(shard -> """
+            permissions:
+              - {name: proxy, may: [submit, query, delegate], for: [%s]}
+              - {name: ann, may: [submit, query]}
+              - {name: bob, may: [submit, query]}
+            """.formatted(shard == 0 ? "ann, bob" : "ann"));
+        ClientTls tls = ClientTls.builder(certificates.trust())
+                .certificate(certificates.certificate("proxy"))
+                .key(certificates.key("proxy"))
+                .build();
+        SubmitOptions forAnn = SubmitOptions.DEFAULT.withIdempotencyKey("k").onBehalfOf("ann");
+        SubmitOptions forBob = forAnn.onBehalfOf("bob");
+        Int64Value key = shards.newKey(1);
+        byte[] visit = LockerNodes.call("Visit", key);
+        byte[] read = LockerNodes.call("Read", key);
+
+        try (ShardedClient gateway = ShardedClient.connect(shards.map, options -> options.tls(tls).deadline(Stub.TIMEOUT))) {
+            assertThatThrownBy(gateway.submit(visit, forBob)::join).hasCauseInstanceOf(NotPermittedException.class);
+            assertThatThrownBy(gateway.queryOnBehalfOf("bob", read, Stub.TIMEOUT)::join)
+                    .hasCauseInstanceOf(NotPermittedException.class);
+
+            assertThat(text(gateway.submit(visit, forAnn).join().reply())).isEqualTo("till-1 1 ann");
+            assertThat(text(gateway.queryOnBehalfOf("ann", read, Stub.TIMEOUT).join()))
+                    .isEqualTo("till-1 1 ann");
+            byte[] elsewhere = LockerNodes.call("Visit", shards.newKey(0));
+            assertThat(text(gateway.submit(elsewhere, forBob).join().reply())).isEqualTo("till-0 1 bob");
+        }
+        assertThat(call(0, "ann", "Visit", key)).as("her retry of the key").isEqualTo("till-1 1 ann");
+    }
+
+    private static String text(byte[] reply) throws Exception {
+        return StringValue.parseFrom(Reply.decode(ByteBuffer.wrap(reply)).response()).getValue();
     }
 
     private void start(IntFunction<String> settings) throws Exception {
