@@ -59,12 +59,43 @@ class OperatorTest {
         assertThat(isAllowed(engine.as(NODE), 5, "halt 1")).isFalse();
         assertThat(isAllowed(engine.as("ann"), 5, "add-symbol 2 Y")).isFalse();
         assertThat(isAllowed(engine.as("ops"), 5, "add-symbol 2 Y")).isTrue();
-        assertThat(engine.submit(5, "remove-operator ops").reply().code()).isEqualTo(RejectCode.LAST_OPERATOR);
+        assertThat(engine.submit(5, "remove-operator ops").reply().code()).isEqualTo(RejectCode.OWN_REMOVAL);
         assertThat(engine.submit(5, "remove-operator ann").reply().code()).isEqualTo(RejectCode.UNKNOWN_OPERATOR);
         engine.submit(5, "add-operator ann");
-        engine.submit(5, "remove-operator ops");
-        assertThat(isAllowed(engine, 5, "halt 1")).isFalse();
+        engine.as("ann").submit(5, "remove-operator ops");
+        assertThat(isAllowed(engine.as("ops"), 5, "halt 1")).isFalse();
         assertThat(engine.askAs("ann", new Query.Operators())).isEqualTo(new Answer.Operators(List.of("ann")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("variants")
+    void aMisspelledFirstOperatorCanBeCorrectedUntilANamedOneActs(StateMachineProvider variant) throws IOException {
+        for (String first : List.of("", NODE)) {
+            Engine before = withSymbol(variant);
+            before.as(first).submit(FIRST, "add-operator opz");
+            before.as("opz").submit(5, "buy 1 1 1@1");
+            Engine engine = before.fork(variant.create());
+            engine.restore(before.snapshot());
+
+            assertThat(isAllowed(engine.as("ann"), FIRST, "add-operator ann")).isFalse();
+            assertThat(isAllowed(engine.as(first), FIRST, "halt 1")).isFalse();
+            assertThat(isAllowed(engine, FIRST, "add-operator ops")).isTrue();
+            engine.as("ops").submit(5, "remove-operator opz");
+
+            assertThat(isAllowed(engine.as(first), FIRST, "add-operator ann")).isFalse();
+            assertThat(engine.askAs("ops", new Query.Operators())).isEqualTo(new Answer.Operators(List.of("ops")));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("variants")
+    void anOperatorCannotHandOverToAMisspelledName(StateMachineProvider variant) {
+        Engine engine = withSymbol(variant);
+        engine.submit(FIRST, "add-operator ops");
+        engine.as("ops").submit(5, "add-operator anm");
+
+        assertThat(engine.submit(5, "remove-operator ops").reply().code()).isEqualTo(RejectCode.OWN_REMOVAL);
+        assertThat(isAllowed(engine, 5, "halt 1")).isTrue();
     }
 
     @ParameterizedTest

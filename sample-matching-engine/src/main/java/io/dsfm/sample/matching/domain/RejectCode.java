@@ -103,8 +103,8 @@ public enum RejectCode {
     TOO_MANY_OPERATORS(60),
     /** The caller to remove is not a named operator. */
     UNKNOWN_OPERATOR(61),
-    /** The only named operator cannot be removed. */
-    LAST_OPERATOR(62),
+    /** An operator cannot remove itself. Another one must, which shows that the venue keeps an operator. */
+    OWN_REMOVAL(62),
     /** The caller has never had an order, or an anonymous query does not say whose orders it asks for. */
     UNKNOWN_TRADER(63);
 

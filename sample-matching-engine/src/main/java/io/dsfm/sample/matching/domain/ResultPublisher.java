@@ -333,7 +333,7 @@ public final class ResultPublisher {
     /** Finishes an accepted command with its reply. */
     public void reply(int symbolId, long filledLots, long restingLots, long cancelledLots) {
         if (context != null) {
-            venue.onAccepted(context, command.type());
+            venue.onAccepted(context, command);
         }
         writeReply(RejectCode.NONE, symbolId, filledLots, restingLots, cancelledLots);
     }

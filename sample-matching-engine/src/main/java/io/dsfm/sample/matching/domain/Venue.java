@@ -141,7 +141,10 @@ public final class Venue implements Revertible {
         if (code != RejectCode.NONE || !hasOperators() || !needsOperator(command)) {
             return code;
         }
-        return operators.include(context.caller(), context.clientId()) ? RejectCode.NONE : RejectCode.NOT_OPERATOR;
+        boolean isAllowed = command.type() == CommandType.ADD_OPERATOR
+                ? operators.mayAdd(context.caller(), context.clientId())
+                : operators.include(context.caller(), context.clientId());
+        return isAllowed ? RejectCode.NONE : RejectCode.NOT_OPERATOR;
     }
 
     private boolean needsOperator(CommandDecoder command) {
@@ -154,10 +157,10 @@ public final class Venue implements Revertible {
     }
 
     /** Executes ADD_OPERATOR or REMOVE_OPERATOR, unless it returns the reason for rejecting the command. */
-    public RejectCode trySetOperator(CommandDecoder command) {
+    public RejectCode trySetOperator(InputContext context, CommandDecoder command) {
         return command.type() == CommandType.ADD_OPERATOR
                 ? operators.tryAdd(command.caller())
-                : operators.tryRemove(command.caller());
+                : operators.tryRemove(command.caller(), context.caller());
     }
 
     /** The part of {@link #checkCommand} that version 3 has. */
@@ -182,9 +185,12 @@ public final class Venue implements Revertible {
         return isAboutOrder && !caller.isEmpty() && !traders.contains(caller);
     }
 
-    void onAccepted(InputContext context, CommandType type) {
-        if (hasAudiences() && registers(context.caller(), type)) {
+    void onAccepted(InputContext context, CommandDecoder command) {
+        if (hasAudiences() && registers(context.caller(), command.type())) {
             traders.register(traderId(context), context.caller());
+        }
+        if (hasOperators() && needsOperator(command)) {
+            operators.onActed(context.caller());
         }
         onChanged(context);
     }

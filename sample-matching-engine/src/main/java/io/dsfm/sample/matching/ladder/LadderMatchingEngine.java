@@ -69,7 +69,7 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
                             : cancellations.massCancel(clientId);
                 case CANCEL_FOR -> cancellations.cancel(command.ownerId(), CancelReason.OPERATOR);
                 case MASS_CANCEL_FOR -> massCancels.cancel(command.ownerId(), nowNanos);
-                case ADD_OPERATOR, REMOVE_OPERATOR -> setOperator();
+                case ADD_OPERATOR, REMOVE_OPERATOR -> setOperator(context);
             };
         }
         if (code != RejectCode.NONE) {
@@ -121,8 +121,8 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
         return RejectCode.NONE;
     }
 
-    private RejectCode setOperator() {
-        RejectCode code = state.venue.trySetOperator(command);
+    private RejectCode setOperator(InputContext context) {
+        RejectCode code = state.venue.trySetOperator(context, command);
         if (code == RejectCode.NONE) {
             results.operatorSet();
             effects.reply(0, 0, 0, 0);

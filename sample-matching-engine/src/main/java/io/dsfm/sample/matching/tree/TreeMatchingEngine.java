@@ -79,7 +79,7 @@ final class TreeMatchingEngine implements StateMachine {
             case MASS_CANCEL -> massCancel(traderId, context);
             case CANCEL_FOR -> cancel(command.ownerId(), CancelReason.OPERATOR);
             case MASS_CANCEL_FOR -> massCancel(command.ownerId(), context);
-            case ADD_OPERATOR, REMOVE_OPERATOR -> setOperator();
+            case ADD_OPERATOR, REMOVE_OPERATOR -> setOperator(context);
         }
     }
 
@@ -202,8 +202,8 @@ final class TreeMatchingEngine implements StateMachine {
         results.reply(command.symbolId(), 0, outcome.hasMore() ? 1 : 0, outcome.cancelledOrders());
     }
 
-    private void setOperator() {
-        if (rejects(venue.trySetOperator(command))) {
+    private void setOperator(InputContext context) {
+        if (rejects(venue.trySetOperator(context, command))) {
             return;
         }
         results.operatorSet();

@@ -61,7 +61,7 @@ public final class NaiveMatchingEngine implements StateMachine {
             code = venue.checkCommand(context, command);
         }
         if (code == RejectCode.NONE) {
-            code = running.check();
+            code = running.check(context);
         }
         if (code != RejectCode.NONE) {
             publisher.rejected(code);
@@ -146,7 +146,7 @@ public final class NaiveMatchingEngine implements StateMachine {
             this.matching = new NaiveMatching(state, venue, publisher, nowNanos);
         }
 
-        RejectCode check() {
+        RejectCode check(InputContext context) {
             return switch (command.type()) {
                 case ADD_SYMBOL -> checkAddSymbol();
                 case NEW_ORDER -> checkNewOrder();
@@ -159,7 +159,7 @@ public final class NaiveMatchingEngine implements StateMachine {
                         case OWN -> RejectCode.NONE;
                         case OWN_IN_SYMBOL, ALL_IN_SYMBOL -> checkSymbol();
                     };
-                case ADD_OPERATOR, REMOVE_OPERATOR -> venue.trySetOperator(command);
+                case ADD_OPERATOR, REMOVE_OPERATOR -> venue.trySetOperator(context, command);
             };
         }
 
