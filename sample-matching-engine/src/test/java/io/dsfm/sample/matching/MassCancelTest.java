@@ -78,8 +78,22 @@ class MassCancelTest {
 
     @ParameterizedTest
     @MethodSource("variants")
-    void theFeedCatchesUpWithTheLastReport(StateMachineProvider variant) {
+    void theFeedShowsTheEmptiedLevelsAtOnce(StateMachineProvider variant) {
+        Result first = withOrders(variant).submit(1, "mass-cancel own");
+
+        assertThat(first.events(Event.Depth.class))
+                .hasSize(ORDERS - 1)
+                .allMatch(depth -> depth.level().orders() == 0);
+    }
+
+    @ParameterizedTest
+    @MethodSource("variants")
+    void beyondItsLimitTheFeedCatchesUpWithTheLastReport(StateMachineProvider variant) {
         Engine engine = withOrders(variant);
+        engine.submit(OPERATOR, "configure 1 step 1 band 1-90000 feed depth");
+        for (int level = 0; level < Limits.MAX_LEVELS_PER_MASS_CANCEL; level++) {
+            engine.execute(1, NewOrder.limit(1, ORDERS + 1 + level, Side.SELL, 1, 90_000 - level));
+        }
         Map<Long, Answer.Level> copy = new TreeMap<>();
         engine.depth(1, Query.Depth.ALL_LEVELS).asks().forEach(level -> copy.put(level.priceTicks(), level));
 
@@ -90,6 +104,7 @@ class MassCancelTest {
                 .flatMap(result -> result.events(Event.Depth.class).stream())
                 .forEach(depth -> copy.put(depth.level().priceTicks(), depth.level()));
 
+        assertThat(first.events(Event.Depth.class)).hasSize(Limits.MAX_LEVELS_PER_MASS_CANCEL);
         assertThat(first.events(Event.TopOfBook.class)).containsExactly(new Event.TopOfBook(1, 0, 0, 0, 0));
         assertThat(copy.values()).filteredOn(level -> level.orders() > 0).containsExactly(new Answer.Level(1_300, 4, 1));
     }

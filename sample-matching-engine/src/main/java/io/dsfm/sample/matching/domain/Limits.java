@@ -40,6 +40,9 @@ public final class Limits {
     /** The maximum number of orders that one input reports of a mass cancel, or cancels when closing a symbol. */
     public static final int MAX_CANCELS_PER_INPUT = 700;
 
+    /** The maximum number of price levels that a mass cancel's own input shows in the feed. */
+    public static final int MAX_LEVELS_PER_MASS_CANCEL = 10_000;
+
     /* Version 2 has fewer events and no recipients, so more orders fit into one output. */
     static final int VERSION_2_MAX_FILLS = 800;
     static final int VERSION_2_MAX_CANCELS = 1_000;

@@ -1,6 +1,7 @@
 package io.dsfm.sample.matching.ladder;
 
 import io.dsfm.sample.matching.domain.Feed;
+import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.ResultPublisher;
 import java.util.Arrays;
 
@@ -83,8 +84,17 @@ final class Changes {
                 : ladder.side().compareTo(other.side());
     }
 
+    /** Like {@link #before}, but records only the top of the book once a mass cancel has changed too many levels. */
+    void beforeUnreported(PriceLadder ladder, long key, int level) {
+        if (touched < Limits.MAX_LEVELS_PER_MASS_CANCEL) {
+            before(ladder, key, level);
+        } else {
+            beforeTop(ladder);
+        }
+    }
+
     /** Records the top of a book before one of its ladders changes. */
-    void beforeTop(PriceLadder ladder) {
+    private void beforeTop(PriceLadder ladder) {
         if (ladder.feed() == Feed.NONE) {
             return;
         }

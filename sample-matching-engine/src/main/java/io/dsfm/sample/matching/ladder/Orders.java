@@ -108,13 +108,14 @@ final class Orders {
         leave(ladder, order, page, offset);
     }
 
-    /** Like {@link #remove}, but the market data of this input covers only the top of the book. */
+    /** Like {@link #remove}, but the market data of this input may cover only the top of the book. */
     void removeUnreported(int order) {
         long[] page = records.orders.page(order);
         int offset = RecordPool.offset(order);
         PriceLadder ladder = ladderOf(order);
-        changes.beforeTop(ladder);
-        journal.removed(order, levels.key(records.level(order)), page, offset, records.extensions);
+        int level = records.level(order);
+        changes.beforeUnreported(ladder, levels.key(level), level);
+        journal.removed(order, levels.key(level), page, offset, records.extensions);
         leave(ladder, order, page, offset);
     }
 

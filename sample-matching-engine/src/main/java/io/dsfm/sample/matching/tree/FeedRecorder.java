@@ -2,6 +2,7 @@ package io.dsfm.sample.matching.tree;
 
 import io.dsfm.sample.matching.domain.Answer;
 import io.dsfm.sample.matching.domain.Feed;
+import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.ResultPublisher;
 import io.dsfm.sample.matching.domain.Side;
 import java.util.Comparator;
@@ -12,17 +13,21 @@ import java.util.TreeMap;
 final class FeedRecorder {
 
     private final SortedMap<Integer, Before> changes = new TreeMap<>();
+    private int recordedLevels;
 
     /** Call before an order is added to, changed in or removed from its book. */
     void beforeChange(Order order) {
         if (isInFeed(order)) {
-            before(order.book).level(order.side, order.priceTicks);
+            boolean isNew = before(order.book).addLevel(order.side, order.priceTicks);
+            recordedLevels += isNew ? 1 : 0;
         }
     }
 
-    /** Like {@link #beforeChange}, for a change that only the top of the book shows for now. */
+    /** Like {@link #beforeChange}, but records only the top of the book once too many levels have changed. */
     void beforeUnreportedChange(Order order) {
-        if (isInFeed(order)) {
+        if (recordedLevels < Limits.MAX_LEVELS_PER_MASS_CANCEL) {
+            beforeChange(order);
+        } else if (isInFeed(order)) {
             before(order.book);
         }
     }
@@ -37,6 +42,7 @@ final class FeedRecorder {
 
     void forget() {
         changes.clear();
+        recordedLevels = 0;
     }
 
     /** Publishes the changes to all books and resets. */
@@ -66,8 +72,9 @@ final class FeedRecorder {
             this.bestAsk = book.asks.best();
         }
 
-        void level(Side side, long priceTicks) {
-            levels(side).computeIfAbsent(priceTicks, book.side(side)::summary);
+        /** Records a level, unless it has been recorded, and returns whether it is new. */
+        boolean addLevel(Side side, long priceTicks) {
+            return levels(side).putIfAbsent(priceTicks, book.side(side).summary(priceTicks)) == null;
         }
 
         private SortedMap<Long, Answer.Level> levels(Side side) {

@@ -90,7 +90,7 @@ final class Orders {
         }
     }
 
-    /** Removes an order for a mass cancel, and leaves its report, its timer and its level's DEPTH to a later input. */
+    /** Removes an order for a mass cancel, and leaves its report and its timer to a later input. */
     UnreportedOrder removeUnreported(Order order) {
         feed.beforeUnreportedChange(order);
         unlink(order);

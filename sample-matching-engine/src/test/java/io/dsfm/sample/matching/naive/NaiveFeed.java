@@ -2,13 +2,16 @@ package io.dsfm.sample.matching.naive;
 
 import io.dsfm.sample.matching.domain.Answer.Level;
 import io.dsfm.sample.matching.domain.Feed;
+import io.dsfm.sample.matching.domain.Limits;
 import io.dsfm.sample.matching.domain.Report;
 import io.dsfm.sample.matching.domain.ResultPublisher;
 import io.dsfm.sample.matching.domain.Side;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +34,12 @@ final class NaiveFeed {
         }
     }
 
+    private record Place(int symbolId, Side side, long priceTicks) {}
+
     private final Map<Integer, Book> before = new TreeMap<>();
 
     /** Null unless the input is a mass cancel that removes more than it reports. */
-    private @Nullable List<NaiveOrder> reported;
+    private @Nullable Set<Place> shown;
 
     NaiveFeed(NaiveState state) {
         state.symbols.values().stream()
@@ -42,16 +47,18 @@ final class NaiveFeed {
                 .forEach(symbol -> before.put(symbol.symbolId, Book.of(symbol)));
     }
 
-    /** Leaves out the levels at which none of these orders rested. */
+    /** Leaves out all but the first levels at which these orders rested. */
     void restrictDepthTo(List<NaiveOrder> orders) {
-        reported = orders;
+        shown = orders.stream()
+                .filter(order -> before.containsKey(order.symbolId) && !order.isWaiting())
+                .map(order -> new Place(order.symbolId, order.side, order.priceTicks))
+                .distinct()
+                .limit(Limits.MAX_LEVELS_PER_MASS_CANCEL)
+                .collect(Collectors.toSet());
     }
 
-    private boolean isReported(int symbolId, Side side, Level level) {
-        return reported == null
-                || reported.stream()
-                        .filter(order -> order.symbolId == symbolId && order.side == side && !order.isWaiting())
-                        .anyMatch(order -> order.priceTicks == level.priceTicks());
+    private boolean isShown(int symbolId, Side side, Level level) {
+        return shown == null || shown.contains(new Place(symbolId, side, level.priceTicks()));
     }
 
     void publish(NaiveState state, ResultPublisher publisher) {
@@ -89,7 +96,7 @@ final class NaiveFeed {
         List<Level> levels =
                 new ArrayList<>(side == Side.BUY ? changed.descendingMap().values() : changed.values());
         for (Level level : levels) {
-            if (isReported(symbolId, side, level)) {
+            if (isShown(symbolId, side, level)) {
                 publisher.depth(symbolId, side, level.priceTicks(), level.lots(), (int) level.orders());
             }
         }

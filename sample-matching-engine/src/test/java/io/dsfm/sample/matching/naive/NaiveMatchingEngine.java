@@ -430,7 +430,7 @@ public final class NaiveMatchingEngine implements StateMachine {
             int reported = (int) matching.cancelFirst(scope, CancelReason.MASS_CANCEL);
             if (reported < scope.size()) {
                 matching.removeUnreported(scope.subList(reported, scope.size()));
-                feed.restrictDepthTo(scope.subList(0, reported));
+                feed.restrictDepthTo(scope);
             }
             return new Outcome(0, 0, scope.size());
         }
